@@ -17,6 +17,7 @@ from nasclustergui.remote.ssh.channel import Conversation
 from nasclustergui.remote.ssh.node import SshNode
 from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.remote.sudo import AskedTwice, Prompt
+from nasclustergui.remote.waiting import Watch
 from tests.unit.ssh_server import FakeSshd, Person, profile_of, wait_for
 
 
@@ -108,6 +109,18 @@ def test_cancel_of_a_blocked_command_ends_it_there_too(sshd: FakeSshd, node: Ssh
     wait_for(lambda: sshd.ended)
     assert sshd.ended == list(sshd.processes)
     assert sshd.ran[-1] == ("kill", "-TERM", "--", f"-{sshd.ended[0]}")
+
+
+def test_a_command_that_is_cancelled_before_it_said_its_number_is_known_by_it() -> None:
+    job, channel = Job("t"), Mock(ends_with_input=False)
+    channel.request.side_effect = lambda *_words, **_more: job.cancel()
+    channel.ended.return_value = channel.recv_ready.return_value = False
+    channel.recv_stderr_ready.side_effect = [False, True, False]
+    channel.recv_stderr.return_value = b"@nasclustergui-pid 4711\n"
+    conversation = Conversation(channel)
+    with Watch(None, job) as watch, pytest.raises(Cancelled):
+        conversation.run("sleep 100", watch)
+    assert conversation.pid == 4711
 
 
 def test_cancelled_before_it_began(sshd: FakeSshd, node: SshNode) -> None:

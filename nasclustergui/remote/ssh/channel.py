@@ -4,18 +4,21 @@ from __future__ import annotations
 
 import re
 import shlex
+import time
 from collections.abc import Callable
 from typing import Protocol
 
 import paramiko
 
 from nasclustergui.core.command import Result
+from nasclustergui.core.errors import Cancelled
 from nasclustergui.remote.ssh.transport import SshChannel, SshTransport
 from nasclustergui.remote.sudo import AskedTwice, Prompt
-from nasclustergui.remote.waiting import Watch
+from nasclustergui.remote.waiting import Bell, TimeUp, Watch
 
 CHUNK = 1 << 16
 STDERR_KEPT = 1 << 16  # of a command that runs for long
+LATE = 0.3  # seconds for the process number of a command that is given up
 # Runs "$@" with the same messages everywhere, and with the directories of system commands, which the
 # PATH of many a login lacks. Says its process number first, which `exec` keeps: that is how a cancelled
 # command is ended. No quote, backslash or newline in it, so any login shell passes it on as it is.
@@ -87,8 +90,19 @@ class Conversation:
         text = wrapped(line, self._reads).encode("utf-8", "surrogateescape")
         self._channel.request("exec", want_reply=True, text=text)
         self.started = True
-        watch.until(self._step)
+        try:
+            watch.until(self._step)
+        except (Cancelled, TimeUp):
+            self._wait_for_pid(watch.bell)
+            raise
         return Result(self._status(), _text(self._out), _text(self._err))
+
+    def _wait_for_pid(self, bell: Bell) -> None:
+        """A command that is given up as soon as it began has yet to say its number; without it, it would go on."""
+        end = time.monotonic() + (0.0 if self._channel.ends_with_input else LATE)
+        while self.pid is None and not self._channel.ended() and (left := end - time.monotonic()) > 0:
+            bell.wait(left)
+            self._drain()
 
     def _step(self) -> bool:
         """Move all data that can be moved now; True when the command is over."""
