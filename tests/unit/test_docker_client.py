@@ -4,15 +4,18 @@ from __future__ import annotations
 
 from types import SimpleNamespace
 from typing import Any
+from unittest.mock import Mock
 
 import pytest
 
 from nasclustergui.core.command import Result
+from nasclustergui.core.errors import ServiceDown
 from nasclustergui.core.job import Job
 from nasclustergui.remote.docker import client
 from nasclustergui.remote.docker.client import DockerNode, NoDocker
 from nasclustergui.remote.ssh.channel import ChannelRefused
 from nasclustergui.remote.ssh.line import calling
+from nasclustergui.remote.waiting import TimeUp
 
 
 def test_a_socket_that_is_missing_is_not_tried_each_time(monkeypatch: pytest.MonkeyPatch) -> None:
@@ -34,3 +37,11 @@ def test_a_socket_that_is_missing_is_not_tried_each_time(monkeypatch: pytest.Mon
         assert len(tried) == 1
         said[0] = Result(0, "")
         assert docker._open() == "a line"  # type: ignore[comparison-overlap]
+
+
+def test_a_silent_daemon_gets_less_time_but_not_for_what_takes_long() -> None:
+    docker = DockerNode(SimpleNamespace(name="node1"))
+    docker._client = Mock(**{"ask.side_effect": TimeUp})
+    for seconds, given in ((client.PATIENCE, "5.0"), (client.PATIENCE, "1.5"), (30.0, "30")):
+        with pytest.raises(ServiceDown, match=rf"no answer within {given}\ss"):
+            docker.ask("/info", Job("ask"), seconds)

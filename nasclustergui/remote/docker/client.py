@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 SOCKET = "/var/run/docker.sock"
 DIAL = Command(("docker", "system", "dial-stdio"), recorded=False)  # leads its input and output to the socket
 PATIENCE = 5.0  # seconds for an answer …
-SHORT = 1.5  # … of a daemon that gave none the last time
+SHORT = 1.5  # … of a daemon that gave none the last time; what takes long by nature, such as joining, keeps its time
 AT_ONCE = 16
 DIALLING = 600.0  # seconds until a socket that sshd could not open is tried again: it logs an error each time
 _LOG = N_("Its log there may say why: journalctl -u docker")
@@ -110,7 +110,7 @@ class DockerNode:
     def _call(self, job: Job, seconds: float | None) -> Iterator[Client]:
         """For what this thread asks within that time; None: as long as it takes."""
         if seconds is not None:
-            seconds = min(seconds, SHORT) if self._silent else seconds
+            seconds = min(seconds, SHORT) if self._silent and seconds <= PATIENCE else seconds
             with Watch(None, job) as turn:
                 self._slots.acquire(turn)
         try:
