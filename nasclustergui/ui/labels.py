@@ -31,6 +31,7 @@ class Label(QLabel):
         self._characters = LINE_CHARACTERS
         self._heights: dict[int, int] = {}  # of the text as it is, at widths that were asked for …
         self._balances: dict[int, int] = {}  # … and its widths where its lines are about equally long
+        self._bare: QSize | None = None  # its hint where nothing is left empty
         self.setTextFormat(Qt.TextFormat.PlainText)
         self.setAlignment(align)
         if select:
@@ -51,6 +52,7 @@ class Label(QLabel):
     def _measure_anew(self) -> None:
         self._heights.clear()
         self._balances.clear()
+        self._bare = None
 
     def setText(self, text: str) -> None:
         self._measure_anew()
@@ -81,6 +83,16 @@ class Label(QLabel):
             self._heights[width] = super().heightForWidth(width + margins.left() + margins.right())
         return self._heights[width]
 
+    def sizeHint(self) -> QSize:
+        """Of the text alone. Qt would wrap it in what the margins leave of 80 characters: the wider, the higher."""
+        if not self.wordWrap() or self.contentsMargins().isNull():
+            return super().sizeHint()
+        if self._bare is None:
+            bare = QLabel(self.text(), textFormat=self.textFormat(), wordWrap=True)
+            bare.setFont(self.font())
+            self._bare = bare.sizeHint()
+        return self._bare
+
     def minimumSizeHint(self) -> QSize:
         """Of the text alone: what is left empty beside it gives way first."""
         hint = super().minimumSizeHint()
@@ -101,10 +113,7 @@ class Label(QLabel):
         self.setContentsMargins(spare // 2 if centred else 0, 0, spare - spare // 2 if centred else spare, 0)
 
     def _balanced(self, room: int) -> int:
-        """The least width at which the text needs no more lines than at `room`.
-
-        Measured once: new margins are another resizing, in the middle of the first. There Qt crashed now and then.
-        """
+        """The least width at which the text needs no more lines than at `room`. New margins ask for it again."""
         if room in self._balances:
             return self._balances[room]
         metrics, text = self.fontMetrics(), self.text()

@@ -6,6 +6,8 @@ from PySide6.QtCore import QEvent, QObject, QPoint, QSize, Qt
 from PySide6.QtGui import QResizeEvent
 from PySide6.QtWidgets import QApplication, QScrollArea, QStackedWidget, QWidget
 
+FLIPS = 6  # resizings within each other, after which a scroll bar is taken to come and go for ever
+
 
 class PlainArea(QScrollArea):
     """Scrolls `content` vertically, without a frame; what is below it shows through."""
@@ -96,9 +98,33 @@ class PageStack(QStackedWidget):
 class PageArea(PlainArea):
     """Around the pages: the jobs dock takes room from them on small screens, large texts want more than there is."""
 
-    def __init__(self, content: QWidget) -> None:
+    def __init__(self, content: PageStack) -> None:
+        self._resizings, self._held_at = 0, QSize()
         super().__init__(content)
         self.setHorizontalScrollBarPolicy(Qt.ScrollBarPolicy.ScrollBarAsNeeded)
+        content.currentChanged.connect(self._let_go)
+
+    def eventFilter(self, watched: QObject, event: QEvent) -> bool:
+        """A page may fit beside a scroll bar and not without it. Qt would try both until its stack overflows."""
+        if event.type() != QEvent.Type.Resize:
+            return super().eventFilter(watched, event)
+        self._resizings += 1
+        if self._resizings > FLIPS:
+            self._held_at = self.size()
+            self.setVerticalScrollBarPolicy(Qt.ScrollBarPolicy.ScrollBarAlwaysOn)
+        handled = super().eventFilter(watched, event)
+        self._resizings -= 1
+        return handled
+
+    def resizeEvent(self, event: QResizeEvent) -> None:
+        if self.size() != self._held_at:
+            self._let_go()
+        super().resizeEvent(event)
+
+    def _let_go(self) -> None:
+        if self._held_at.isValid():
+            self._held_at = QSize()
+            self.setVerticalScrollBarPolicy(Qt.ScrollBarPolicy.ScrollBarAsNeeded)
 
     def minimumSizeHint(self) -> QSize:
         """As wide as the page needs; lower it may be."""
