@@ -34,6 +34,7 @@ from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.session.profile_driver import Change, ProfileDriver
 from nasclustergui.session.shared import FILES, FilesDriver
 from nasclustergui.session.state import ClusterState
+from nasclustergui.session.touched import changed_by
 from nasclustergui.subsystem import Manager, Subsystem
 
 if TYPE_CHECKING:
@@ -156,9 +157,11 @@ class Session:
             known |= manager.readers()
         return Anew(known, job).plan(plan)
 
-    def expire(self) -> None:
-        for manager in self.managers().values():
-            manager.expire()
+    def expire(self, by: Plan | None = None) -> None:
+        """The next readings ask anew: all of them, or those of what that plan may have changed."""
+        managers = self.managers()
+        for name in managers if by is None else changed_by(by, managers):
+            managers[name].expire()
 
     # ---- reading
 

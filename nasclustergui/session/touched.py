@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable
 
-from nasclustergui.core.plan import Step
-from nasclustergui.core.things import thing
+from nasclustergui.core.plan import Plan, Step
+from nasclustergui.core.things import share, thing
 
 
 def machines(node: str, steps: Iterable[Step]) -> tuple[str, ...]:
@@ -20,3 +20,10 @@ def machines(node: str, steps: Iterable[Step]) -> tuple[str, ...]:
 def coming_or_going(node: str, steps: Iterable[Step]) -> tuple[str, ...]:
     """All of the node, its bricks too, and the systems of the others."""
     return (thing("node", node), *machines(node, steps)[1:])
+
+
+def changed_by(plan: Plan, subsystems: Collection[str]) -> set[str]:
+    """Those of them that it may have changed. A step that is none of theirs may do anything to a machine."""
+    drivers = {step.driver for step in plan.steps}
+    anything = not drivers <= set(subsystems)
+    return {name for name in subsystems if anything or name in drivers or share(plan.touches, (name,))}

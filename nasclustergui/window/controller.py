@@ -131,11 +131,13 @@ class Controller(QObject):
             manager.ask_again()
         self._read_anew()
 
-    def _read_anew(self) -> None:
-        """What was read before may be wrong by now."""
-        self.session.expire()
-        for poller in (*self.pollers.values(), self.disk_poller):
+    def _read_anew(self, after: Plan | None = None) -> None:
+        """What was read before may be wrong by now; `after` a plan, as far as that reaches."""
+        self.session.expire(after)
+        for poller in self.pollers.values():
             poller.poke()
+        if after is None or any(step.node for step in after.steps):
+            self.disk_poller.poke()
 
     @property
     def reading(self) -> bool:
@@ -275,7 +277,7 @@ class Controller(QObject):
             severity, title = Severity.OK, _("Done: {title}")
         told = Event(wall_time(), severity, title.format(title=plan.title), str(error or job.finding))
         self.chronicle.note((), (told,))
-        self._read_anew()
+        self._read_anew(plan)
         self.plan_ended.emit(job, plan, error)
         self.changed.emit()
 

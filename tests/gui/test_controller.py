@@ -75,7 +75,7 @@ class FakeSession:
         names = ("gluster", "docker", "etcd", "monitoring", "scaling")
         return {name: getattr(self, name) for name in names}
 
-    def expire(self) -> None:
+    def expire(self, _by: Plan | None = None) -> None:
         self.asked.append("expire")
 
     def disks(self, _job: Job) -> tuple[Any, ...]:

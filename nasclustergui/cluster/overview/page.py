@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 from functools import partial
 
 from PySide6.QtCore import Qt, Signal
-from PySide6.QtGui import QKeySequence, QShortcut
+from PySide6.QtGui import QKeySequence, QShortcut, QShowEvent
 from PySide6.QtWidgets import QHBoxLayout, QMenu, QWidget
 
 from nasclustergui.cluster.alerts.where import logs_about
@@ -97,9 +97,14 @@ class OverviewPage(Page):
         self.tiles.show_figures(figures(state))
         self._state = state
         self.survives.set_state(state)
-        self._show_picture()
+        if self.isVisible():
+            self._show_picture()
         versions = (each.version(now) for each, now in state.read)
         self.set_facts(" · ".join(filter(None, (state.profile.name, *versions))))
+
+    def showEvent(self, event: QShowEvent) -> None:
+        super().showEvent(event)
+        self._show_picture()
 
     def _show_picture(self) -> None:
         """As it is, or as it would be."""

@@ -43,7 +43,7 @@ from nasclustergui.subsystems.monitoring.read import look
 
 T = TypeVar("T")
 REST = 15.0  # seconds until a node is looked at again …
-IDLE = 60.0  # … that has nothing of monitoring
+IDLE = 60.0  # … on which nothing of monitoring runs or was set up
 MOST = 10_000  # values of a series in one answer; Prometheus refuses more than 11,000
 VALUES = 400_000  # of all nodes, for the preview of a rule
 GAP = 300.0  # seconds without a reading after which nobody knows whether a rule held all the time
@@ -64,7 +64,7 @@ class Look(NamedTuple):
     @property
     def due(self) -> float:
         """When to look again."""
-        return self.at + (REST if any(each.version or each.running for each in self.station.programs) else IDLE)
+        return self.at + (REST if any(each.ours or each.running for each in self.station.programs) else IDLE)
 
 
 class MonitoringManager(Manager[MonitoringState]):
