@@ -35,12 +35,16 @@ AT_ONCE = 5  # parts that run whatever the machine has to do
 BUSY = 2  # of them that keep a processor busy: they take what the labs leave while they wait
 MOST = 8  # that run while it is idle enough
 GIVE_WAY = 2  # as by `nice`: enough that they end before the others do
-# The lab's longest parts begin first, lest one of them is waited for alone at the end.
+# The lab's longest parts begin first and its shortest last, lest one of them is waited for alone at the end.
 LONGEST = (
     "maintenance", "heal", "disk", "rebalance", "bricks", "geo_replication", "scripts", "leave", "quota", "volumes",
     "faults_services", "docker_faults", "docker", "polling", "join", "docker_plans", "roles", "create", "members",
     "scaling_engine", "two_admins", "faults_changes", "machine", "options", "snapshots", "faults_nodes", "prometheus",
-    "quorum",
+    "quorum", "keys", "changes", "coordination", "watch", "peers", "split_brain", "terminal",
+)  # fmt: skip
+SHORTEST = (
+    "logs_collected", "teardown", "scaling", "recording", "docker_lab", "ssh_lab", "docker_stacks", "connect_lab",
+    "faults_login", "lab", "incident",
 )  # fmt: skip
 LOOK = 0.1  # seconds between looks at what runs
 
@@ -111,7 +115,8 @@ def _with_mouse() -> Iterator[str]:
 
 def _rank(path: Path) -> tuple[int, str]:
     name = path.stem.removeprefix("test_").removeprefix("window_")
-    return LONGEST.index(name) if name in LONGEST else len(LONGEST), name
+    order = (*LONGEST, "", *SHORTEST)
+    return order.index(name if name in order else ""), name
 
 
 def _newer_etcd() -> list[Path]:

@@ -9,13 +9,19 @@ from tests.lab.shell import clean_environment, run
 from tests.lab.spec import Spec
 
 BRIDGE = "lab0"
+# Networks that are made from within the hub get a small table of connections each (Linux 6.1). Else whoever lists a
+# node's sockets walks through that of the whole host, which takes 10 ms.
+ADD = """table=/proc/sys/net/ipv4/tcp_child_ehash_entries
+[ ! -w $table ] || echo 2048 >$table
+for name do ip netns add "$name" || exit; done"""
 
 
 def build(spec: Spec) -> None:
     """Make the hub and every node's network; nothing of it leads to the host's own."""
     paths = spec.paths
-    for name in (paths.hub_netns, *(paths.node_netns(n) for n in spec.numbers)):
-        run("ip", "netns", "add", name, env=clean_environment(paths.name))
+    run("ip", "netns", "add", paths.hub_netns, env=clean_environment(paths.name))
+    nodes = (paths.node_netns(n) for n in spec.numbers)
+    run("nsenter", f"--net={paths.hub_netns_file}", "sh", "-c", ADD, "sh", *nodes, env=clean_environment(paths.name))
     hub = [
         "link set lo up",
         f"link add {BRIDGE} type bridge",

@@ -105,12 +105,14 @@ def lineage() -> set[int]:
 
 
 def wait_until(condition: Callable[[], bool], seconds: float, pause: float = 0.01) -> bool:
-    """Whether `condition` came true in time."""
-    deadline = time.monotonic() + seconds
+    """Whether `condition` came true in time. One that starts a program is asked less often than each `pause`."""
+    deadline = (asked := time.monotonic()) + seconds
     while not condition():
-        if time.monotonic() > deadline:
+        now = time.monotonic()
+        if now > deadline:
             return False
-        time.sleep(pause)
+        time.sleep(max(pause, min(4 * (now - asked), 0.3)))
+        asked = time.monotonic()
     return True
 
 

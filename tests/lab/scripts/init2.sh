@@ -51,6 +51,17 @@ if [ "$snap" ]; then
         ln -s "${device:-$(losetup -f --show "$image")}" "dev/labvg/${lv%.img}"
     done
 fi
+if [ -z "$snap" ]; then  # lsblk would look into the disks of all nodes of all labs
+    set --
+    own=$(cat proc/mounts)
+    for device in sys/block/*; do
+        case $device in */loop*) case $own in *"/dev/${device##*/} "*) ;; *) continue ;; esac ;; esac
+        set -- "$@" "$device"
+    done
+    mkdir run/block
+    [ $# = 0 ] || cp -P "$@" run/block
+    mount --bind run/block sys/block
+fi
 if [ -d "/.host$base/mem/docker" ]; then  # its layers are overlays, which can't lie on one
     mount --bind "/.host$base/mem/docker" var/lib/docker
 fi

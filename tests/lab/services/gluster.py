@@ -23,7 +23,8 @@ exec sed -i '/type performance.io-threads/a \    option least-prio-threads 16' "
 
 
 # Hooks of what no node has: glusterd runs each of them on every node at every change of a volume.
-IDLE_HOOKS = tuple(f"S[0-9]*{what}*" for what in ("samba", "ganesha", "CTDB", "selinux", "shared_storage"))
+UNUSED = ("samba", "ganesha", "CTDB", "selinux", "shared_storage", "glusterfind")
+IDLE_HOOKS = tuple(f"S[0-9]*{what}*" for what in UNUSED)
 
 
 class Gluster(Service):
