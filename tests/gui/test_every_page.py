@@ -9,6 +9,7 @@ import functools
 import os
 import re
 import sys
+import traceback
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -74,7 +75,7 @@ def end(dialog: QWidget) -> None:
 @pytest.mark.parametrize("look", LOOKS)
 def test_every_page(monkeypatch: pytest.MonkeyPatch, tmp_path: Path, language: str, look: str) -> None:
     found: dict[str, str] = {}
-    unexpected: list[BaseException] = []
+    unexpected: list[str] = []
     scale, size = LOOKS[look]
 
     def see(window: QWidget, way: str) -> None:
@@ -88,7 +89,7 @@ def test_every_page(monkeypatch: pytest.MonkeyPatch, tmp_path: Path, language: s
 
     def failed(_kind: object, error: BaseException, _trace: object) -> None:
         if not isinstance(error, MADE_UP) and "Mock" not in str(error):
-            unexpected.append(error)
+            unexpected.append("".join(traceback.format_exception(error)))
 
     monkeypatch.setattr(sys, "excepthook", failed)
     theme.use(look, scale)
@@ -119,4 +120,4 @@ def test_every_page(monkeypatch: pytest.MonkeyPatch, tmp_path: Path, language: s
     behind.frame.close()
     assert (theme.name(), theme.scale()) == (look, scale)
     assert not found, "\n".join(f"{flaw}   [{way}]" for flaw, way in found.items())
-    assert unexpected == []
+    assert not unexpected, "\n".join(unexpected)

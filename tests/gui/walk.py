@@ -166,10 +166,9 @@ def seen(window: QWidget, kind: type[W]) -> Iterator[W]:
         return
     if isinstance(window, kind):
         yield window
-    outermost = window.window()
-    for widget in window.findChildren(kind):
-        if isValid(widget) and widget.isVisible() and widget.window() is outermost:
-            yield widget
+    for child in window.children():  # not `findChildren`: most of what it goes through is on other pages
+        if isinstance(child, QWidget) and isValid(child) and child.isVisible() and not child.isWindow():
+            yield from seen(child, kind)
 
 
 def _rows(tree: Tree) -> list[str]:

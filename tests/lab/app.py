@@ -9,7 +9,7 @@ from typing import Any, Self
 
 from PySide6.QtCore import QEvent, QEventLoop, QPoint, Qt, QTimer
 from PySide6.QtTest import QTest
-from PySide6.QtWidgets import QApplication, QDialog, QLineEdit, QWidget
+from PySide6.QtWidgets import QApplication, QDialog, QLabel, QLineEdit, QWidget
 
 from nasclustergui.core.job import Job, JobState
 from nasclustergui.core.settings import Settings
@@ -145,7 +145,9 @@ class App:
         errors = {name: str(error) for name, error in state.errors.items()}
         links = {n.name: (str(n.link), n.error) for n in state.nodes.nodes}
         status = state.of(GLUSTER).status_error if state.of(GLUSTER) else ""
-        return f"verdict {self.controller.verdict.title!r}, {links}, {volumes}, {jobs}, {errors}, {status!r}"
+        dialogs = [one for one in self.qt.topLevelWidgets() if isinstance(one, QDialog) and one.isVisible()]
+        said = [[text.text() for text in one.findChildren(QLabel)[:3]] for one in dialogs]
+        return f"verdict {self.controller.verdict.title!r}, {links}, {volumes}, {jobs}, {errors}, {status!r}, {said}"
 
     def wait_open(self) -> None:
         """What a test begins with."""

@@ -2,6 +2,7 @@
 
 import json
 import sys
+import time
 from collections.abc import Iterator
 from pathlib import Path
 
@@ -278,6 +279,8 @@ def test_a_node_that_is_off(app: App, cluster: Lab, section: QuotaSection) -> No
     finally:
         cluster.poweron(3)
     app.wait(lambda: "120.0MB" in cluster.sh(3, f"{CLI} volume quota data list /home 2>&1", check=False).stdout, "it")
+    back = time.time()
+    app.wait(lambda: section.reading.at > back or section.reading.now(), "gluster to tell the limits again", 120)
 
 
 def test_a_stopped_volume_and_the_end(app: App, cluster: Lab, section: QuotaSection) -> None:
