@@ -6,6 +6,7 @@ import base64
 import socket
 import subprocess
 import time
+from contextlib import suppress
 from dataclasses import replace
 
 import pytest
@@ -247,6 +248,19 @@ def test_ports_that_open_late_and_one_after_the_other_are_reached() -> None:
                 each.listen()
             said = calling.communicate()[0]
     assert probe.parse_connect(Result(0, said)) == dict.fromkeys(targets, "")
+
+
+def test_clients_that_still_call_a_former_member_do_not_close_its_ports() -> None:
+    with socket.create_server(("127.0.0.1", 0)) as free:
+        port = free.getsockname()[1]
+    with subprocess.Popen(probe.listen("127.0.0.1", [port], 1).argv, stdout=subprocess.PIPE, text=True) as listening:
+        assert listening.stdout.readline() == f"open {port}\n"
+        for _call in range(3):
+            with socket.create_connection(("127.0.0.1", port)) as client, suppress(ConnectionResetError):
+                client.sendall(b"PRI * HTTP/2.0")
+                client.recv(1)
+        said = subprocess.check_output(probe.connect([f"127.0.0.1:{port}"], 0.0).argv, text=True)
+    assert probe.parse_connect(Result(0, said)) == {f"127.0.0.1:{port}": ""}
 
 
 LOOK = Look("3.4.23", loaded="loaded", free=8 << 30, skew=0.0, perl=True, data_dir="/var/lib/etcd/default")

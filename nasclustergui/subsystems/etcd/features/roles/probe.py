@@ -69,7 +69,7 @@ exit 0
 
 # Only what perl-base has, which is on every Debian; IPv6 too.
 _LISTEN = r"""
-use IO::Socket::IP; use IO::Select;
+use IO::Socket::IP; use IO::Select; use Socket "MSG_PEEK";
 my ($host, $seconds, $calls, @ports) = @ARGV; my $select = IO::Select->new; $| = 1;
 for (@ports) {
     my $socket = IO::Socket::IP->new(LocalHost => $host, LocalPort => $_, Listen => 64, ReuseAddr => 1);
@@ -78,8 +78,10 @@ for (@ports) {
 my $end = time + $seconds; $calls *= $select->count;
 while ($calls > 0 && time < $end) {
     for ($select->can_read(0.2)) {
-        my $peer = $_->accept or next; $calls--;
-        IO::Select->new($peer)->can_read(1); close $peer; # whoever closes first keeps the port busy for a minute
+        my $peer = $_->accept or next; my $said = "";
+        # Whoever closes first keeps the port busy for a minute. Who says something takes it for etcd: none of ours.
+        $peer->recv($said, 1, MSG_PEEK) if IO::Select->new($peer)->can_read(1);
+        $calls-- if $said eq ""; close $peer;
     }
 }
 """
