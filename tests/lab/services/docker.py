@@ -64,8 +64,8 @@ class Docker(Service):
             for program in OTHERS:
                 tree.hide(f"{place}/{program}")
         tree.write("/etc/containerd/config.toml", CONTAINERD)
-        # One processor for each daemon: an idle one needs a third less.
-        tree.write("/etc/default/docker", f'DOCKER_OPTS="{OPTIONS}"\nGOMAXPROCS=1\n')
+        # One processor for each daemon: an idle one needs a third less. It starts itself anew for each container.
+        tree.write("/etc/default/docker", f'DOCKER_OPTS="{OPTIONS}"\nGOMAXPROCS=1\nGOGC=400\n')
         tree.enable("docker.service")
 
     def ready(self, root: Path, n: int) -> bool:
