@@ -6,6 +6,7 @@ from contextlib import contextmanager
 from types import TracebackType
 
 from tests.lab.cluster import Lab
+from tests.lab.procs import wait_until
 
 POINT = "/mnt/files"
 
@@ -54,3 +55,12 @@ def resting(lab: Lab, brick: str, when: str) -> Iterator[None]:
         waiting.join()
         if lab.status()[n - 1].on:
             lab.sh(n, f"kill -CONT {pid}", check=False)
+
+
+def hold_lock(lab: Lab, volume: str) -> None:
+    """Node 3 asks the volume's bricks, one of which rests, and keeps the lock until it answers.
+
+    Asked again where that ends at once: a reading of the window had the lock in this moment.
+    """
+    ask = f"setsid nohup gluster --mode=script volume status {volume} clients >/dev/null 2>&1 & sleep 1; kill -0 $!"
+    assert wait_until(lambda: not lab.sh(3, ask, check=False).returncode, 30), "somebody else has the lock"

@@ -126,11 +126,11 @@ def test_a_script_runs_twice(admin: Admin, storage: str) -> None:
 
 @contextmanager
 def changing(admin: Admin, who: str, title: str) -> Iterator[None]:
-    """Within the block that person's change runs."""
+    """Within the block that person's change runs; it waits for its turn."""
     with on_hub(admin.lab.name):
         client = EtcdClient(admin.profile.etcd, None)
         try:
-            hold = OperationLock(lambda: client, who).hold(Plan(title, "lab", ()), Job(title), 0.0)
+            hold = OperationLock(lambda: client, who).hold(Plan(title, "lab", ()), Job(title), LIMIT)
             try:
                 yield
             finally:
@@ -166,6 +166,8 @@ def test_a_killed_creation_is_given_again(admin: Admin, storage: str) -> None:
     assert admin.run(f"{create} --ensure") == (0, "There is a volume half already.\n")
     status, out = admin.run(f"{NAS} gluster volume create half node3:/bricks/d1/half --yes --ensure")
     assert (status, "Choose another name." in out) == (8, True)
+    with changing(admin, "root", "Next"):  # the killed one's lock frees itself; nobody waited where it had done all
+        pass
 
 
 CHANGES = (

@@ -14,7 +14,7 @@ from nasclustergui.subsystems.gluster.model import TaskState, VolumeStatus, Volu
 from nasclustergui.subsystems.gluster.page.offers import Action
 from nasclustergui.ui.jobs import is_over
 from tests.lab.cluster import Lab
-from tests.lab.files import Mount
+from tests.lab.files import Mount, hold_lock
 from tests.lab.kept import Lend
 from tests.lab.netns import on_hub
 from tests.lab.watched import Watched, heal_services, make_volumes, seen_texts
@@ -76,7 +76,7 @@ def test_a_held_lock_refuses_the_change_and_says_so(app: Watched, cluster: Lab, 
     assert volume is not None
     brick = str(volume.bricks[1].pid)
     cluster.exec(4, "kill", "-STOP", brick)
-    cluster.sh(3, "setsid nohup gluster --mode=script volume status dist clients >/dev/null 2>&1 &")
+    hold_lock(cluster, "dist")
     job = app.agree(app.ask(Action.STOP, "dist"))
     said = failed(app, job)
     assert isinstance(job.error, LockBusy)

@@ -16,6 +16,7 @@ from nasclustergui.ui import theme
 from nasclustergui.ui.jobs import is_over
 from tests.lab.app import App
 from tests.lab.cluster import Lab
+from tests.lab.files import hold_lock
 
 pytestmark = pytest.mark.lab
 LAB = dict(nodes=3, disks=2, disk_mb=400, etcd=False)
@@ -209,7 +210,7 @@ def test_a_lock_held_by_another_client(app: App, cluster: Lab) -> None:
     volume = app.wait_volume("spread", lambda v: all(b.pid for b in v.bricks), "brick processes")
     brick = str(volume.bricks[1].pid)
     cluster.exec(2, "kill", "-STOP", brick)
-    cluster.sh(3, "setsid nohup gluster --mode=script volume status spread clients >/dev/null 2>&1 &")
+    hold_lock(cluster, "spread")
     try:
         section = opened(app, "spread")
         edit(app, section, "performance.read-ahead", "on")

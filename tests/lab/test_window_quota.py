@@ -22,7 +22,7 @@ from nasclustergui.ui.jobs import is_over
 from nasclustergui.ui.parts import Label
 from tests.lab.app import App
 from tests.lab.cluster import Lab
-from tests.lab.files import POINT, Mount
+from tests.lab.files import POINT, Mount, hold_lock
 
 pytestmark = pytest.mark.lab
 LAB = dict(nodes=3, disks=2, disk_mb=400, etcd=False)
@@ -208,7 +208,7 @@ def test_a_lock_held_by_another_client(app: App, cluster: Lab, section: QuotaSec
     volume = app.wait_volume("data", lambda v: all(b.pid for b in v.bricks), "brick processes")
     brick = str(volume.bricks[1].pid)
     cluster.exec(2, "kill", "-STOP", brick)
-    cluster.sh(3, "setsid nohup gluster --mode=script volume status data clients >/dev/null 2>&1 &")
+    hold_lock(cluster, "data")
     try:
         app.wait(
             lambda: bool(section.place._banner and section.place._banner.isVisible()) or section.reading.now(),

@@ -19,7 +19,7 @@ from nasclustergui.subsystems.gluster.page.sections.rebalance.section import Reb
 from nasclustergui.ui.jobs import is_over
 from nasclustergui.ui.parts import Button
 from tests.lab.cluster import Lab
-from tests.lab.files import POINT, Mount
+from tests.lab.files import POINT, Mount, hold_lock
 from tests.lab.kept import Lend
 from tests.lab.netns import on_hub
 from tests.lab.watched import Watched, heal_services
@@ -279,7 +279,7 @@ def test_a_lock_held_by_somebody_else_refuses_the_start(app: Watched, cluster: L
     brick = str(app.wait_volume(NAME, lambda v: v.bricks[1].pid, "its processes").bricks[1].pid)
     app.wait(lambda: section.start.isEnabled(), "the start to be offered", 60)
     cluster.exec(2, "kill", "-STOP", brick)
-    cluster.sh(3, f"setsid nohup gluster --mode=script volume status {NAME} clients >/dev/null 2>&1 &")
+    hold_lock(cluster, NAME)
     try:
         job = press(app, section.start)
         app.wait(lambda: is_over(job), "its end", 120)
