@@ -24,7 +24,7 @@ def environment() -> Path:
         run(os.environ.get("PYTHON", PYTHON), "-m", "venv", folder)
         pins = BUILD / "requirements.txt"
         pins.write_text(lock, "utf-8")
-        how = ("-q", "--disable-pip-version-check", "--require-hashes", "--only-binary", ":all:")
+        how = ("-q", "--disable-pip-version-check", "--no-compile", "--require-hashes", "--only-binary", ":all:")
         run(folder / "bin" / "pip", "install", *how, "-r", pins)
         pins.replace(made_from)  # now it is complete
     return folder / "bin"
