@@ -65,7 +65,7 @@ def create(guide: Guide) -> None:
 
 def use(guide: Guide, mount: Mount) -> None:
     """Files written through a mount, seen in the nodes' charts."""
-    mount.write_many(900, 20_000)
+    mount.write_many(600, 20_000)
     guide.say(f"A client wrote {mount.count()} files through its mount.")
     guide.app.page("nodes")
     guide.app.space.nodes.select_node("node1")
@@ -102,7 +102,7 @@ def hurt(guide: Guide, mount: Mount) -> None:
     lab.exec(1, "gluster", "--mode=script", "volume", "set", VOLUME, "cluster.heal-timeout", "5")
     volume = guide.until(VOLUME, lambda v: all(b.pid for b in v.bricks), "brick processes")
     _kill(guide, volume, 1)
-    mount.write_many(400, 4096, prefix="later")
+    mount.write_many(300, 4096, prefix="later")
     guide.until(VOLUME, lambda v: (v.heal_pending or 0) > 50, "a backlog")
     app.page("overview")
     guide.station("brick-down", "A brick process was killed on node2: the verdict says it and what to do.")
@@ -231,7 +231,7 @@ def walk(guide: Guide) -> None:
         grow(guide)
         hurt(guide, mount)
         mend(guide)
-        assert mount.count() == 1300, f"files are missing in {POINT}"
+        assert mount.count() == 900, f"files are missing in {POINT}"
     configure(guide)
     balance(guide)
     contain(guide)

@@ -39,7 +39,8 @@ class Kept:
         if request.session.testsfailed > failed or self._app.jobs.running():
             self.close()
         else:
-            theme.use("light")
+            if (theme.name(), theme.scale()) != ("light", 1.0):  # it restyles and paints every widget
+                theme.use("light")
             self._app.tidy()
 
     def close(self) -> None:

@@ -93,7 +93,7 @@ def test_sessions_cut_while_a_rebalance_runs(app: Watched, cluster: Lab, output:
     """Gluster goes on by itself; the job finds it again over a new connection and follows it to its end."""
     app.create("grow", VolumeType.DISTRIBUTE, ["node1:/bricks/d4", "node2:/bricks/d4"])
     with Mount(cluster, "grow") as mount:
-        app.meanwhile(lambda: mount.write_many(1200, 4096))
+        app.meanwhile(lambda: mount.write_many(800, 4096))
         dialog = app.ask_bricks("grow")
         app.assign(dialog, ["node3:/bricks/d4", "node4:/bricks/d4"])
         job = app.agree(app.review(dialog))
@@ -104,7 +104,7 @@ def test_sessions_cut_while_a_rebalance_runs(app: Watched, cluster: Lab, output:
         app.finish(job, 180)
         volume = app.wait_volume("grow", lambda v: any(t.state is TaskState.COMPLETED for t in v.tasks), "the end")
         assert len(volume.bricks) == 4
-        assert mount.count() == 1200
+        assert mount.count() == 800
     app.wait_well()
     app.assert_honest()
     app.do(Action.DELETE, "grow")

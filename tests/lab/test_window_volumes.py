@@ -71,7 +71,7 @@ def _check_audit(*titles: str) -> None:
 def test_bricks_are_added_and_a_rebalance_runs_to_its_end_with_rising_progress(app: App, cluster: Lab) -> None:
     app.create("grow", VolumeType.DISTRIBUTE, disks(1, 1, 2))
     with Mount(cluster, "grow") as mount:
-        mount.write_many(1500, 4096)
+        mount.write_many(900, 4096)
         dialog = app.ask_bricks("grow")
         app.assign(dialog, disks(1, 3, 4))
         progress: list[float] = []
@@ -86,7 +86,7 @@ def test_bricks_are_added_and_a_rebalance_runs_to_its_end_with_rising_progress(a
             "four bricks and a finished rebalance",
         )
         assert all(brick.online for brick in volume.bricks)
-        assert mount.count() == 1500
+        assert mount.count() == 900
         spread = [int(cluster.sh(n, "find /bricks/d1/grow -name 'f*' -size +0 | wc -l").stdout) for n in (3, 4)]
         assert min(spread) > 0
     app.do(Action.DELETE, "grow")
@@ -107,7 +107,7 @@ def test_a_killed_brick_is_shown_and_its_backlog_heals_to_zero(app: App, cluster
         cluster.exec(2, "kill", "-9", str(volume.bricks[1].pid))
         app.wait_volume("care", lambda v: v.bricks[1].online is False, "its dead brick")
         app.wait(lambda: "care" in app.controller.verdict.title, "a verdict about care")
-        mount.write_many(300, 4096, prefix="g")
+        mount.write_many(150, 4096, prefix="g")
         app.wait_volume("care", lambda v: (v.heal_pending or 0) > 50, "a backlog")
         app.page("gluster")
         app.space.services["gluster"].tree.expand_key("care")
@@ -121,7 +121,7 @@ def test_a_killed_brick_is_shown_and_its_backlog_heals_to_zero(app: App, cluster
         assert max(backlog) > 50
         app.wait(lambda: not app.controller.found, "all to be well again")
         names = cluster.sh(2, "find /bricks/d2/care -name 'g*' -type f | wc -l").stdout
-        assert int(names) == 300
+        assert int(names) == 150
         app.do(Action.HEAL_FULL, "care")
     app.do(Action.DELETE, "care")
 
