@@ -9,6 +9,7 @@ import subprocess
 import threading
 import time
 from collections.abc import Callable
+from contextlib import closing, suppress
 from pathlib import Path
 
 import paramiko
@@ -304,12 +305,9 @@ def _pump(transport: paramiko.Transport, number: int, there: socket.socket) -> N
     channel = _accepted(transport, number)
 
     def back() -> None:
-        try:
+        with suppress(OSError, EOFError), closing(channel):  # the client may be gone, also when it is closed
             while data := there.recv(65536):
                 channel.sendall(data)
-        except (OSError, EOFError):
-            pass
-        channel.close()
 
     threading.Thread(target=back, daemon=True).start()
     try:
