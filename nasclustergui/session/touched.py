@@ -1,4 +1,4 @@
-"""What plans about nodes touch. Pure."""
+"""What plans about nodes touch, and which subsystems a plan may have changed. Pure."""
 
 from __future__ import annotations
 

@@ -64,7 +64,8 @@ class Docker(Service):
             for program in OTHERS:
                 tree.hide(f"{place}/{program}")
         tree.write("/etc/containerd/config.toml", CONTAINERD)
-        # One processor for each daemon: an idle one needs a third less. It starts itself anew for each container.
+        # One processor for each daemon: an idle one needs a third less.
+        # Fewer collections of garbage: dockerd starts itself anew for each container, which takes a sixth less so.
         tree.write("/etc/default/docker", f'DOCKER_OPTS="{OPTIONS}"\nGOMAXPROCS=1\nGOGC=400\n')
         tree.enable("docker.service")
 

@@ -80,7 +80,7 @@ def _settings(spec: Spec, n: int) -> dict[str, str]:
         "ETCD_HEARTBEAT_INTERVAL": "200",  # ms; the most that the time for an election allows, at half the work
         "ETCD_BCRYPT_COST": "4",  # each login by password would take a member 60 ms
         "GOMAXPROCS": "1",  # an idle member needs a third less
-        "GOGC": "400",
+        "GOGC": "400",  # fewer collections of garbage
         "ETCD_LOGGER": "zap",
         "ETCD_LOG_LEVEL": "warn",
     }
