@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 import shlex
 from collections.abc import Callable
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from typing import Generic, TypeVar
 from weakref import WeakValueDictionary
 
@@ -80,6 +80,7 @@ class Command:
         stdin: what it reads; never a place for secrets in argv.
         secret: what it reads after that, a line of its own that is shown nowhere.
         recorded: its answer belongs into a recording of the cluster; not logs, which are large and kept on the nodes.
+        only_reads: it changes nothing and leaves nothing running, so it needs no session of its own.
     """
 
     argv: tuple[str, ...]
@@ -89,6 +90,7 @@ class Command:
     stdin: bytes = field(default=b"", repr=False)
     secret: Secret | None = field(default=None, repr=False)
     recorded: bool = True
+    only_reads: bool = field(default=False, compare=False)
 
     @property
     def has_secret(self) -> bool:
@@ -96,6 +98,10 @@ class Command:
 
     def __str__(self) -> str:
         return shlex.join(str(word) for word in self.argv)
+
+    def as_reading(self) -> Command:
+        """The same, from somebody who knows that it `only_reads`."""
+        return replace(self, only_reads=True)
 
     def line(self) -> str:
         """The command line to send: as `str()`, but with secrets in clear."""

@@ -29,9 +29,9 @@ LSBLK = Command(("lsblk", "--json", "--bytes", "-o", "PATH,TYPE,SIZE,FSTYPE,MOUN
 
 def read_disks(node: Node, rack: str, job: Job) -> tuple[Disk, ...]:
     """Its mounted file systems, and why some can't hold bricks; then its bare disks: a brick needs a directory."""
-    mounted = parse_filesystems(node.run(FINDMNT, job), node.name, rack)
+    mounted = parse_filesystems(node.run(FINDMNT.as_reading(), job), node.name, rack)
     try:
-        bare = parse_block_devices(node.run(LSBLK, job), node.name, rack)
+        bare = parse_block_devices(node.run(LSBLK.as_reading(), job), node.name, rack)
     except NasError:
         bare = ()  # lsblk may be missing or refused; bare disks can't take a brick anyway
     devices = {disk.device for disk in mounted}

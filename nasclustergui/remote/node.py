@@ -32,4 +32,4 @@ def run(node: Node, command: Command, job: Job | None = None) -> Result:
 
 
 def ask(node: Node, query: Query[T], job: Job | None = None) -> T:
-    return query.parse(node.run(query.command, job))
+    return query.parse(node.run(query.command.as_reading(), job))

@@ -104,21 +104,21 @@ class Slots:
 
     def acquire(self, watch: Watch) -> None:
         """Take a slot. Raises Cancelled or TimeUp, then without one."""
-        if self._take(watch.bell):
-            return
         try:
-            watch.until(lambda: self._take(watch.bell))
+            watch.until(lambda: self.take(watch.bell))
         finally:
             with self._lock:
                 self._waiting.discard(watch.bell)
 
-    def _take(self, bell: Bell) -> bool:
+    def take(self, bell: Bell | None = None) -> bool:
+        """Take a slot if one is free; else `bell` rings when one may be."""
         with self._lock:
             if self._limit < self._most and time.monotonic() >= self._grow_at:
                 self._limit += 1
                 self._grow_at = time.monotonic() + self.REGROW
             if self._used >= self._limit:
-                self._waiting.add(bell)
+                if bell is not None:
+                    self._waiting.add(bell)
                 return False
             self._used += 1
             return True

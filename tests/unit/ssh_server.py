@@ -17,9 +17,11 @@ import paramiko
 from nasclustergui.core.command import Secret
 from nasclustergui.core.profile import NodeProfile, Profile, SshDefaults
 from nasclustergui.remote.sampler import COMMAND
+from nasclustergui.remote.ssh.standing import SHELL
 
 HOST_KEYS = {"one": paramiko.ECDSAKey.generate(), "other": paramiko.ECDSAKey.generate()}
 WAIT = 20.0
+TURN = re.compile(rb"\(exec (.*)\) </dev/null; echo (\S+)\$\?; echo \2 >&2\n", re.DOTALL)
 
 
 def wait_for(true: Callable[[], object]) -> None:
@@ -200,6 +202,8 @@ class _Rules(paramiko.ServerInterface):
                 self.sshd.sessions -= 1
 
     def _run(self, channel: paramiko.Channel, number: int, argv: tuple[str, ...]) -> int | None:
+        if shlex.join(argv) == SHELL:
+            return self._shell(channel, number)
         if argv[0] == "sudo":
             return self._sudo(channel, number, argv)
         self.sshd.ran.append(argv)
@@ -233,6 +237,20 @@ class _Rules(paramiko.ServerInterface):
             return None
         elif word == "cut":
             self.sshd.cut()
+        return 0
+
+    def _shell(self, channel: paramiko.Channel, number: int) -> int | None:
+        """The standing one."""
+        said = b""
+        while data := channel.recv(65536):
+            said += data
+            if turn := TURN.fullmatch(said):
+                said = b""
+                status = self._run(channel, number, tuple(shlex.split(turn[1].decode("utf-8", "surrogateescape"))))
+                if status is None:
+                    return None
+                channel.sendall(b"%s%d\n" % (turn[2], status))
+                channel.sendall_stderr(turn[2] + b"\n")
         return 0
 
     def _sudo(self, channel: paramiko.Channel, number: int, argv: tuple[str, ...]) -> int | None:

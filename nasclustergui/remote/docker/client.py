@@ -163,7 +163,7 @@ class DockerNode:
     def _dial(self, call: Watch) -> None:
         """sshd doesn't say why it can't open the socket: see whether root can, there. Asks for sudo's password."""
         begun, name = time.monotonic(), self.node.name
-        result = self.node.run(DIAL, call.job)
+        result = self.node.run(DIAL.as_reading(), call.job)
         call.extend(time.monotonic() - begun)
         if not result.status:
             self._dial_until = time.monotonic() + DIALLING

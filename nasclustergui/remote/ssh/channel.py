@@ -57,10 +57,10 @@ def open_channel(
     return channel
 
 
-def wrapped(line: str, reads: bool = True) -> str:
+def wrapped(line: str, reads: bool = True) -> bytes:
     """The command line to send for a command line to run. `reads`: it gets input, else it finds none at once."""
     wrapper = _WRAPPER if reads else f"{_WRAPPER} </dev/null"
-    return f"exec sh -c {shlex.quote(wrapper)} sh {line}"
+    return f"exec sh -c {shlex.quote(wrapper)} sh {line}".encode("utf-8", "surrogateescape")
 
 
 class Conversation:
@@ -75,9 +75,7 @@ class Conversation:
         self._channel, self._prompt = channel, prompt
         self._stdin = memoryview(stdin)
         self._out, self._err = bytearray(), bytearray()
-        # Without input nothing is sent after the command line, not even the end of the input: a command that
-        # ended meanwhile has closed the channel, and sshd drops the whole connection over a late end of input.
-        self._reads = bool(stdin) or prompt is not None
+        self._reads = bool(stdin) or prompt is not None  # else nothing is sent after the command line
         self._eof_sent = not self._reads
         self._answered = prompt is None
         self.started = False
@@ -87,15 +85,14 @@ class Conversation:
     def run(self, line: str, watch: Watch) -> Result:
         """Run a command line. Raises SSHException, Cancelled, TimeUp or AskedTwice."""
         watch.check()
-        text = wrapped(line, self._reads).encode("utf-8", "surrogateescape")
-        self._channel.request("exec", want_reply=True, text=text)
+        self._channel.request("exec", want_reply=True, text=wrapped(line, self._reads))
         self.started = True
         try:
             watch.until(self._step)
         except (Cancelled, TimeUp):
             self._wait_for_pid(watch.bell)
             raise
-        return Result(self._status(), _text(self._out), _text(self._err))
+        return Result(self._status(), as_text(self._out), as_text(self._err))
 
     def _wait_for_pid(self, bell: Bell) -> None:
         """A command that is given up as soon as it began has yet to say its number; without it, it would go on."""
@@ -133,18 +130,20 @@ class Conversation:
         self._stdin = memoryview(self._prompt.answer() + bytes(self._stdin))
 
     def _feed(self) -> None:
-        """Send as much input as the other side takes now; its window's opening rings the bell."""
-        if not self._answered or self._eof_sent:
-            return
+        if self._answered and not self._eof_sent and self._send():
+            self._eof_sent = True
+            self._channel.shutdown_write()
+
+    def _send(self) -> bool:
+        """Send as much input as the other side takes now; its window's opening rings the bell. True: that was all."""
         while self._stdin:
             if not self._channel.send_ready():
-                return
+                return False
             sent = self._channel.send(bytes(self._stdin[:CHUNK]))
             if sent == 0:  # the command doesn't read any more
                 break
             self._stdin = self._stdin[sent:]
-        self._eof_sent = True
-        self._channel.shutdown_write()
+        return True
 
     def _status(self) -> int:
         """The exit status, 128 + N after signal N as in a shell, 255 if the server told none."""
@@ -197,5 +196,5 @@ def maker(talk: Talk) -> Callable[[SshChannel, bytes, Prompt | None], Conversati
     return lambda channel, _stdin, prompt: Stream(channel, prompt, talk)
 
 
-def _text(data: bytearray) -> str:
+def as_text(data: bytes | bytearray) -> str:
     return data.decode("utf-8", "surrogateescape")

@@ -1,4 +1,4 @@
-"""A node reached over SSH: one connection, shared by all threads, a session of its own for every command."""
+"""A node reached over SSH: one connection, shared by all threads, with a few sessions for commands."""
 
 from __future__ import annotations
 
@@ -92,6 +92,8 @@ class SshNode:
         transport = self._transport(watch)
 
         def execute(line: str, stdin: bytes, prompt: Prompt | None) -> Result:
+            if command.only_reads and not (stdin or prompt or make):
+                return sessions.read(transport, line, watch)
             return sessions.run(transport, line, stdin, prompt, watch, make)
 
         if command.root and transport.user != "root":

@@ -1,8 +1,9 @@
-"""Sessions of one node's connection: a few at a time, one per command, ended there when nobody waits any more."""
+"""Sessions of one node's connection: a few at a time, ended there when nobody waits any more."""
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, suppress
 from typing import TYPE_CHECKING
 
 from nasclustergui.core.command import Result
@@ -13,11 +14,12 @@ from nasclustergui.remote.waiting import Slots, TimeUp, Watch
 
 if TYPE_CHECKING:
     from nasclustergui.remote.ssh.channel import Conversation
+    from nasclustergui.remote.ssh.standing import StandingShell
     from nasclustergui.remote.ssh.transport import SshChannel, SshTransport
 
     Make = Callable[[SshChannel, bytes, Prompt | None], Conversation]
 
-MAX_SESSIONS = 8  # sshd's MaxSessions is 10: one more is the sampler's, one ends what was cancelled
+MAX_SESSIONS = 7  # sshd's MaxSessions is 10: the others are for the standing shell, the sampler, and to end a command
 
 # (the command line, its process number there)
 Ending = Callable[[str, "SshChannel", int | None], None]
@@ -29,6 +31,9 @@ class Sessions:
     def __init__(self, node: str, end: Ending, limit: int = MAX_SESSIONS) -> None:
         self._node, self._end = node, end
         self._slots = Slots(limit)
+        self._shell: StandingShell | None = None
+        self._shell_turn = Slots(1)
+        self._no_shell_on: SshTransport | None = None  # its server has no session to spare, or runs no such shell
 
     def run(
         self,
@@ -40,12 +45,10 @@ class Sessions:
         make: Make | None = None,
     ) -> Result:
         """`make`: the conversation, if not the usual one. Raises Unreachable, Cancelled, TimeUp, AskedTwice."""
-        import paramiko  # loaded by now
-
         from nasclustergui.remote.ssh.channel import Conversation
 
-        talk = None
-        try:
+        talk: Conversation | None = None
+        with self._told(transport, lambda: talk is not None and talk.started):
             channel = self._open(transport, watch)
             try:
                 talk = (make or Conversation)(channel, stdin, prompt)
@@ -54,20 +57,65 @@ class Sessions:
                 self._slots.release()
                 if not channel.ended():
                     self._end(line, channel, None if talk is None else talk.pid)
+
+    def read(self, transport: SshTransport, line: str, watch: Watch) -> Result:
+        """As `run`, for a command that only reads: in the standing shell, unless that is busy."""
+        if transport is not self._no_shell_on and self._shell_turn.take():
+            try:
+                if (shell := self._standing(transport, watch)) is not None:
+                    with self._told(transport, lambda: shell.started), self._given_up(shell, line):
+                        return shell.run(line, watch)
+            finally:
+                self._shell_turn.release()
+        return self.run(transport, line, b"", None, watch)
+
+    def _standing(self, transport: SshTransport, watch: Watch) -> StandingShell | None:
+        """The shell of that connection, started if need be; None where there can be none."""
+        from nasclustergui.remote.ssh.channel import ChannelRefused, open_channel
+        from nasclustergui.remote.ssh.standing import StandingShell
+
+        shell = self._shell
+        if shell is not None and shell.channel.transport is transport and not shell.channel.ended():
+            return shell
+        with self._told(transport, bool), suppress(ChannelRefused):
+            self._shell = shell = StandingShell(open_channel(transport, "session", (), watch))
+            with self._given_up(shell, ""):
+                if shell.begin(watch):
+                    return shell
+        self._shell, self._no_shell_on = None, transport
+        return None
+
+    @contextmanager
+    def _given_up(self, shell: StandingShell, line: str) -> Iterator[None]:
+        """The shell ends with a command that nobody waits for: they are one process group."""
+        try:
+            yield
+        except BaseException:
+            self._shell = None
+            self._end(line, shell.channel, shell.pid)
+            raise
+
+    @contextmanager
+    def _told(self, transport: SshTransport, sent: Callable[[], bool]) -> Iterator[None]:
+        """What goes wrong in here says whether the command was sent."""
+        import paramiko  # loaded by now
+
+        try:
+            yield
         except TimeUp as late:
-            late.sent = talk is not None and talk.started
+            late.sent = sent()
             raise
         except (paramiko.SSHException, EOFError, OSError) as error:
-            raise broken(self._node, transport, error, started=talk is not None and talk.started) from error
+            raise broken(self._node, transport, error, started=sent()) from error
 
     def _open(self, transport: SshTransport, watch: Watch) -> SshChannel:
         """A session and a slot for it. If the server allows fewer than we thought, wait for one of ours to end."""
-        from nasclustergui.remote.ssh.channel import ChannelRefused, open_channel
+        from nasclustergui.remote.ssh.channel import ChannelRefused
 
         while True:
             self._slots.acquire(watch)
             try:
-                return open_channel(transport, "session", (), watch)
+                return self._session(transport, watch)
             except ChannelRefused as error:
                 others = self._slots.shrink()
                 self._slots.release()
@@ -78,6 +126,22 @@ class Sessions:
             except BaseException:
                 self._slots.release()
                 raise
+
+    def _session(self, transport: SshTransport, watch: Watch) -> SshChannel:
+        """Where the server refuses one, the standing shell gives up its own for good. Raises as `open_channel`."""
+        from nasclustergui.remote.ssh.channel import ChannelRefused, open_channel
+
+        with suppress(ChannelRefused):
+            return open_channel(transport, "session", (), watch)
+        self._no_shell_on = transport
+        self._shell_turn.acquire(watch)
+        try:
+            shell, self._shell = self._shell, None
+            if shell is not None:
+                shell.leave(watch)
+        finally:
+            self._shell_turn.release()
+        return open_channel(transport, "session", (), watch)
 
 
 def open_session(node: str, transport: SshTransport, watch: Watch, window: int = 0) -> SshChannel:

@@ -17,6 +17,8 @@ from typing import Any
 import paramiko
 from paramiko.auth_handler import AuthHandler
 from paramiko.common import (
+    MSG_CHANNEL_CLOSE,
+    MSG_CHANNEL_FAILURE,
     MSG_CHANNEL_REQUEST,
     MSG_CHANNEL_WINDOW_ADJUST,
     cMSG_CHANNEL_OPEN,
@@ -139,6 +141,7 @@ class SshChannel(paramiko.Channel):
 
     def _set_remote_channel(self, number: int, window: int, packet: int) -> None:
         super()._set_remote_channel(number, window, packet)  # type: ignore[misc]
+        self.transport.open_there.add(number)
         self._opened = True
         self._bell.set()
         if self._abandoned:
@@ -229,6 +232,7 @@ class SshTransport(paramiko.Transport):
         user: who is logged in.
         ended_because: a sentence, when we ended it ourselves.
         goodbye: what the server said when it ended it, "" if it just went away.
+        open_there: the server's numbers of the channels that we haven't closed.
     """
 
     packetizer: _Packetizer  # paramiko's private parts, which its stubs lack
@@ -265,6 +269,7 @@ class SshTransport(paramiko.Transport):
         self.user = ""
         self.ended_because = ""
         self.goodbye = ""
+        self.open_there: set[int] = set()
         self.on_end: Callable[[SshTransport], None] | None = None
 
     @property
@@ -325,6 +330,20 @@ class SshTransport(paramiko.Transport):
     def post(self, message: Message) -> None:
         """Send a packet. Blocks while keys are exchanged or the network takes nothing."""
         self._send_user_message(message)
+
+    def _send_message(self, data: Message) -> None:
+        """Nothing follows a channel's close: sshd drops the whole connection over it.
+
+        Paramiko looks whether a channel is open before it waits for its turn to send; here it has that turn.
+        """
+        packet = data.asbytes()
+        if MSG_CHANNEL_WINDOW_ADJUST <= packet[0] <= MSG_CHANNEL_FAILURE:  # RFC 4254, 9: those of an open channel
+            number = int.from_bytes(packet[1:5], "big")
+            if number not in self.open_there:
+                return
+            if packet[0] == MSG_CHANNEL_CLOSE:
+                self.open_there.discard(number)
+        super()._send_message(data)  # type: ignore[misc]
 
     def ping(self) -> None:
         """Ask for a sign of life; any answer, also a refusal, moves `heard_at`. May block."""

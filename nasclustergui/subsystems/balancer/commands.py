@@ -57,7 +57,7 @@ def tell(*lines: str) -> Command:
 def read(known: str = "") -> Command:
     """Everything in one go. `known`: the stamp of the last reading: what is the same since then isn't sent again."""
     script = resource_text("balancer", "talk.pl") + resource_text("balancer", "read.pl")
-    return Command(("perl", "-e", script, known), timeout=6.0, recorded=False)
+    return Command(("perl", "-e", script, known), timeout=6.0, recorded=False, only_reads=True)
 
 
 @dataclass(frozen=True)

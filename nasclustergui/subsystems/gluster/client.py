@@ -77,7 +77,7 @@ class GlusterClient:
         errors: dict[str, NasError] = {}
         for name in self.candidates(first):
             try:
-                found = self._patiently(name, command, parse, job, READ_TRIES)
+                found = self._patiently(name, command.as_reading(), parse, job, READ_TRIES)
             except (NodeError, ServiceDown) as error:
                 job.check()
                 if command.lock and timed_out(error):
@@ -92,7 +92,7 @@ class GlusterClient:
     def ask_node(self, name: str, command: Command, parse: Callable[[Answer], T], job: Job) -> T:
         """The answer of this very node. Raises as `ask` does."""
         try:
-            return self._patiently(name, command, parse, job, READ_TRIES)
+            return self._patiently(name, command.as_reading(), parse, job, READ_TRIES)
         except (NodeError, ServiceDown) as error:
             self._blame(name, error)
             raise

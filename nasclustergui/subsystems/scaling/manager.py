@@ -97,7 +97,7 @@ class ScalingManager(Manager[ScalingState]):
         return Trial(found[0][0], found[-1][0], back_test(policy, found, tasks))
 
     def _look(self, name: str, job: Job) -> Engine:
-        return parse_look(name, self._cluster.nodes[name].run(LOOK, job))
+        return parse_look(name, self._cluster.nodes[name].run(LOOK.as_reading(), job))
 
     def readers(self) -> Mapping[type, Reader]:
         def anew(job: Job) -> ScalingState:

@@ -52,7 +52,7 @@ class Pool:
 
     def on_node(self, node: str, command: Command, job: Job) -> Result:
         """Run a command that only reads on this very node, whatever its exit status. Raises a NodeError, Cancelled."""
-        return self.nodes[node].run(command, job)
+        return self.nodes[node].run(command.as_reading(), job)
 
     def told_by(self, node: str, command: Command, parse: Callable[[Answer], T], job: Job) -> T:
         """As `on_node`, parsed. Raises what `parse` raises, too."""
