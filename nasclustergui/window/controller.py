@@ -136,7 +136,8 @@ class Controller(QObject):
         self.session.expire(after)
         for poller in self.pollers.values():
             poller.poke()
-        if after is None or any(step.node for step in after.steps):
+        # What runs under a service's lock is that service's own command: it formats and mounts nothing.
+        if after is None or any(step.node and not step.command.lock for step in after.steps):
             self.disk_poller.poke()
 
     @property

@@ -212,6 +212,20 @@ def test_a_plan_runs_as_a_job_with_its_author(qtbot: QtBot, controller: Controll
     assert "expire" in session.asked
 
 
+@pytest.mark.parametrize(
+    ("node", "lock", "anew"), [("node1", "", True), ("node1", "gluster", False), ("", "", False)], ids=str
+)
+def test_disks_are_read_anew_after_a_plan_that_may_have_changed_them(
+    qtbot: QtBot, controller: Controller, monkeypatch: pytest.MonkeyPatch, node: str, lock: str, anew: bool
+) -> None:
+    poked: list[bool] = []
+    monkeypatch.setattr(controller.disk_poller, "poke", lambda: poked.append(True))
+    controller._joined.stop()
+    with qtbot.waitSignal(controller.plan_ended, timeout=5000):
+        controller.run_plan(replace(PLAN, steps=(Step("Do", node, Command(("true",), lock=lock), "gluster"),)), "")
+    assert bool(poked) is anew
+
+
 def test_a_refused_plan_is_an_event_and_an_error(qtbot: QtBot, controller: Controller, session: FakeSession) -> None:
     session.refuses = ServiceDown("glusterd does not run")
     with qtbot.waitSignal(controller.plan_ended, timeout=5000) as ended:
