@@ -6,6 +6,8 @@ export GOMAXPROCS=1
 
 now() { date -u +%Y-%m-%dT%H:%M:%SZ; }
 put() { etcdctl put --lease="$lease" "$prefix/$1" "$2" > /dev/null; }
+# To shake hands with one member costs a third of what it does with all.
+beat() { (ETCDCTL_ENDPOINTS=$NEAREST ETCDCTL_DIAL_TIMEOUT=1s ETCDCTL_COMMAND_TIMEOUT=1s put "$@") 2> /dev/null || put "$@"; }
 
 register() {
     lease=$(etcdctl lease grant 15 | sed -n 's/^lease \([0-9a-f]*\) granted.*/\1/p')
@@ -27,7 +29,7 @@ trap 'kill $keeper 2> /dev/null; exit 0' TERM
 while :; do
     until register; do sleep 1; done
     # A lease that ran out (the machine was frozen, etcd was away) ends the keeper or fails the heartbeat.
-    while sleep 10 && kill -0 "$keeper" 2> /dev/null && put last_heartbeat "$(now)"; do :; done
+    while sleep 10 && kill -0 "$keeper" 2> /dev/null && beat last_heartbeat "$(now)"; do :; done
     kill "$keeper" 2> /dev/null
     wait "$keeper" 2> /dev/null
 done

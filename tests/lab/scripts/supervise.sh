@@ -5,6 +5,8 @@
 # start time; LAB_CUT, command that pulls the node's cable.
 netns=$1; shift
 for procs in $LAB_SUP_GROUPS; do echo 0 > "$procs"; done
+# Timers may come 4 ms late. Go's runtime naps for 20 µs fifty times after each wake, and a virtual machine pays for each.
+{ echo 4000000 > /proc/$$/timerslack_ns; } 2> /dev/null
 read -r stat < /proc/$$/stat
 # Field 22 of stat is the start time; after the name, which ends with the last bracket, it is the 20th.
 start=$(set -- ${stat##*) }; echo "${20}")

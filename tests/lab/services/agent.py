@@ -48,6 +48,7 @@ class Agent(Service):
             "ETCDCTL_CACERT": f"{etcd.PKI}/ca.crt",
             "ETCDCTL_CERT": f"{etcd.PKI}/node.crt",
             "ETCDCTL_KEY": f"{etcd.PKI}/node.key",
+            "NEAREST": etcd.endpoints(spec)[(n - 1) % len(spec.etcd_numbers)],
             "NODE_NAME": node_name(n),
             "NODE_IP": node_address(n),
             "NODE_ROLE": "manager" if member else "worker",

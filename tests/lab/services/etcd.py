@@ -13,6 +13,8 @@ from tests.lab.tree import Tree
 
 DATA = "/var/lib/etcd"
 PKI = "/etc/etcd/pki"
+# Refused, it makes its two log files sparse; else it would fill 128 MiB of the node's memory with zeros at each start.
+NO_RESERVE = "[Service]\nSystemCallFilter=~fallocate:EOPNOTSUPP\n"
 CONFIGURATION = {
     "smb/workgroup": "WORKGROUP",
     "smb/netbios_name": "NASLAB",
@@ -40,6 +42,7 @@ class Etcd(Service):
         lay_certificates(context, tree, owner)
         settings = _settings(context.spec, context.n)
         tree.write("/etc/default/etcd", "".join(f"{key}={value}\n" for key, value in settings.items()))
+        tree.write("/usr/lib/systemd/system/etcd.service.d/lab.conf", NO_RESERVE)
         tree.enable("etcd.service")
 
     def healthy(self, spec: Spec) -> bool:
