@@ -108,9 +108,8 @@ class App:
 
     def tidy(self) -> None:
         """As after its start: no dialog, no message, every page at its beginning."""
-        for dialog in self.qt.topLevelWidgets():
-            if isinstance(dialog, QDialog) and dialog.isVisible():
-                dialog.reject()
+        for dialog in self.dialogs():
+            dialog.reject()
         for toast in tuple(self.frame.toasts.shown):
             toast.close_toast()
         self.space.dock.hide()
@@ -120,11 +119,11 @@ class App:
 
     def read_anew(self) -> None:
         """Wait until nothing that it knows of volumes and etcd is older than this call."""
-        pollers = [self.controller.pollers[name] for name in ("gluster", "etcd") if name in self.controller.pollers]
-        self.session.expire()
-        for poller in pollers:
+        pollers = {name: poller for name, poller in self.controller.pollers.items() if name in ("gluster", "etcd")}
+        for name, poller in pollers.items():
+            self.session.managers()[name].expire()
             poller.poke()
-        self.wait(lambda: not any(poller.job for poller in pollers), "a new reading")
+        self.wait(lambda: not any(poller.job for poller in pollers.values()), "a new reading")
         self.wait_open()
 
     # ---- waiting
@@ -145,8 +144,7 @@ class App:
         errors = {name: str(error) for name, error in state.errors.items()}
         links = {n.name: (str(n.link), n.error) for n in state.nodes.nodes}
         status = state.of(GLUSTER).status_error if state.of(GLUSTER) else ""
-        dialogs = [one for one in self.qt.topLevelWidgets() if isinstance(one, QDialog) and one.isVisible()]
-        said = [[text.text() for text in one.findChildren(QLabel)[:3]] for one in dialogs]
+        said = [[text.text() for text in one.findChildren(QLabel)[:3]] for one in self.dialogs()]
         return f"verdict {self.controller.verdict.title!r}, {links}, {volumes}, {jobs}, {errors}, {status!r}, {said}"
 
     def wait_open(self) -> None:
@@ -327,6 +325,10 @@ class App:
         return job
 
     # ---- eyes
+
+    def dialogs(self) -> list[QDialog]:
+        """Those that are open."""
+        return [one for one in self.qt.topLevelWidgets() if isinstance(one, QDialog) and one.isVisible()]
 
     def shot(self, folder: Path, name: str, widget: QWidget | None = None) -> Path:
         """A picture of the window (or of a dialog) as it is now."""

@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import time
 from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
@@ -21,6 +22,7 @@ from tests.lab.spec import Spec
 
 START_THREADS = 8
 LOCKED, LOCK_TRIES = "Another transaction is in progress", 20
+ONE_OF_GLUSTER = re.compile(r"gluster .*|sh -c gluster [^;&|\n]*", re.DOTALL)  # of several, some may have run
 
 
 @dataclass(frozen=True)
@@ -143,9 +145,10 @@ class Lab:
 
         While somebody else holds gluster's lock, a reading of the app perhaps, it is tried again, as a person would.
         """
+        alone = ONE_OF_GLUSTER.fullmatch(" ".join(argv))
         for _busy in range(LOCK_TRIES):
             done = inside.in_node(self.spec, n, *argv, check=False, text=text, timeout=timeout)
-            if argv[0] != "gluster" or not done.returncode or LOCKED not in done.stdout + done.stderr:
+            if not (alone and done.returncode and LOCKED in done.stdout + done.stderr):
                 break
             time.sleep(0.5)
         if check and done.returncode:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import Any
 
-from PySide6.QtWidgets import QComboBox, QDialog, QLineEdit, QSpinBox
+from PySide6.QtWidgets import QComboBox, QLineEdit, QSpinBox
 
 from nasclustergui.core.job import Job, JobState
 from nasclustergui.subsystems.docker.model import DockerState, Member, Service
@@ -135,10 +135,6 @@ class SwarmApp(App):
         self.wait(lambda: is_over(job), f"the end of {job.title}", seconds)
         assert job.state is JobState.FAILED, f"{job.title}: {job.state}"
         return f"{job.error} {getattr(job.error, 'hint', '')}"
-
-    def dialogs(self) -> list[QDialog]:
-        """What stands above the window."""
-        return [dialog for dialog in self.frame.findChildren(QDialog) if dialog.isVisible()]
 
 
 def page_of(lab: Lab, n: int, port: int = 8081) -> str:

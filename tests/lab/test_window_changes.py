@@ -20,6 +20,7 @@ from nasclustergui.ui.jobs import is_over
 from tests.lab.app import App, pause
 from tests.lab.cluster import Lab
 from tests.lab.etcd_login import EtcdPassword, by_certificate, cli, client_of
+from tests.lab.kept import Lend
 from tests.lab.services.etcd import etcdctl
 
 pytestmark = pytest.mark.lab
@@ -34,8 +35,8 @@ def flat(view: DiffView) -> str:
 
 
 @pytest.fixture
-def app(cluster: Lab) -> Iterator[App]:
-    with App.on(cluster, credentials=EtcdPassword(cluster)) as window:
+def app(cluster: Lab, lend: Lend) -> Iterator[App]:
+    with lend(lambda: App.on(cluster, credentials=EtcdPassword(cluster))) as window:
         yield window
 
 

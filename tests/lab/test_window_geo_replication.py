@@ -22,6 +22,7 @@ from tests.lab.procs import wait_until
 
 pytestmark = pytest.mark.lab
 LAB = dict(nodes=3, disks=1, disk_mb=300, etcd=False, peer=False, georep=True)
+ONE_WINDOW = True
 GLUSTER = "gluster --mode=script"
 RARELY = 20  # seconds; for each answer gluster starts a dozen Pythons, which keep the nodes from working
 SESSION = f"{GLUSTER} volume geo-replication data node3::copy"

@@ -28,6 +28,7 @@ from nasclustergui.subsystems.etcd.subsystem import ETCD
 from nasclustergui.ui import theme
 from tests.lab.app import App, pause
 from tests.lab.cluster import Lab
+from tests.lab.kept import Lend
 from tests.lab.netns import on_hub
 from tests.lab.services.etcd import etcdctl
 
@@ -60,14 +61,9 @@ def root(cluster: Lab) -> Iterator[EtcdClient]:
 
 
 @pytest.fixture
-def app(cluster: Lab) -> Iterator[App]:
-    with on_hub(cluster.name):
-        window = App(cluster.profile_path, Admin(cluster))
-        try:
-            window.wait(lambda: window.controller.state.of(ETCD) is not None, "etcd to be read")
-            yield window
-        finally:
-            window.close()
+def app(cluster: Lab, lend: Lend) -> Iterator[App]:
+    with lend(lambda: App.on(cluster, credentials=Admin(cluster))) as window:
+        yield window
 
 
 @pytest.fixture
@@ -76,6 +72,7 @@ def keys(app: App) -> KeysSection:
     app.page("config")
     section = app.space.services["etcd"].section("keys")
     assert isinstance(section, KeysSection)
+    section.keeper.drafts.clear()  # of the test before
     app.wait(lambda: row(section, "/cluster/nodes/") is not None, "the first rows")
     app.wait(lambda: section.live.word == "Live", "the watch")
     return section

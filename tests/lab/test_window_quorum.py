@@ -16,6 +16,7 @@ from tests.lab.files import POINT
 
 pytestmark = pytest.mark.lab
 LAB = dict(nodes=4, disks=3, disk_mb=300, etcd=False)
+ONE_WINDOW = True
 
 GLUSTER = "gluster --mode=script"
 VOLUMES = {
@@ -38,8 +39,7 @@ def panel(app: App, volume: str) -> QuorumSection:
     app.page("gluster")
     app.wait_volume(volume, lambda v: all(b.online is not None for b in v.bricks), "its bricks")
     app.space.services["gluster"].run_action(f"gluster.quorum:{volume}")
-    section = app.space.services["gluster"].findChild(QuorumSection)
-    assert section is not None
+    (section,) = (each for each in app.space.services["gluster"].findChildren(QuorumSection) if each.isVisible())
     app.wait(lambda: section.outlook is not None and section.outlook.volume == volume, f"the panel of {volume}", 10)
     return section
 

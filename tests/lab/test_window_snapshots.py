@@ -28,6 +28,7 @@ from tests.lab.files import POINT, Mount
 
 pytestmark = pytest.mark.lab
 LAB = dict(nodes=3, disks=2, disk_mb=300, snap=True, etcd=False)
+ONE_WINDOW = True
 GLUSTER = "gluster --mode=script"
 
 
