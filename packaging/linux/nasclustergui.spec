@@ -1,4 +1,5 @@
 # What PyInstaller puts together: the program, its Python and its libraries in one folder, which needs no Python.
+import gc
 import re
 from importlib.metadata import distributions
 from pathlib import Path
@@ -6,6 +7,7 @@ from pathlib import Path
 from PyInstaller.utils.hooks import collect_submodules, copy_metadata
 
 ROOT = Path(SPECPATH).parents[1]
+gc.set_threshold(100_000)  # the graph of modules only grows: looking for garbage in it takes much of the time
 
 # Of the system's own libraries only those come along that a desktop may lack or has in another version. The others
 # belong to its graphics driver, its fonts or its C++ runtime: a second copy of those would clash with them.

@@ -49,10 +49,16 @@ def _seen(window: QWidget) -> Iterator[QWidget]:
             yield widget
 
 
-def unnamed(root: QWidget) -> list[str]:
+def every(window: QWidget) -> list[str]:
+    """Of all three kinds; to find the widgets takes longer than to judge them."""
+    widgets = list(_seen(window))
+    return [*unnamed(window, widgets), *cut(window, widgets), *untranslated(window, widgets)]
+
+
+def unnamed(root: QWidget, widgets: Iterable[QWidget] = ()) -> list[str]:
     """Widgets that take the keyboard and have no name, and buttons that don't take it."""
     found = []
-    for widget in _seen(root):
+    for widget in widgets or _seen(root):
         by_keyboard = bool(widget.focusPolicy() & Qt.FocusPolicy.TabFocus)
         if isinstance(widget, QAbstractButton) and not by_keyboard and not isinstance(widget, QRadioButton):  # arrows
             found.append(f"{_place(widget)} {widget.text() or widget.accessibleName()!r} is not reached by keyboard")
@@ -64,20 +70,20 @@ def unnamed(root: QWidget) -> list[str]:
     return found
 
 
-def cut(root: QWidget) -> list[str]:
+def cut(root: QWidget, widgets: Iterable[QWidget] = ()) -> list[str]:
     """Texts that have less room than they need."""
     found = []
-    for widget in _seen(root):
+    for widget in widgets or _seen(root):
         text = _cut(widget)
         if text:
             found.append(f"{_place(widget)}: {text!r}")
     return found
 
 
-def untranslated(window: QWidget) -> list[str]:
+def untranslated(window: QWidget, widgets: Iterable[QWidget] = ()) -> list[str]:
     """Texts that no translator gets to see. Translated ones carry the `MARK`."""
     found = []
-    for widget in _seen(window):
+    for widget in widgets or _seen(window):
         if isinstance(widget, CopyLine) or isinstance(widget.parentWidget(), CopyLine):  # commands
             continue
         texts = (*_texts(widget), widget.accessibleName(), widget.toolTip())

@@ -84,7 +84,7 @@ def test_every_page(monkeypatch: pytest.MonkeyPatch, tmp_path: Path, language: s
             found.update(dict.fromkeys(flaws.untranslated(window), way))
             return
         _picture(window, f"{language}-{look}-{way}")
-        for flaw in (*flaws.unnamed(window), *flaws.cut(window), *flaws.untranslated(window)):
+        for flaw in flaws.every(window):
             found.setdefault(flaw, way)
 
     def failed(_kind: object, error: BaseException, _trace: object) -> None:

@@ -7,6 +7,7 @@ from typing import Any
 import pytest
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
+from hypothesis.internal.conjecture import providers
 from PySide6.QtCore import QItemSelectionModel, QModelIndex, QPersistentModelIndex
 from PySide6.QtTest import QAbstractItemModelTester
 
@@ -16,6 +17,12 @@ from nasclustergui.ui.tree_model import TreeModel
 
 def row(key: str, text: str = "", state: str = "ok", *children: Row, **more: Any) -> Row:
     return Row(key, (Cell(key, "name"), Cell(state, "state", state=state), Cell(text, "num")), children, **more)
+
+
+@pytest.fixture
+def _no_constants(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Hypothesis would parse the whole program for its numbers and texts; nothing here is drawn from them."""
+    monkeypatch.setattr(providers, "_get_local_constants", providers.Constants)
 
 
 def model(**more: Any) -> TreeModel:
@@ -195,6 +202,7 @@ STEPS = st.lists(
 )
 
 
+@pytest.mark.usefixtures("_no_constants")
 @settings(derandomize=True, max_examples=60, deadline=None, suppress_health_check=[HealthCheck.function_scoped_fixture])
 @given(steps=STEPS)
 def test_any_sequence_of_polls_filters_and_sorts_keeps_the_model_sound(qtbot: Any, steps: list[Any]) -> None:

@@ -16,6 +16,7 @@ from nasclustergui.window.frame import Frame
 DATA = re.compile(r"\S*\d\S*")  # one of several: node1, 10.0.0.1
 MOST = 12  # rows of a table that are tried
 W = TypeVar("W", bound=QWidget)
+_DIRECT = Qt.FindChildOption.FindDirectChildrenOnly
 
 
 class Walk:
@@ -162,13 +163,14 @@ def _leads_on(button: QAbstractButton) -> bool:
 
 def seen(window: QWidget, kind: type[W]) -> Iterator[W]:
     """Widgets of that kind in sight, the window itself too; none of a window that has closed itself."""
-    if not isValid(window):
-        return
-    if isinstance(window, kind):
-        yield window
-    for child in window.children():  # not `findChildren`: most of what it goes through is on other pages
-        if isinstance(child, QWidget) and isValid(child) and child.isVisible() and not child.isWindow():
-            yield from seen(child, kind)
+    left = [window]
+    while left:
+        if not isValid(widget := left.pop()):
+            continue
+        if isinstance(widget, kind):
+            yield widget
+        inner = widget.findChildren(QWidget, options=_DIRECT)  # most of all the others are on other pages
+        left += [child for child in reversed(inner) if child.isVisible() and not child.isWindow()]
 
 
 def _rows(tree: Tree) -> list[str]:
