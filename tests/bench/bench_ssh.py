@@ -1,4 +1,4 @@
-"""SSH: CPU of sampling against OpenSSH's ControlMaster, waking of cancelled calls, four nodes from a cold start."""
+"""SSH: CPU of sampling against OpenSSH's ControlMaster, a reading, waking of cancelled calls, a cold start."""
 
 from __future__ import annotations
 
@@ -9,8 +9,11 @@ import subprocess
 import sys
 import threading
 import time
+import timeit
 from collections.abc import Callable, Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, closing, contextmanager
+from functools import partial
+from statistics import median
 
 import psutil
 
@@ -28,12 +31,14 @@ NODES = 8
 ROUNDS = 20
 FILES = "cat /proc/uptime /proc/loadavg /proc/stat /proc/meminfo /proc/net/dev /proc/diskstats"
 CANCELS = 20
+READINGS = 200
 
 
 def run() -> Iterator[Figure]:
     """All figures, against one server."""
     with local_sshd() as sshd:
         yield _sampling(sshd)
+        yield _readings(sshd)
         yield _cancels(sshd)
         yield _cold(sshd)
 
@@ -108,6 +113,15 @@ def _ssh(words: list[str]) -> None:
     done = subprocess.run(words, stdin=subprocess.DEVNULL, capture_output=True, check=True)
     if len(done.stdout) < 1000:
         raise RuntimeError("the peer's sample is empty")
+
+
+def _readings(sshd: LocalSshd) -> Figure:
+    """Time of a command that does nothing: in the standing shell, and in a session of its own."""
+    with closing(SshNodes(sshd.profile(1))) as nodes:
+        command = Command(("true",), root=False)
+        kinds = (partial(nodes["nas-1"].run, each) for each in (command.as_reading(), command))
+        ours, peer = (1000 * median(timeit.repeat(kind, repeat=READINGS, number=1)) for kind in kinds)
+    return fraction("a reading, against a session of its own", ours, peer, 2, f"{ours:.1f} ms; {peer:.1f} ms")
 
 
 def _cancels(sshd: LocalSshd) -> Figure:

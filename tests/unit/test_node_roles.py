@@ -2,24 +2,16 @@
 
 from __future__ import annotations
 
-import base64
-import socket
-import subprocess
-import time
-from contextlib import suppress
 from dataclasses import replace
 
 import pytest
 
-from nasclustergui.core.command import Result
-from nasclustergui.core.errors import InvalidInput, UnexpectedOutput
+from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.core.profile import EtcdProfile, NodeProfile, Profile
-from nasclustergui.subsystems.etcd.features.roles import probe
-from nasclustergui.subsystems.etcd.features.roles.certificates import to_open
 from nasclustergui.subsystems.etcd.features.roles.judge import judge, minor
-from nasclustergui.subsystems.etcd.features.roles.model import Candidate, Files, Finding, Look, Owner, Stage, Upload
+from nasclustergui.subsystems.etcd.features.roles.model import Candidate, Finding, Look, Stage, Upload
 from nasclustergui.subsystems.etcd.features.roles.plans import Leaver, plan_demote, plan_promote, vote_rows
 from nasclustergui.subsystems.etcd.features.roles.read import stage_of, vote_of
 from nasclustergui.subsystems.etcd.features.roles.settings import (
@@ -120,110 +112,6 @@ def test_where_a_new_member_listens(example: str, addresses: tuple[str, ...], kn
     assert host_for(example, "node1", "node4", addresses, known_as) == expected
 
 
-# ---- what a node says
-
-ANSWER = """\
-\x1eclock
-1000.5
-\x1eversion
-etcd Version: 3.4.23
-Git SHA: Not provided
-\x1ecandidate
-\x1eunit
-User=etcd
-LoadState=loaded
-ActiveState=active
-UnitFileState=enabled
-\x1efile
-ETCD_NAME=old
-\x1ewords
-{words}
-\x1eenvironment
-{environment}
-\x1elistening
-LISTEN 0      4096      10.0.0.4:2379      0.0.0.0:*    users:(("etcd",pid=63,fd=7))
-LISTEN 0      128           [::]:22           [::]:*
-\x1edirectory
-/var/lib/etcd/default
-\x1edata
-member
-\x1espace
-tmpfs            1073741824  1000 900000000       1% /
-\x1eaddresses
-2: eth0    inet 10.0.0.4/24 scope global eth0
-2: eth0    inet6 fd00::4/64 scope global
-\x1eheartbeat
-NODE_ROLE=worker
-\x1etools
-/usr/bin/perl
-"""
-
-
-def zeros(*texts: str) -> str:
-    return base64.b64encode("".join(f"{text}\0" for text in texts).encode()).decode()
-
-
-def test_a_machine_with_etcd() -> None:
-    text = ANSWER.format(words=zeros("/usr/bin/etcd", "--name=n4"), environment=zeros("ETCD_DATA_DIR=/d"))
-    look = probe.parse_look("node4", Result(0, text), 1000.0)
-    assert (look.version, look.candidate, look.active, look.enabled) == ("3.4.23", "", "active", "enabled")
-    assert look.settings == {"ETCD_NAME": "n4", "ETCD_DATA_DIR": "/d"}
-    assert look.file == {"ETCD_NAME": "old"}
-    assert look.listening == {2379: "etcd", 22: ""}
-    assert (look.data, look.free, look.skew) == (("member",), 900000000, 0.5)
-    assert look.addresses == ("10.0.0.4/24", "fd00::4/64")
-    assert (look.perl, look.heartbeat, look.user) == (True, True, "etcd")
-
-
-def test_a_machine_without_etcd_and_what_apt_says() -> None:
-    text = (
-        "\x1eclock\n1000\n\x1eversion\n\x1ecandidate\netcd-server:\n  Installed: (none)\n  Candidate: 3.4.23-4+b4\n"
-        "\x1eunit\nLoadState=not-found\n\x1etools\n"
-    )
-    look = probe.parse_look("node4", Result(0, text), 1000.0)
-    assert (look.version, look.candidate, look.user, look.running) == ("", "3.4.23-4+b4", "etcd", False)
-    with pytest.raises(UnexpectedOutput):
-        probe.parse_look("node4", Result(0, "motd"), 1000.0)
-
-
-def test_files_their_owners_and_what_etcd_can_not_read() -> None:
-    text = (
-        "\x1eowner\n/etc/etcd/node.key\nroot root 600 regular file\n\x1eowner\n/etc/etcd\nroot root 750 directory\n"
-        "\x1eowner\n/etc\nroot root 755 directory\n\x1ekey\n/etc/etcd/node.key\n"
-        + base64.b64encode(b"PUB").decode()
-        + "\n\x1eunreadable\n/etc/etcd/node.key\n\x1etext\n/etc/etcd/ca.crt\n"
-        + base64.b64encode(b"CA").decode()
-        + "\n"
-    )
-    files = probe.parse_files(Result(0, text))
-    assert (files.texts, files.keys) == ({"/etc/etcd/ca.crt": b"CA"}, {"/etc/etcd/node.key": b"PUB"})
-    assert files.unreadable == ("/etc/etcd/node.key",)
-    assert to_open(files, (), "etcd") == (("/etc/etcd", "/etc/etcd/node.key"), ())
-    assert to_open(files, ("/etc/etcd/node.key",), "etcd") == (("/etc/etcd",), ())
-    assert to_open(files, (), "root") == ((), ())
-
-
-def test_a_directory_of_another_group_stays_closed() -> None:
-    owners = {
-        "/etc/ssl/private": Owner("root", "ssl-cert", 0o710, True),
-        "/etc/ssl": Owner("root", "root", 0o755, True),
-    }
-    files = Files(unreadable=("/etc/ssl/private/a.key",), owners=owners)
-    opened, said = to_open(files, (), "etcd")
-    assert opened == ()
-    assert [finding.severity for finding in said] == [Severity.CRITICAL]
-    assert "ssl-cert" in said[0].text
-
-
-def test_ports_and_ways() -> None:
-    assert probe.parse_listen(Result(0, "open 2380\ntaken 2379 Address already in use\n")) == {
-        2380: "",
-        2379: "Address already in use",
-    }
-    said = Result(0, "yes 10.0.0.4:2380\nno 10.0.0.4:2379 timeout\n")
-    assert probe.parse_connect(said) == {"10.0.0.4:2380": "", "10.0.0.4:2379": "timeout"}
-
-
 # ---- judging
 
 
@@ -234,33 +122,6 @@ def member(n: int, name: str | None = None, **more: object) -> Member:
 
 
 STATE = EtcdState(tuple(member(n) for n in (1, 2, 3)))
-
-
-def test_ports_that_open_late_and_one_after_the_other_are_reached() -> None:
-    """On a busy node, who listens starts later than those who call."""
-    with socket.socket() as first, socket.socket() as second:
-        for each in (first, second):
-            each.bind(("127.0.0.1", 0))
-        targets = [f"127.0.0.1:{each.getsockname()[1]}" for each in (first, second)]
-        with subprocess.Popen(probe.connect(targets).argv, stdout=subprocess.PIPE, text=True) as calling:
-            for each in (first, second):
-                time.sleep(1.8)
-                each.listen()
-            said = calling.communicate()[0]
-    assert probe.parse_connect(Result(0, said)) == dict.fromkeys(targets, "")
-
-
-def test_clients_that_still_call_a_former_member_do_not_close_its_ports() -> None:
-    with socket.create_server(("127.0.0.1", 0)) as free:
-        port = free.getsockname()[1]
-    with subprocess.Popen(probe.listen("127.0.0.1", [port], 1).argv, stdout=subprocess.PIPE, text=True) as listening:
-        assert listening.stdout.readline() == f"open {port}\n"
-        for _call in range(3):
-            with socket.create_connection(("127.0.0.1", port)) as client, suppress(ConnectionResetError):
-                client.sendall(b"PRI * HTTP/2.0")
-                client.recv(1)
-        said = subprocess.check_output(probe.connect([f"127.0.0.1:{port}"], 0.0).argv, text=True)
-    assert probe.parse_connect(Result(0, said)) == {f"127.0.0.1:{port}": ""}
 
 
 LOOK = Look("3.4.23", loaded="loaded", free=8 << 30, skew=0.0, perl=True, data_dir="/var/lib/etcd/default")

@@ -92,7 +92,8 @@ class Sessions:
             yield
         except BaseException:
             self._shell = None
-            self._end(line, shell.channel, shell.pid)
+            if not shell.channel.ended():
+                self._end(line, shell.channel, shell.pid)
             raise
 
     @contextmanager
