@@ -136,8 +136,8 @@ class Controller(QObject):
         self.session.expire(after)
         for poller in self.pollers.values():
             poller.poke()
-        # What runs under a service's lock is that service's own command: it formats and mounts nothing.
-        if after is None or any(step.node and not step.command.lock for step in after.steps):
+        # A service's own program formats and mounts nothing.
+        if after is None or any(step.node and step.command.argv[:1] != (step.driver,) for step in after.steps):
             self.disk_poller.poke()
 
     @property

@@ -213,16 +213,16 @@ def test_a_plan_runs_as_a_job_with_its_author(qtbot: QtBot, controller: Controll
 
 
 @pytest.mark.parametrize(
-    ("node", "lock", "anew"), [("node1", "", True), ("node1", "gluster", False), ("", "", False)], ids=str
+    ("node", "program", "anew"), [("node1", "mount", True), ("node1", "gluster", False), ("", "etcdctl", False)]
 )
 def test_disks_are_read_anew_after_a_plan_that_may_have_changed_them(
-    qtbot: QtBot, controller: Controller, monkeypatch: pytest.MonkeyPatch, node: str, lock: str, anew: bool
+    qtbot: QtBot, controller: Controller, monkeypatch: pytest.MonkeyPatch, node: str, program: str, anew: bool
 ) -> None:
     poked: list[bool] = []
     monkeypatch.setattr(controller.disk_poller, "poke", lambda: poked.append(True))
     controller._joined.stop()
     with qtbot.waitSignal(controller.plan_ended, timeout=5000):
-        controller.run_plan(replace(PLAN, steps=(Step("Do", node, Command(("true",), lock=lock), "gluster"),)), "")
+        controller.run_plan(replace(PLAN, steps=(Step("Do", node, Command((program,)), "gluster"),)), "")
     assert bool(poked) is anew
 
 
