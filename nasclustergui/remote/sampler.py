@@ -15,9 +15,9 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.metrics import FileSystem, Sample
 from nasclustergui.remote.link import LinkInfo, LinkState
 from nasclustergui.remote.proc import NodeFacts, Reading, parse_facts, parse_reading, to_sample
+from nasclustergui.remote.ssh.greeting import END_IT, Greeting
 from nasclustergui.remote.ssh.node import SshNode
 from nasclustergui.remote.ssh.nodes import SshNodes
-from nasclustergui.remote.ssh.sessions import open_session
 from nasclustergui.remote.waiting import TimeUp, Watch
 
 if TYPE_CHECKING:
@@ -46,7 +46,7 @@ END = b"\n@end\n"  # with the newline before, because a mount point may end with
 # - df leaves out remote mounts (-l), because a dead server would hang it; `timeout -s KILL` is for the rest.
 #   Busybox's df knows neither -l nor -x; the parser leaves out what should not be there.
 # - One line without single quotes, exclamation marks and double backslashes: any login shell passes it on as it is.
-_SCRIPT = (
+_SCRIPT = END_IT + (
     "PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin; LC_ALL=C; export PATH LC_ALL; "
     "if timeout -s KILL 3 df -l -B1 -P -T / >/dev/null 2>&1; "
     "then d() { timeout -s KILL 3 df -l -B1 -P -T -x tmpfs -x devtmpfs -x overlay -x squashfs 2>/dev/null; }; "
@@ -90,7 +90,7 @@ class Feed:
         self.missed = 0  # replies in a row that did not come in time
         self.new = True
         self.df_at = 0.0
-        self.data = bytearray()
+        self.data, self.greeting = bytearray(), Greeting()
         self.facts = NodeFacts()
         self.before: Reading | None = None
         self.filesystems: tuple[FileSystem, ...] = ()
@@ -98,7 +98,7 @@ class Feed:
 
     def begin(self) -> None:
         """A new session: the node may have been started anew since the last one."""
-        self.data.clear()
+        self.data, self.greeting = bytearray(), Greeting()
         self.asked = b""
         self.before = None
         self.new, self.df_at = True, 0.0
@@ -113,7 +113,7 @@ class Feed:
         """A whole reply, None while it isn't complete. Raises EOFError when the session ended."""
         channel = self.channel
         while channel is not None and channel.recv_ready():
-            self.data += channel.recv(1 << 16)
+            self.data += self.greeting.cut(channel.recv(1 << 16))
         if self.data.endswith(END):
             reply = bytes(self.data[: -len(END)])
             self.data.clear()
@@ -124,7 +124,7 @@ class Feed:
 
 
 def open_loop(node: SshNode, watch: Watch) -> SshChannel:
-    channel = open_session(node.name, node.link.transport(watch), watch)
+    channel = node.open_session(watch)
     channel.settimeout(0.0)
     try:
         channel.request("exec", want_reply=True, text=COMMAND)

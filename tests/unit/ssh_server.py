@@ -17,6 +17,7 @@ import paramiko
 from nasclustergui.core.command import Secret
 from nasclustergui.core.profile import NodeProfile, Profile, SshDefaults
 from nasclustergui.remote.sampler import COMMAND
+from nasclustergui.remote.ssh.greeting import MARK
 from nasclustergui.remote.ssh.standing import SHELL
 
 HOST_KEYS = {"one": paramiko.ECDSAKey.generate(), "other": paramiko.ECDSAKey.generate()}
@@ -190,6 +191,7 @@ class _Rules(paramiko.ServerInterface):
                 assert words[:3] == ["exec", "sh", "-c"], line
                 if words[3].endswith("</dev/null"):
                     channel.in_buffer.close()
+                channel.sendall(MARK)
                 channel.sendall_stderr(f"@nasclustergui-pid {number}\n".encode())
                 status = self._run(channel, number, tuple(words[5:]))
             if status is not None:

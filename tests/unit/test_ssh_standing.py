@@ -16,6 +16,7 @@ import pytest
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import Cancelled, NoAnswer, Unreachable
 from nasclustergui.core.job import Job
+from nasclustergui.remote.sampler import sample_once
 from nasclustergui.remote.ssh.channel import open_channel
 from nasclustergui.remote.ssh.node import SshNode
 from nasclustergui.remote.ssh.nodes import SshNodes
@@ -133,6 +134,15 @@ def test_it_gives_way_where_the_server_has_few_sessions(sessions: int) -> None:
         commands = [Command(("echo", str(n)), root=False, only_reads=bool(n % 2)) for n in range(24)]
         assert [result.stdout for result in pool.map(node.run, commands)] == [f"{n}\n" for n in range(24)]
         assert gone(shell)
+
+
+def test_the_sampler_gets_its_session_from_the_shell_and_a_command() -> None:
+    with local_sshd("MaxSessions 2\n") as sshd, node_of(sshd) as node, ThreadPoolExecutor(1) as pool:
+        shell_of(node)
+        slow = pool.submit(node.run, Command(("sleep", "0.5"), root=False))
+        wait_for(lambda: len(node.link.current().open_there) == 2)
+        assert sample_once(node).filesystems is not None
+        assert slow.result().status == 0
 
 
 def test_a_server_that_allows_no_shell_is_asked_as_before(tmp_path: Path) -> None:

@@ -12,6 +12,7 @@ import paramiko
 
 from nasclustergui.core.command import Result
 from nasclustergui.core.errors import Cancelled
+from nasclustergui.remote.ssh.greeting import END_IT, Greeting
 from nasclustergui.remote.ssh.transport import SshChannel, SshTransport
 from nasclustergui.remote.sudo import AskedTwice, Prompt
 from nasclustergui.remote.waiting import Bell, TimeUp, Watch
@@ -22,11 +23,11 @@ LATE = 0.3  # seconds for the process number of a command that is given up
 # Runs "$@" with the same messages everywhere, and with the directories of system commands, which the
 # PATH of many a login lacks. Says its process number first, which `exec` keeps: that is how a cancelled
 # command is ended. No quote, backslash or newline in it, so any login shell passes it on as it is.
-_WRAPPER = (
+_WRAPPER = END_IT + (
     "PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin LC_ALL=C; export PATH LC_ALL; "
     'echo "@nasclustergui-pid $$" >&2; exec "$@"'
 )
-_PID = re.compile(rb"^@nasclustergui-pid (\d+)\r?\n", re.MULTILINE)
+_PID = re.compile(rb"@nasclustergui-pid (\d+)\r?\n")
 
 
 class ChannelRefused(Exception):
@@ -75,6 +76,7 @@ class Conversation:
         self._channel, self._prompt = channel, prompt
         self._stdin = memoryview(stdin)
         self._out, self._err = bytearray(), bytearray()
+        self._greeting = Greeting()
         self._reads = bool(stdin) or prompt is not None  # else nothing is sent after the command line
         self._eof_sent = not self._reads
         self._answered = prompt is None
@@ -92,7 +94,7 @@ class Conversation:
         except (Cancelled, TimeUp):
             self._wait_for_pid(watch.bell)
             raise
-        return Result(self._status(), as_text(self._out), as_text(self._err))
+        return Result(self._status(), as_text(self._greeting.said + self._out), as_text(self._err))
 
     def _wait_for_pid(self, bell: Bell) -> None:
         """A command that is given up as soon as it began has yet to say its number; without it, it would go on."""
@@ -112,12 +114,16 @@ class Conversation:
 
     def _drain(self) -> None:
         while self._channel.recv_ready():
-            self._out += self._channel.recv(CHUNK)
+            if data := self._greeting.cut(self._channel.recv(CHUNK)):
+                self._received(data)
         while self._channel.recv_stderr_ready():
             self._err += self._channel.recv_stderr(CHUNK)
         if self.pid is None and (said := _PID.search(self._err)):
             self.pid = int(said[1])
-            del self._err[said.start() : said.end()]
+            del self._err[: said.end()]  # with what login files said
+
+    def _received(self, data: bytes) -> None:
+        self._out += data
 
     def _look_for_prompt(self) -> None:
         if self._prompt is None or (at := self._err.find(self._prompt.mark)) < 0:
@@ -176,9 +182,10 @@ class Stream(Conversation):
         self._reads, self._eof_sent = True, False
         channel.ends_with_input = True
 
+    def _received(self, data: bytes) -> None:
+        self._talk.received(data)
+
     def _drain(self) -> None:
-        while self._channel.recv_ready():
-            self._talk.received(self._channel.recv(CHUNK))
         super()._drain()
         self.pid = None  # nobody needs to kill it
         del self._err[:-STDERR_KEPT]

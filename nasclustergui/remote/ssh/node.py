@@ -81,6 +81,10 @@ class SshNode:
         with Watch(None, job) as watch:
             return self._run(command, watch, self._sessions, make=maker(talk))
 
+    def open_session(self, watch: Watch) -> SshChannel:
+        """One beside those of commands. Raises NodeError, Cancelled, TimeUp."""
+        return self._sessions.beside(self.link.transport(watch), watch)
+
     def no_answer(self, seconds: float, details: str = "") -> NoAnswer:
         said = _("no answer within {time}").format(time=duration(seconds))
         hint = _("The node may be overloaded, or a service on it hangs.")

@@ -69,6 +69,17 @@ class Sessions:
                 self._shell_turn.release()
         return self.run(transport, line, b"", None, watch)
 
+    def beside(self, transport: SshTransport, watch: Watch) -> SshChannel:
+        """A session that takes no slot. Where the server has none to spare, it waits as a command does."""
+        from nasclustergui.remote.ssh.channel import ChannelRefused, open_channel
+
+        with self._told(transport, bool):
+            with suppress(ChannelRefused):
+                return open_channel(transport, "session", (), watch)
+            channel = self._open(transport, watch)
+            self._slots.release()
+            return channel
+
     def _standing(self, transport: SshTransport, watch: Watch) -> StandingShell | None:
         """The shell of that connection, started if need be; None where there can be none."""
         from nasclustergui.remote.ssh.channel import ChannelRefused, open_channel
@@ -146,7 +157,7 @@ class Sessions:
 
 
 def open_session(node: str, transport: SshTransport, watch: Watch, window: int = 0) -> SshChannel:
-    """A session beside those of commands, for the sampler or a terminal; `window`: see `SshTransport.begin_channel`.
+    """A session on a connection without commands, a terminal's; `window`: see `SshTransport.begin_channel`.
 
     Raises NodeError, Cancelled, TimeUp.
     """

@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING
 from nasclustergui.core.errors import NasError, Unreachable
 from nasclustergui.core.i18n import _
 from nasclustergui.remote.link import LinkState
+from nasclustergui.remote.ssh.greeting import END_IT, Greeting
 from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.remote.ssh.sessions import open_session
 from nasclustergui.remote.waiting import Bell, TimeUp, Watch
@@ -120,7 +121,7 @@ END = b"\n@end\n"
 # - `read` takes the list of a process's children without starting one; one readlink per reply is all that is started.
 # - At most 40 processes are looked at: a build of a thousand has its top among them.
 # - One line without single quotes, exclamation marks and double backslashes: any login shell passes it on as it is.
-_SCRIPT = (
+_SCRIPT = END_IT + (
     "PATH=$PATH:/usr/bin:/bin; LC_ALL=C; export PATH LC_ALL; "
     # number, then its words after the name in brackets: state, parent, group, session, terminal, foreground group
     "look() { read -r stat 2>/dev/null </proc/$1/stat || return 1; name=${stat#*(}; name=${name%)*}; "
@@ -144,7 +145,7 @@ class ShellWatch:
         self._channel = transport.begin_channel("session", (), bell)
         self._started = False
         self.waiting = False  # for an answer
-        self._data = bytearray()
+        self._data, self._greeting = bytearray(), Greeting()
 
     def ask(self) -> None:
         """Ask, unless an answer is still to come."""
@@ -161,7 +162,7 @@ class ShellWatch:
     def answer(self) -> str | None:
         """The answer, once."""
         while self._started and self._channel.recv_ready():
-            self._data += self._channel.recv(CHUNK)
+            self._data += self._greeting.cut(self._channel.recv(CHUNK))
         if not self._data.endswith(END):
             if len(self._data) > LONGEST_REPLY:
                 self._channel.close()

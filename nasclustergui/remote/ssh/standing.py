@@ -46,7 +46,7 @@ class StandingShell(Conversation):
         self.started = False
         self.channel.listen(watch.bell)
         self._drain()
-        del self._out[:], self._err[:]  # what login files say is no answer
+        del self._out[:], self._err[:]
         watch.check()
         self._stdin = memoryview(TURN.format(line=line, mark=self._mark).encode("utf-8", "surrogateescape"))
         self.started = True

@@ -213,7 +213,7 @@ def unread_states(state: GlusterState) -> list[Problem]:
     if state.status_at:
         since = _("Brick states are from {time}.").format(time=clock(state.status_at))
     else:
-        since = _("They were never read.")
+        since = _("Brick states were never read.")
     waits = ", ".join(state.waits_for)
     hidden = [worst for volume in state.volumes if (worst := at_worst(volume, state)) is not None]
     worst = max(hidden, key=lambda problem: (problem.severity, problem.urgency), default=None)

@@ -29,9 +29,10 @@ def show(state: GlusterState | None, error: NasError | None) -> None:
         return
     show_volumes(state.volumes)
     say_missing(state.volumes)
-    if state.status_error:
-        time = clock(state.status_at or None)
-        say(_("Bricks as of {time}: {error}").format(time=time, error=state.status_error))
+    if state.status_error and state.status_at:
+        say(_("Bricks as of {time}: {error}").format(time=clock(state.status_at), error=state.status_error))
+    elif state.status_error:
+        say(f"{_('Brick states were never read.')} {state.status_error}")
 
 
 def show_volumes(volumes: Sequence[Volume]) -> None:

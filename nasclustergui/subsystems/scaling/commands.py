@@ -60,7 +60,7 @@ def version() -> int:
 
 def parse_look(node: str, result: Result) -> Engine:
     """What `LOOK` says. Raises UnexpectedOutput."""
-    if not (tags := tagged(result)):
+    if "swarm" not in (tags := tagged(result)):
         raise unreadable(node, result)
     first = {tag: values[0] for tag, values in tags.items()}
     number, swarm = first.get("version", "0"), first["swarm"].split()
