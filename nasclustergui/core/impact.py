@@ -90,7 +90,7 @@ def survives(broken: Collection[frozenset[str]], nodes: int) -> str:
     not; `nodes`: how many there are."""
     if alone := sorted(name for names in broken if len(names) == 1 for name in names):
         text = ngettext(
-            "Does not survive the loss of {nodes}", "Survives the loss of none of these: {nodes}", len(alone)
+            "Does not survive the loss of {nodes}", "Does not survive the loss of any of {nodes}", len(alone)
         )
         return text.format(nodes=few(alone, 3))
     if nodes < 3:

@@ -18,6 +18,7 @@ from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.ui.jobs import is_over
 from tests.lab.app import App
 from tests.lab.cluster import Lab
+from tests.lab.etcd_login import cli
 
 pytestmark = pytest.mark.lab
 LAB = dict(nodes=3, disks=3, disk_mb=600, etcd=False, called="store")
@@ -177,6 +178,24 @@ def test_a_volume_is_created_wholly_by_keyboard(app: App, cluster: Lab) -> None:
     assert [brick.node for brick in volume.bricks] == ["node1", "node2", "node3"]
     assert [brick.host for brick in volume.bricks] == ["store1", "store2", "store3"]
     app.do(Action.DELETE, "keys")
+
+
+def test_a_node_that_is_off_keeps_its_bricks_though_the_pool_calls_it_otherwise(cluster: Lab) -> None:
+    """For a program that never saw it run, and is welcomed by the others' login files."""
+    cluster.exec(1, "gluster", "--mode=script", "volume", "create", "solo", "store3:/bricks/d3/solo")
+    cluster.exec(1, "gluster", "--mode=script", "volume", "start", "solo")
+    for n in (1, 2):
+        cluster.sh(n, "usermod -s /bin/bash root && echo 'printf Welcome' >/root/.bashrc")
+    cluster.poweroff(3)
+    try:
+        status = cli(cluster, cluster.profile_path, "status").stdout
+        removal = cli(cluster, cluster.profile_path, "node", "remove", "node3", "--dry-run")
+    finally:
+        cluster.poweron(3)
+        cluster.wait_healthy()
+    assert "Nobody can reach the files of solo without it" in " ".join(status.split())
+    assert removal.returncode == 2
+    assert "solo keeps no second copy" in " ".join(removal.stderr.split())
 
 
 def test_a_cable_pulled_during_create_claims_nothing(app: App, cluster: Lab, output: Path) -> None:

@@ -32,6 +32,12 @@ def test_a_healthy_pool_has_no_problems() -> None:
     assert problems(state(volume(), volume(VolumeType.DISPERSE, (1, 2, 3, 4), name="cold"))) == ()
 
 
+def test_a_dispersed_volume_that_no_client_can_mount() -> None:
+    wide = volume(VolumeType.DISPERSE, (1, 2, 3), "wide")
+    found = [titles(state(replace(wide, disperse=n + 2, redundancy=2))) for n in (16, 17)]
+    assert [(Severity.CRITICAL, "Volume wide cannot be mounted") in each for each in found] == [False, True]
+
+
 def test_a_volume_stopped_on_purpose_is_no_problem() -> None:
     down = with_bricks(volume(), {"online": False}, {"online": False}, {"online": False})
     assert problems(state(replace(down, status=VolumeStatus.STOPPED))) == ()

@@ -126,6 +126,18 @@ def test_where_no_other_member_answers_the_last_name_stays() -> None:
     assert pool.read()[0].hostnames == ("files-a.example",)
 
 
+@pytest.mark.parametrize(("address", "node"), [("10.0.0.2", "nas2"), ("192.0.2.2", ""), ("", "")])
+def test_a_node_that_is_off_from_the_start_is_known_by_its_address(address: str, node: str) -> None:
+    told = Result(0, f"@name 10.0.0.2 10.0.0.2\n@name files-b.example {address}\n")
+    assert Pool(nas1=told, nas2=Unreachable("nas2")).read()[1].node == node
+
+
+def test_of_two_nodes_behind_one_address_none_is_guessed() -> None:
+    off, told = Unreachable("off"), Result(0, "@name files-b.example 10.0.0.2\n")
+    pool = Pool({**POOL, "other2": "files-c.example"}, nas1=told, nas2=off, other2=off)
+    assert [peer.node for peer in pool.read()] == ["nas1", "", ""]
+
+
 def test_a_label_that_somebody_types_is_understood() -> None:
     state = GlusterState(peers=Pool().read(), asked="nas1")
     assert [host_meant(state, host) for host in ("nas2", "files-b.example", "other")] == [

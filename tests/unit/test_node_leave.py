@@ -27,6 +27,7 @@ from nasclustergui.subsystems.gluster import plans
 from nasclustergui.subsystems.gluster.features.peers.plans import plan_detach
 from nasclustergui.subsystems.gluster.layout import BrickSpec, VolumeSpec
 from nasclustergui.subsystems.gluster.model import GlusterState, PeerState, TaskKind, TaskState, VolumeType
+from nasclustergui.subsystems.gluster.on_nodes import of_files
 from tests.recorded.pools import GIB, peer, state, task, volume, with_bricks
 from tests.unit.leave_scenes import DATA, ETCD, MEMBERS, PEERS, PROFILE, disk, drained, leaving
 
@@ -300,6 +301,17 @@ def test_a_dead_node_goes_by_force_and_its_name_is_typed() -> None:
     error = refused(leaving(gone, alive=False, peers=away))
     assert "spread keeps no second copy" in str(error)
     assert "without its files" in error.hint
+
+
+def test_a_dead_node_that_may_have_bricks_by_another_name_stays() -> None:
+    stranger = replace(peer(3, PeerState.DISCONNECTED), node="", hostnames=("store3",))
+    theirs = with_bricks(LONE, {"host": "store3", "node": "", "online": False})
+    found = leaving(alive=False, peers=(*PEERS[:2], stranger, *PEERS[3:]))
+    found = replace(found, state=replace(found.state, volumes=(theirs,)), held=())
+    doubt = "Whether node3 has bricks is not known: GlusterFS may know it as store3."
+    assert str(refused(found)) == of_files(found.state, NodeState("node3", ""), {"node3"}) == doubt
+    assert not found.state.may_be("node1")
+    assert not replace(found.state, volumes=()).may_be("node3")
 
 
 def test_without_etcd_nothing_is_noted() -> None:

@@ -27,7 +27,7 @@ def pairs(*names: str) -> tuple[frozenset[str], ...]:
         (("a b", "a c", "b c"), 3, "Survives any 1 node, but not any 2"),
         (("a b",), 2, "Survives any 1 node"),
         (("b", "a c"), 5, "Does not survive the loss of b"),
-        (("a", "b", "c", "d"), 5, "Survives the loss of none of these: a, b, c and 1 more"),
+        (("a", "b", "c", "d"), 5, "Does not survive the loss of any of a, b, c and 1 more"),
     ],
 )
 def test_one_line_says_what_is_survived(broken: tuple[str, ...], nodes: int, said: str) -> None:

@@ -6,6 +6,7 @@ from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import count, percent, size
 from nasclustergui.subsystems.gluster.brick_health import about, brick_problems, unknown_bricks, unread_states
+from nasclustergui.subsystems.gluster.layout import MOST_DATA
 from nasclustergui.subsystems.gluster.model import (
     GlusterState,
     Peer,
@@ -25,6 +26,7 @@ def problems(state: GlusterState) -> tuple[Problem, ...]:
     found: list[Problem] = [p for peer in state.peers if (p := _peer(peer, state)) is not None]
     for volume in state.volumes:
         if volume.status is VolumeStatus.STARTED:
+            found += _too_wide(volume)
             mine = (_heal(volume, state), *(task_problem(volume, task) for task in volume.tasks), _space(volume))
             found += brick_problems(volume, state)
             found += [problem for problem in mine if problem is not None]
@@ -189,6 +191,19 @@ def _uncommitted(volume: Volume, task: Task, key: str) -> Problem:
     )
     retry = Action("gluster.remove-brick-retry", volume.name, _("Try removal again…"))
     return about(volume, key, Severity.WARN, title, text, todo, retry)
+
+
+def _too_wide(volume: Volume) -> list[Problem]:
+    """glusterd creates and starts it, and all its bricks run."""
+    if volume.data_bricks <= MOST_DATA:
+        return []
+    title = _("Volume {volume} cannot be mounted")
+    text = _("Its sets have {n} bricks for data; clients take {most} at most.").format(
+        n=volume.data_bricks, most=MOST_DATA
+    )
+    todo = (_("Delete it and create it again with smaller sets."),)
+    look = Action("gluster.show", volume.name, _("Look at the volume"))
+    return [about(volume, "too-wide", Severity.CRITICAL, title, text, todo, look)]
 
 
 def _space(volume: Volume) -> Problem | None:

@@ -345,6 +345,13 @@ class GlusterState:
     def volume(self, name: str) -> Volume | None:
         return next((v for v in self.volumes if v.name == name), None)
 
+    def may_be(self, node: str) -> tuple[str, ...]:
+        """Of a node that is no known peer: hosts with bricks that are away and no known node. It may be one of them."""
+        if any(peer.node == node for peer in self.peers):
+            return ()
+        away = {name for peer in self.peers if not (peer.node or peer.connected) for name in peer.hostnames}
+        return tuple(dict.fromkeys(b.host for volume in self.volumes for b in volume.bricks if b.host in away))
+
     @property
     def absent(self) -> frozenset[str]:
         """Ids of the peers that are not connected."""

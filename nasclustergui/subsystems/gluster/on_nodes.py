@@ -139,6 +139,8 @@ def of_files(state: GlusterState | None, node: NodeState, away: Collection[str])
     if state is None:
         return _("Whether people can use their files is not known.")
     volumes = _there(state, node.name)
+    if not volumes and (doubt := who_it_may_be(state, node.name)):
+        return doubt
     if not volumes:
         return _("No file is affected: no volume that runs has a brick there.")
     if node.name not in away:
@@ -146,6 +148,13 @@ def of_files(state: GlusterState | None, node: NodeState, away: Collection[str])
     unknown = ", ".join(dict.fromkeys(v.name for v, brick in volumes if brick.online is None))
     doubt = _("Whether its bricks of {volumes} serve files is not known.").format(volumes=unknown) if unknown else ""
     return sentences(doubt, *_without(state, away, {v.name for v, _brick in volumes}))
+
+
+def who_it_may_be(state: GlusterState, node: str) -> str:
+    """A sentence where the node may have bricks by a name that nobody can trace to it, else ""."""
+    hosts = state.may_be(node)
+    text = _("Whether {node} has bricks is not known: GlusterFS may know it as {hosts}.")
+    return text.format(node=node, hosts=", ".join(hosts)) if hosts else ""
 
 
 def serves(state: GlusterState, node: NodeState) -> bool:

@@ -18,10 +18,13 @@ from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystems.gluster import assemble, commands
 from nasclustergui.subsystems.gluster.client import GlusterClient
 from nasclustergui.subsystems.gluster.commands.peers import LOCALHOST, parse_peers
+from nasclustergui.subsystems.gluster.features.peers.commands import NAMES_SCRIPT, parse_names
+from nasclustergui.subsystems.gluster.features.pool import shell
 from nasclustergui.subsystems.gluster.model import Peer, PeerState
 from nasclustergui.subsystems.gluster.parallel import gather
 
 LEARN_EVERY = 60.0  # seconds between attempts to find out which node a peer is, or how the others call it
+LOOK_UP = 4.0  # seconds for a node to resolve names
 TELLERS = 3  # members that are asked at most for another one's name
 
 # What a node without peers may be called: names and addresses that mean it on itself, loopback left out, best first.
@@ -62,6 +65,7 @@ class Roster:
         if any(not peer.node for peer in resolved) and time.monotonic() - self._learnt_at >= LEARN_EVERY:
             self._learnt_at = time.monotonic()
             self._learn(set(self._nodes) - {peer.node for peer in resolved}, job)
+            self._learn_by_address(self._with_nodes(peers, asked), asked, job)
             resolved = self._with_nodes(peers, asked)
         itself = next((peer for peer in resolved if LOCALHOST in peer.hostnames), None)
         if itself is not None:
@@ -80,6 +84,24 @@ class Roster:
     def _learn(self, nodes: set[str], job: Job) -> None:
         for node, view in self._views(nodes, job).items():
             self._known.update({peer.uuid: node for peer in view if LOCALHOST in peer.hostnames})
+
+    def _learn_by_address(self, peers: Sequence[Peer], asked: str, job: Job) -> None:
+        """A node that can't tell who it is, is the peer whose name leads to its address on the node that was asked."""
+        taken = {*self._known.values(), *(peer.node for peer in peers)}
+        hosts = {node: self._nodes[node].host for node in self._nodes if node not in taken}
+        strangers = [peer for peer in peers if not peer.node]
+        if not (hosts and strangers):
+            return
+        names = (*hosts.values(), *(name for peer in strangers for name in peer.hostnames))
+        try:
+            told = parse_names(self._nodes[asked].run(shell(NAMES_SCRIPT, *names, timeout=LOOK_UP), job))
+        except NasError:
+            return
+        for peer in strangers:
+            addresses = {told.get(name) for name in peer.hostnames}
+            fitting = [node for node, host in hosts.items() if (told.get(host) or host) in addresses]
+            if len(fitting) == 1:  # nodes behind one address differ by their ports alone
+                self._known[peer.uuid] = fitting[0]
 
     def _views(self, nodes: set[str], job: Job) -> dict[str, tuple[Peer, ...]]:
         pool = commands.pool_list()

@@ -33,6 +33,7 @@ from nasclustergui.subsystems.etcd.health import drain_note
 from nasclustergui.subsystems.etcd.model import Drain, Member, how_to_see, unseen
 from nasclustergui.subsystems.gluster.features.peers.plans import PEERS, plan_detach
 from nasclustergui.subsystems.gluster.model import GlusterState
+from nasclustergui.subsystems.gluster.on_nodes import who_it_may_be
 from nasclustergui.subsystems.gluster.plans.steps import places, whole
 from nasclustergui.subsystems.gluster.safety import Reach, VolumeImpact, impact
 
@@ -100,6 +101,8 @@ def _obstacles(found: Leaving, profile: Profile) -> Iterator[Finding]:
     if found.look.machine is None and not found.dead:
         text = _("{node} does not let us in, but it runs: {why}").format(node=found.node, why=found.why)
         yield critical(text, _("Mend the login first: a node that runs is removed with its own help."))
+    if found.peer is None and (doubt := who_it_may_be(found.state, found.node)):
+        yield critical(doubt, _("If it is that one, enter that name as its host in the cluster's settings."))
     if found.leaver is not None and found.leaver.state.members_hidden:
         yield critical(unseen(found.leaver.state), how_to_see())
     elif found.leaver is not None and not found.leaver.state.led:
