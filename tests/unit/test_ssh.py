@@ -94,6 +94,16 @@ def test_a_server_with_fewer_sessions(connect: Callable[..., SshNodes]) -> None:
     sshd.stop()
 
 
+def test_a_server_that_is_slow_to_free_its_only_session(connect: Callable[..., SshNodes]) -> None:
+    sshd = FakeSshd(max_sessions=1)
+    node = connect(sshd)["nas-1"]
+    node.run(Command(("true",)))
+    sshd.max_sessions = 0
+    threading.Timer(0.05, setattr, (sshd, "max_sessions", 1)).start()
+    assert node.run(Command(("echo", "in"))).stdout == "in"
+    sshd.stop()
+
+
 def test_a_server_without_sessions(connect: Callable[..., SshNodes]) -> None:
     sshd = FakeSshd(max_sessions=0)
     with pytest.raises(Unreachable, match="opens no session") as caught:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from typing import TYPE_CHECKING
@@ -20,6 +21,7 @@ if TYPE_CHECKING:
     Make = Callable[[SshChannel, bytes, Prompt | None], Conversation]
 
 MAX_SESSIONS = 7  # sshd's MaxSessions is 10: the others are for the standing shell, the sampler, and to end a command
+PAUSES = (0.02, 0.1, 0.3, 0.6)  # seconds: sshd counts a session until it has dealt with our close of it
 
 # (the command line, its process number there)
 Ending = Callable[[str, "SshChannel", int | None], None]
@@ -124,6 +126,7 @@ class Sessions:
         """A session and a slot for it. If the server allows fewer than we thought, wait for one of ours to end."""
         from nasclustergui.remote.ssh.channel import ChannelRefused
 
+        pauses = iter(PAUSES)
         while True:
             self._slots.acquire(watch)
             try:
@@ -131,10 +134,13 @@ class Sessions:
             except ChannelRefused as error:
                 others = self._slots.shrink()
                 self._slots.release()
-                if not others:
+                if others:
+                    continue
+                if (pause := next(pauses, None)) is None:
                     said = _("the SSH server opens no session")
                     hint = _("Earlier commands may still run there, or its MaxSessions is too low (10 is usual).")
                     raise Unreachable(self._node, said, hint=hint, details=str(error)) from error
+                (watch.job or time).sleep(pause)
             except BaseException:
                 self._slots.release()
                 raise

@@ -7,7 +7,6 @@ from __future__ import annotations
 
 import re
 import secrets
-import time
 
 from nasclustergui.core.command import Result
 from nasclustergui.remote.ssh.channel import Conversation, as_text, wrapped
@@ -15,7 +14,6 @@ from nasclustergui.remote.ssh.transport import SshChannel
 from nasclustergui.remote.waiting import Watch
 
 SHELL = "sh -s"
-FREED = 0.1  # seconds: sshd refuses a session that is asked for together with our close of the one before
 # In brackets: `exec` takes no word for one of the shell's own, and a line that the network cut short runs nothing.
 TURN = "(exec {line}) </dev/null; echo {mark}$?; echo {mark} >&2\n"
 # The shell counts the lines it was given: the same fault shall read the same each time.
@@ -73,4 +71,3 @@ class StandingShell(Conversation):
         self.channel.listen(watch.bell)
         self.channel.shutdown_write()
         watch.until(lambda: self.channel.closed)
-        time.sleep(FREED)
