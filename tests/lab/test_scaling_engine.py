@@ -5,6 +5,7 @@ from __future__ import annotations
 import subprocess
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from functools import partial
 
 import pytest
 
@@ -92,8 +93,9 @@ def test_a_query_is_asked_of_prometheus(session: Session) -> None:
     run(session, plans.plan_policy, policy)
     assert wait_until(lambda: read(session).decisions[0].state == "observed", 30, pause=0.5), read(session)
     assert read(session).decisions[0].reason.startswith("The query was at 80.0")
-    tried = ScalingManager(session).would_have(policy, 7.0, Job("try", quiet=True))
-    assert [each.after for each in tried.decisions[:2]] == [2, 3], "what Prometheus knows of the last week"
+    tried = partial(ScalingManager(session).would_have, policy, 7.0, Job("try", quiet=True))
+    wait_until(lambda: len(tried().decisions) > 1, 130, pause=3.0)  # of a week there is one value a minute
+    assert [each.after for each in tried().decisions[:2]] == [2, 3], "what Prometheus knows of the last week"
     run(session, plans.plan_policy, Policy("web", "query", "nothing"))
     assert wait_until(lambda: any(each.fault for each in read(session).standings), 30, pause=0.5), read(session)
 
