@@ -114,21 +114,6 @@ def told(cluster: Lab) -> str:
     return cluster.sh(2, f"({script}) 2>&1", check=False).stdout
 
 
-def complaint(cluster: Lab, script: str, output: Path) -> str:
-    """What a client is told. On a busy machine GlusterFS once answered "not connected" for good after quotas were
-    switched on: then its logs are kept, and its daemons started anew."""
-    said = cluster.sh(1, script, check=False).stderr
-    if "not connected" in said:
-        logs = "cd /var/log/glusterfs; tail -n 60 quotad.log mnt-*.log bricks/*.log"
-        (output / "quota-not-connected.log").write_text(
-            "".join(cluster.sh(n, logs, check=False).stdout for n in (1, 2, 3))
-        )
-        cluster.sh(1, f"{CLI} volume start data force")
-        cluster.sh(1, "sleep 8")  # clients and bricks call again every 3 s
-        said = cluster.sh(1, script, check=False).stderr
-    return said
-
-
 def cli(cluster: Lab, *words: str) -> tuple[int, str, str]:
     """The command line, on the lab's workstation."""
     main = (sys.executable, "-m", "nasclustergui", "gluster", "volume", "quota", "data")
@@ -147,8 +132,8 @@ def test_quotas_are_switched_on_and_enforced(app: App, cluster: Lab, section: Qu
         other_client(cluster, f"{setting} 0")
     app.finish(limit(app, section, "/home/anna", "4MB", "50"))
     assert "/home/anna" in told(cluster)
-    writes = f"dd if=/dev/zero of={POINT}/home/anna/big bs=64k count=200 conv=fsync"
-    assert "Disk quota exceeded" in complaint(cluster, writes, output)
+    writes = cluster.sh(1, f"dd if=/dev/zero of={POINT}/home/anna/big bs=64k count=200 conv=fsync", check=False)
+    assert "Disk quota exceeded" in writes.stderr
     section.reading.now()
     app.wait(lambda: shown(app, section, "/home/anna").standing is Standing.FULL, "a full directory")
     app.wait(lambda: section.banner.title() == "1 directory is full", "the banner", 20)
@@ -164,8 +149,8 @@ def test_limits_of_weird_paths_and_files(app: App, cluster: Lab, section: QuotaS
         assert shown(app, section, path).size is not None
     app.finish(limit(app, section, "/vm", "3", files=True))
     assert shown(app, section, "/vm").objects is not None
-    made = f"touch {POINT}/vm/a {POINT}/vm/b {POINT}/vm/c {POINT}/vm/d"
-    assert "Disk quota exceeded" in complaint(cluster, made, output)
+    made = cluster.sh(1, f"touch {POINT}/vm/a {POINT}/vm/b {POINT}/vm/c {POINT}/vm/d", check=False)
+    assert "Disk quota exceeded" in made.stderr
     app.wait(
         lambda: shown(app, section, "/home/ben").standing is Standing.SOFT or section.reading.now(), "counted files"
     )

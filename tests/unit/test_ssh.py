@@ -16,7 +16,6 @@ from nasclustergui.core.job import Job
 from nasclustergui.remote.ssh.channel import Conversation
 from nasclustergui.remote.ssh.node import SshNode
 from nasclustergui.remote.ssh.nodes import SshNodes
-from nasclustergui.remote.ssh.sessions import MAX_SESSIONS
 from nasclustergui.remote.sudo import AskedTwice, Prompt
 from nasclustergui.remote.waiting import Watch
 from tests.unit.ssh_server import FakeSshd, Person, profile_of, wait_for
@@ -76,12 +75,12 @@ def test_a_command_without_input_gets_an_end_of_file(node: SshNode) -> None:
     assert node.run(Command(("cat",))).stdout == ""
 
 
-def test_threads_share_one_connection_and_a_few_sessions(sshd: FakeSshd, node: SshNode) -> None:
+def test_threads_share_one_connection_and_seven_sessions(sshd: FakeSshd, node: SshNode) -> None:
     with ThreadPoolExecutor(64) as pool:
         got = list(pool.map(lambda i: node.run(Command(("echo", str(i)))).stdout, range(64)))
     assert got == [str(i) for i in range(64)]
     assert sshd.accepted == 1
-    assert sshd.peak <= MAX_SESSIONS
+    assert sshd.peak <= 7
 
 
 def test_a_server_with_fewer_sessions(connect: Callable[..., SshNodes]) -> None:
@@ -144,10 +143,10 @@ def test_cancelled_before_it_began(sshd: FakeSshd, node: SshNode) -> None:
 
 
 def test_cancel_while_waiting_for_a_session(sshd: FakeSshd, node: SshNode) -> None:
-    blockers = [Job(str(i)) for i in range(MAX_SESSIONS)]
-    with ThreadPoolExecutor(MAX_SESSIONS) as pool:
+    blockers = [Job(str(i)) for i in range(7)]
+    with ThreadPoolExecutor(7) as pool:
         waiting = [pool.submit(node.run, Command(("wait",), timeout=None), job) for job in blockers]
-        wait_for(lambda: len(sshd.processes) == MAX_SESSIONS)
+        wait_for(lambda: len(sshd.processes) == 7)
         job = Job("late")
         threading.Timer(0.05, job.cancel).start()
         with pytest.raises(Cancelled):
