@@ -6,7 +6,7 @@ export GOMAXPROCS=1
 
 now() { date -u +%Y-%m-%dT%H:%M:%SZ; }
 put() { etcdctl put --lease="$lease" "$prefix/$1" "$2" > /dev/null; }
-# To shake hands with one member costs a third of what it does with all.
+# One member first: etcdctl shakes hands with each that it is given.
 beat() { (ETCDCTL_ENDPOINTS=$NEAREST ETCDCTL_DIAL_TIMEOUT=1s ETCDCTL_COMMAND_TIMEOUT=1s put "$@") 2> /dev/null || put "$@"; }
 
 register() {
