@@ -3,13 +3,15 @@
 from __future__ import annotations
 
 import subprocess
+import threading
 from collections.abc import Mapping
+from concurrent.futures import ThreadPoolExecutor, wait
 
 import pytest
 
 from nasclustergui.core.command import Result
 from nasclustergui.core.disks import Disk
-from nasclustergui.core.errors import Unreachable
+from nasclustergui.core.errors import Cancelled, Unreachable
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster import roster
 from nasclustergui.subsystems.gluster.client import GlusterClient
@@ -130,6 +132,34 @@ def test_where_no_other_member_answers_the_last_name_stays() -> None:
 def test_a_node_that_is_off_from_the_start_is_known_by_its_address(address: str, node: str) -> None:
     told = Result(0, f"@name 10.0.0.2 10.0.0.2\n@name files-b.example {address}\n")
     assert Pool(nas1=told, nas2=Unreachable("nas2")).read()[1].node == node
+
+
+def test_a_reading_waits_for_what_another_one_is_finding_out() -> None:
+    pool = Pool(nas1=Result(0, "@name files-b.example 10.0.0.2\n"), nas2=Unreachable("nas2"))
+    asked, given_up = threading.Event(), threading.Event()
+
+    def slowly(node: str, line: tuple[str, ...]) -> Reply:
+        if node == "nas2":
+            asked.set()
+            given_up.wait(30)
+        return pool.answer(node, line)
+
+    pool.nodes.script = slowly
+    with ThreadPoolExecutor() as threads:
+        first = threads.submit(pool.read)
+        assert asked.wait(30)
+        second = threads.submit(pool.read)
+        wait([second], 0.2)
+        given_up.set()
+    assert [each.result()[1].node for each in (first, second)] == ["nas2", "nas2"]
+
+
+def test_what_a_cancelled_reading_left_open_the_next_one_finds_out() -> None:
+    pool = Pool(nas1=Cancelled(), nas2=Unreachable("nas2"))
+    with pytest.raises(Cancelled):
+        pool.read()
+    pool.replies["nas1"] = Result(0, "@name files-b.example 10.0.0.2\n")
+    assert pool.read()[1].node == "nas2"
 
 
 def test_of_two_nodes_behind_one_address_none_is_guessed() -> None:

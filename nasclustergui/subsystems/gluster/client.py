@@ -4,8 +4,7 @@ from __future__ import annotations
 
 import random
 import threading
-from collections.abc import Callable, Iterator, Mapping
-from contextlib import contextmanager
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import TypeVar
 
@@ -21,7 +20,6 @@ from nasclustergui.subsystems.gluster.commands.understand import understand
 T = TypeVar("T")
 
 REST = 20.0  # seconds in which a node that failed us is asked last
-TURN = 0.1  # seconds between looks at the job while another command of ours holds the lock
 READ_TRIES = 6  # about 8 s
 CHANGE_TRIES = 9  # about 20 s
 LONGEST_PAUSE = 4.0  # seconds between two tries
@@ -144,22 +142,13 @@ class GlusterClient:
 
     def _once(self, name: str, command: Command, parse: Callable[[Answer], T], job: Job) -> T:
         if command.lock:
-            with self._turn(job):
+            with job.holding(self._lock):
                 result = self._nodes[name].run(command, job)
         else:
             result = self._nodes[name].run(command, job)
         found = parse(Answer(command, result, name))
         self._faults.pop(name, None)
         return found
-
-    @contextmanager
-    def _turn(self, job: Job) -> Iterator[None]:
-        while not self._lock.acquire(timeout=TURN):
-            job.check()
-        try:
-            yield
-        finally:
-            self._lock.release()
 
     def _blame(self, name: str, error: NasError) -> None:
         self._faults[name] = Fault(wall_time(), str(error), error.hint, isinstance(error, NodeError))

@@ -6,6 +6,7 @@ the node is only a label that no other machine may be able to resolve.
 
 from __future__ import annotations
 
+import threading
 import time
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
@@ -49,7 +50,7 @@ class _Called:
 
 
 class Roster:
-    """Gives peers their nodes and their names. One per cluster; used under the manager's reading only."""
+    """Gives peers their nodes and their names. One per cluster. Thread-safe."""
 
     def __init__(self, client: GlusterClient, nodes: Nodes, node_names: Mapping[str, str]) -> None:
         """`node_names`: host name or address → name of the node in the profile."""
@@ -57,15 +58,18 @@ class Roster:
         self._known: dict[str, str] = {}  # peer id → node
         self._called: dict[str, _Called] = {}  # peer id → names
         self._learnt_at = -LEARN_EVERY
+        self._learning = threading.Lock()
 
     def resolve(self, peers: tuple[Peer, ...], asked: str, job: Job) -> tuple[Peer, ...]:
         """The peers with their nodes and names; asks the nodes themselves where that isn't known yet."""
         self._known.update({peer.uuid: asked for peer in peers if LOCALHOST in peer.hostnames})
         resolved = self._with_nodes(peers, asked)
-        if any(not peer.node for peer in resolved) and time.monotonic() - self._learnt_at >= LEARN_EVERY:
-            self._learnt_at = time.monotonic()
-            self._learn(set(self._nodes) - {peer.node for peer in resolved}, job)
-            self._learn_by_address(self._with_nodes(peers, asked), asked, job)
+        if any(not peer.node for peer in resolved):
+            with job.holding(self._learning):  # a reading beside this one must not go on with half of it
+                if time.monotonic() - self._learnt_at >= LEARN_EVERY:
+                    self._learn(set(self._nodes) - {peer.node for peer in resolved}, job)
+                    self._learn_by_address(self._with_nodes(peers, asked), asked, job)
+                    self._learnt_at = time.monotonic()
             resolved = self._with_nodes(peers, asked)
         itself = next((peer for peer in resolved if LOCALHOST in peer.hostnames), None)
         if itself is not None:
