@@ -2,8 +2,8 @@
 for unit; do
   file=/etc/default/$unit
   was=$(sed -n 's/^# nascluster \([a-z]*\).*/\1/p' "$file" 2> /dev/null)
-  [ "$was" ] || continue
-  [ "$was" = on ] || systemctl disable -q --now "$unit" 2> /dev/null
+  [ "${was:-on}" = on ] || systemctl disable -q --now "$unit" 2> /dev/null
+  # also without our mark: a settle.sh that was cut off has laid these before it
   rm -rf "/etc/prometheus/nascluster-$unit" "/var/lib/prometheus/nascluster-$unit" "$file.was" "$file.new"
   case $unit in
     *-exporter)
@@ -14,6 +14,7 @@ for unit; do
       ;;
   esac
   case $was in
+    "") ;;
     absent) dpkg --purge "$unit" > /dev/null ;;
     off) sed -i '/^# nascluster/{N;d}' "$file" ;;
     *) sed -i '/^# nascluster/{N;d}' "$file" && systemctl restart "$unit" ;;

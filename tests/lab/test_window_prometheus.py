@@ -10,6 +10,7 @@ import threading
 import time
 from base64 import b64encode
 from collections.abc import Callable, Iterator
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from pathlib import Path
 
@@ -104,6 +105,11 @@ def run(session: Session, *steps: Step) -> None:
 
 FULL = "mount -t tmpfs -o size=16k,mode=755 full /var/lib/prometheus", "umount /var/lib/prometheus"
 OTHER = "systemd-run -q --unit=other python3 -m http.server 9090; sleep 1", "systemctl stop other"
+SLOW_DF = """cat > /usr/local/bin/df << 'END' && chmod +x /usr/local/bin/df
+#!/bin/sh
+case $2 in */nascluster-prometheus) touch /run/laid && sleep 60 ;; esac
+exec /usr/bin/df "$@"
+END"""
 
 
 @pytest.mark.parametrize(
@@ -134,6 +140,22 @@ def test_a_cancel_leaves_only_what_was_done(cluster: Lab, session: Session) -> N
     if left:
         run(session, *plan_unset(read(manager), name).steps)
     assert cluster.sh(1, TRACES).stdout == before
+
+
+def test_a_cancel_before_the_unit_is_marked_leaves_nothing(cluster: Lab, session: Session) -> None:
+    name, before, job = session.profile.name, cluster.sh(3, TRACES).stdout, Job("run")
+    plan = plan_setup(read(session.of(MONITORING)), "node1", 30, name)
+    step = next(step for step in plan.steps if step.node == "node3")
+    cluster.sh(3, SLOW_DF)
+    with ThreadPoolExecutor() as threads:
+        running = threads.submit(session.executor.run, Plan("Prometheus", name, (step,), touches=plan.touches), job)
+        try:
+            assert wait_until(lambda: "laid" in cluster.sh(3, "ls /run").stdout.split(), 60)
+        finally:
+            job.cancel()
+            cluster.sh(3, "rm /usr/local/bin/df")
+    assert isinstance(running.exception(), Cancelled)
+    assert cluster.sh(3, TRACES).stdout == before
 
 
 # ---- the story
