@@ -18,6 +18,7 @@ from nasclustergui.core.profile import NodeProfile
 from nasclustergui.core.settings import Launch, Settings
 from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.session.session import Session
+from nasclustergui.subsystems.etcd.features.roles.model import Look
 from nasclustergui.subsystems.logs.manager import LogSession
 from nasclustergui.subsystems.logs.model import Entry, Severity
 from nasclustergui.ui import screen_room
@@ -74,6 +75,7 @@ def open_window(patch: pytest.MonkeyPatch, size: QSize) -> Opener:
     `patch`: its end brings the real program back.
     """
     patch.setitem(examples.FITTING, "EndpointTls.url", "https://10.0.0.1:2379")
+    patch.setitem(examples.FITTING, "Candidate.look", examples.Examples(0).of(Look))  # else a finding is in the way
     Offline(patch)
     patch.setattr(EtcdClient, "watch_prefix", Mock(return_value=Mock(ended=False)))
     patch.setattr(LogSession, "start", _some_logs)
