@@ -233,8 +233,7 @@ def test_a_quota_daemon_that_is_dead(app: App, cluster: Lab, section: QuotaSecti
     """Full directories come first; without them the dead daemon is told, and can be started."""
     app.finish(limit(app, section, "/home/anna", "50MB"))
     app.finish(limit(app, section, "/vm", "100", files=True))
-    # Known gap: a node whose own daemon is dead lists no limits, and no other one is asked then.
-    app.session.of(GLUSTER).pool.client.prefer("node1")
+    app.session.of(GLUSTER).pool.client.prefer("node2")  # which lists nothing without its daemon
     cluster.sh(2, "kill -9 $(cat /var/run/gluster/quotad/quotad.pid)")
     app.wait(
         lambda: "quota daemon does not run on node2" in section.banner.title() or section.reading.now(),

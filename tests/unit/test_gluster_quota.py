@@ -191,6 +191,18 @@ def test_reading_joins_sizes_objects_and_daemons() -> None:
     assert found.at("/dir01").standing is Standing.FULL  # type: ignore[union-attr]
 
 
+def test_a_node_whose_quota_daemon_is_dead_leaves_the_list_to_another_one() -> None:
+    manager = pool_of(Result(1, ""), recorded("quota-list-one-path"))
+    assert read_quota(manager.pool, on(), Job("read")).at("/dir00").size is not None
+    assert not manager.pool.client.faults
+
+
+def test_where_no_quota_daemon_runs_the_error_says_how_to_start_them() -> None:
+    with pytest.raises(CommandFailed, match="node1: gluster lists no limits") as raised:
+        read_quota(pool_of(Result(1, "")).pool, on(), Job("read"))
+    assert raised.value.hint.endswith(f"gluster volume start {on().name} force")
+
+
 def test_off_or_stopped_asks_nobody() -> None:
     manager = pool_of(refused("never"))
     assert not read_quota(manager.pool, volume(), Job("read")).enabled

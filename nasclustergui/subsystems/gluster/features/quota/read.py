@@ -4,11 +4,12 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable, Iterator, Mapping
+from contextlib import suppress
 from dataclasses import replace
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.command import Command, Result
-from nasclustergui.core.errors import CommandFailed, NodeError
+from nasclustergui.core.errors import CommandFailed, NodeError, ServiceDown
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.units import parse_size
@@ -62,6 +63,10 @@ class NoSuchDirectory(CommandFailed):
     """The path that was asked about isn't there."""
 
 
+class NotListed(CommandFailed):
+    """The node failed without a word, as it does while its own quota daemon is dead."""
+
+
 def parse_stored(result: Result) -> tuple[tuple[int, int | None] | None, ...]:
     """For each directory its hard limit and soft percentage (None: the volume's default); None where there is none."""
     found = (re.search(r"=0x([0-9a-f]{16})([0-9a-f]{16})", line) for line in result.stdout.splitlines())
@@ -77,6 +82,11 @@ def parse_limits(answer: Answer) -> Mapping[str, Limit] | None:
     """
     if not_utf8(answer):
         return None
+    if answer.result.status and not (answer.result.stdout + answer.result.stderr).strip():
+        said = _("gluster lists no limits and gives no reason")
+        hint = _("It does so while the quota daemon is dead. This starts it: gluster volume start {volume} force")
+        told = hint.format(volume=answer.words[2])
+        raise NotListed(answer.node, str(answer.command), answer.result.status, "", message=said, hint=told)
     uncounted, answer = _uncounted(answer)
     if uncounted and not answer.result.stdout.strip():
         return uncounted
@@ -254,5 +264,20 @@ def read_limits(pool: Pool, volume: str, objects: bool, job: Job, *paths: str) -
     """
     words = ("volume", "quota", volume, "list-objects" if objects else "list", *paths)
     xml, plain = (gluster(*words, timeout=LIST_TIMEOUT, lock=True, xml=xml) for xml in (True, False))
-    found = pool.ask(xml, parse_limits, job)
-    return found if found is not None else pool.ask(plain, parse_plain, job)
+    found, node = _listed(pool, xml, job)
+    return found if found is not None else pool.client.ask(plain, parse_plain, job, first=node)[0]
+
+
+def _listed(pool: Pool, command: Command, job: Job) -> tuple[Mapping[str, Limit] | None, str]:
+    """By a node whose quota daemon runs, and which one that is."""
+    client = pool.client
+    try:
+        return client.ask(command, parse_limits, job)
+    except NotListed as error:
+        for node in client.candidates():
+            if node not in {error.node, *client.faults, *client.outside}:
+                with suppress(NotListed, NodeError, ServiceDown):
+                    found = client.ask_node(node, command, parse_limits, job)
+                    client.prefer(node)
+                    return found, node
+        raise
