@@ -30,8 +30,10 @@ ONE_WINDOW = True
 
 CLI = "gluster --mode=script"
 MB = 1 << 20
+# A client of GlusterFS 10.3 may crash in write-behind when a write passes a limit.
 VOLUMES = f"""set -e
 {CLI} volume create data replica 3 node1:/bricks/d1/data node2:/bricks/d1/data node3:/bricks/d1/data
+{CLI} volume set data performance.write-behind off
 {CLI} volume start data"""
 
 
