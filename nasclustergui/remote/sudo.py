@@ -107,7 +107,7 @@ class Sudo:
     def _with_password(self, what: str, stdin: bytes, user: str, host: str, execute: Execute) -> Result:
         password = self._answers.ask("sudo_password", user, host)
         if not password:
-            hint = _("Connect again to enter it, or log in as root.")
+            hint = _("Connect again to enter it. Where nobody can be asked, let sudo do without, or log in as root.")
             raise self._refuse(_("{user} needs a password to act as root").format(user=user), hint)
         mark = f"[{secrets.token_hex(8)}]"
         prompt = Prompt(mark.encode(), lambda: password.reveal().encode("utf-8", "surrogateescape") + b"\n")

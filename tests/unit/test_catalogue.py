@@ -13,7 +13,9 @@ import pytest
 from nasclustergui.cli.arguments import build_parser
 from nasclustergui.core import i18n
 from nasclustergui.core.system_words import system_said
+from nasclustergui.subsystems.gluster.status_text import show_volumes
 from tests import catalogue
+from tests.recorded.pools import volume
 from tests.source import PACKAGE, trees
 
 
@@ -162,6 +164,11 @@ def test_what_the_system_refuses_is_told_in_german(german: None, tmp_path) -> No
     assert system_said(caught.value) == "Datei oder Verzeichnis nicht gefunden"
     assert system_said(OSError(0, "never heard of")) == "never heard of"
     assert system_said(ssl.SSLError(1, "bad certificate")) == "bad certificate"
+
+
+def test_a_volumes_state_is_told_in_german(german: None, capsys) -> None:
+    show_volumes([volume()])
+    assert "Gestartet" in capsys.readouterr().out
 
 
 def test_renewing_keeps_what_is_there(tmp_path, monkeypatch) -> None:

@@ -135,6 +135,7 @@ class TestFailure:
         [
             ("no-such-program %h %p", "not found"),
             ("sh -c 'echo first >&2; echo no way >&2; exit 3'", "first; no way"),
+            ("sh -c 'echo First. >&2; echo No way. >&2; exit 3'", "First; No way"),
             ("sh -c 'exit 3'", "exit status 3"),
         ],
     )

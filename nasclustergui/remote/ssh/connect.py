@@ -233,7 +233,7 @@ def shake_hands(transport: SshTransport, node: str, hop: Hop, keys: HostKeys, *,
     except (paramiko.SSHException, EOFError, OSError) as error:
         if proxy is not None and (failure := proxy.failure()):
             status, words = _("exit status {status}").format(status=failure[0]), failure[1]
-            reason = "; ".join(line.strip() for line in words.splitlines()[-2:]) or status
+            reason = "; ".join(line.strip().rstrip(".") for line in words.splitlines()[-2:]) or status
             said = _("the ProxyCommand for {host} failed: {reason}")
             raise _proxy_failed(node, hop, said, reason, f"{words}\n{status}".strip()) from error
         cause = transport.get_exception() or error

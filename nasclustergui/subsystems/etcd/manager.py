@@ -106,7 +106,7 @@ class EtcdManager:
         """Raise PlanOutdated when a condition that `step.check` names does not hold now."""
         for name in step.check.split():
             if why := DRIVERS.checks[name](self.store, step, job):
-                raise PlanOutdated(why, hint=_("Nothing of this step ran. Look at the state and plan it again."))
+                raise PlanOutdated(why, hint=_("Look at the state and plan it again."))
 
     def run(self, node: str, command: Command, job: Job) -> Result:
         """Do what an `etcdctl` command says, over gRPC; anything else runs on that very node.

@@ -149,7 +149,7 @@ class GlusterManager(Manager[GlusterState]):
             if not why and name not in CONDITIONS:
                 why = checks()[name](pool, step, job)
         if why:
-            raise PlanOutdated(why, hint=_("Nothing of this step ran. Look at the state and plan it again."))
+            raise PlanOutdated(why, hint=_("Look at the state and plan it again."))
 
     def _broken(self, check: str, step: Step, state: GlusterState, job: Job) -> str:
         if NEED_STATUS & set(check.split()):

@@ -11,7 +11,7 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import DASH, clock, size
-from nasclustergui.subsystems.gluster.model import GlusterState, Peer, Volume
+from nasclustergui.subsystems.gluster.model import GlusterState, Peer, Volume, VolumeStatus
 
 
 def data(state: GlusterState | None) -> dict[str, Any]:
@@ -37,11 +37,12 @@ def show(state: GlusterState | None, error: NasError | None) -> None:
 
 def show_volumes(volumes: Sequence[Volume]) -> None:
     header = (_("Volume"), _("Type"), _("State"), _("Bricks online"), _("To heal"), _("Size"), _("Free"))
+    words = {VolumeStatus.CREATED: _("Created"), VolumeStatus.STARTED: _("Started"), VolumeStatus.STOPPED: _("Stopped")}
     lines = (
         (
             volume.name,
             volume_type(volume),
-            volume.status.value,
+            words[volume.status],
             bricks_cell(volume),
             DASH if volume.heal_pending is None else str(volume.heal_pending),
             size_cell(volume.usable, volume.known("size")),
