@@ -73,6 +73,8 @@ class Hands(App):
 def cluster(cluster: Lab) -> Lab:
     bricks = [f"node{n}:/bricks/d1/data" for n in (1, 2)]
     cluster.exec(1, "gluster", "--mode=script", "volume", "create", "data", "replica", "2", *bricks, "force")
+    # Else a brick ends by itself if it happens to look while a test has its disk read-only.
+    cluster.exec(1, "gluster", "--mode=script", "volume", "set", "data", "storage.health-check-interval", "0")
     cluster.exec(1, "gluster", "--mode=script", "volume", "start", "data")
     return cluster
 
