@@ -9,7 +9,7 @@ from tests.lab.paths import CGROUP_ROOT, LabError, LabPaths
 # systemd's own two hierarchies where the host mixes version 1 and 2.
 HYBRID = ("systemd", "unified")
 # Version 1 hierarchies in which Docker puts its containers.
-CONTROLLERS = frozenset({"devices", "memory", "cpu", "cpuacct", "pids", "freezer", "blkio"})
+CONTROLLERS = frozenset({"devices", "memory", "cpu", "cpuacct", "cpuset", "pids", "freezer", "blkio"})
 
 
 def is_v2(root: Path = CGROUP_ROOT) -> bool:
@@ -49,9 +49,17 @@ def make(paths: LabPaths, n: int, *, containers: bool = False) -> tuple[str, str
     for root in (*hierarchies(), *(controllers() if containers else ())):
         for name, files in ((f"n{n}", node), ("sup", supervisor)):
             group = root / paths.cgroup / name
-            group.mkdir(parents=True, exist_ok=True)
+            _add(group.parent)
+            _add(group)
             files.append(str(group / "cgroup.procs"))
     return " ".join(node), " ".join(supervisor)
+
+
+def _add(group: Path) -> None:
+    group.mkdir(exist_ok=True)
+    for name in ("cpuset.cpus", "cpuset.mems"):  # in version 1 they begin empty, and so take no process
+        if not is_v2() and (group / name).exists():
+            (group / name).write_text((group.parent / name).read_text())
 
 
 def remove(paths: LabPaths, seconds: float = 5) -> None:

@@ -1,12 +1,14 @@
 """Docker in the lab: a Swarm that runs the lab's images, what a power cut leaves, and no trace once it is down."""
 
 import json
+import os
 
 import pytest
 
 from tests.lab.cleanup import leftovers
 from tests.lab.cluster import Lab
 from tests.lab.for_tests import lab_name, require_lab
+from tests.lab.paths import CGROUP_ROOT
 from tests.lab.procs import wait_until
 
 pytestmark = pytest.mark.lab
@@ -34,6 +36,10 @@ def test_a_swarm_that_survives_a_power_cut() -> None:
         lab.exec(1, "docker", "service", "create", "--detach", "--name=web", *WEB)
         assert wait_until(lambda: running(lab, "web") == 2, 30, pause=0.1)
         assert wait_until(lambda: page(lab, 1) == "web 1 on node1\n" and page(lab, 2) == "web 1 on node2\n", 10, 0.1)
+        container = lab.exec(2, "docker", "ps", "--quiet", "--no-trunc").stdout.strip()
+        groups = [folder for folder, _, _ in os.walk(CGROUP_ROOT) if folder.endswith(container)]
+        assert groups
+        assert all(lab.paths.cgroup in group for group in groups)  # others would stay on the host
 
         lab.poweroff(2)
         assert not page(lab, 2)
