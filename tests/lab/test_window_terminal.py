@@ -22,7 +22,7 @@ from nasclustergui.subsystems.terminal.page.tab import TerminalTab
 from nasclustergui.subsystems.terminal.page.window import TerminalsWindow
 from nasclustergui.ui import theme
 from nasclustergui.window.workspace import Workspace
-from tests.lab.app import pause
+from tests.lab.app import pause, wait_for
 from tests.lab.cluster import Lab
 from tests.lab.netns import on_hub
 from tests.lab.spec import ADMIN_PASSWORD
@@ -86,7 +86,7 @@ class Hands(Watched):
 
     def sees(self, tab: TerminalTab, wanted: str, seconds: float = 30) -> None:
         """Wait until it stands there."""
-        self.wait(lambda: wanted in self.text(tab), f"{wanted!r} in {self.text(tab)[-600:]!r}", seconds)
+        assert wait_for(lambda: wanted in self.text(tab), seconds), f"no {wanted!r} in {self.text(tab)[-600:]!r}"
 
     def line_of(self, tab: TerminalTab, wanted: str) -> str:
         """The line that begins with it."""
@@ -201,9 +201,9 @@ def test_ten_megabytes_of_yes_and_control_c(app: Hands) -> None:
     app.enter(tab, "clear; yes 'no end of it'")
     app.sees(tab, "no end of it\nno end of it")
     QTest.keyClick(tab.view, Qt.Key.Key_C, _CONTROL)
-    app.sees(tab, f"^C\nroot@{PROMPT}", 20)
-    app.enter(tab, "clear; echo al''ive")
-    app.sees(tab, "alive")
+    app.sees(tab, f"root@{PROMPT}", 20)  # not always right after the "^C": a write that was under way may follow that
+    app.enter(tab, "echo ended with $?")
+    app.sees(tab, "ended with 130")
     app.assert_honest()
 
 
