@@ -18,6 +18,7 @@ from nasclustergui.subsystems.gluster.model import TaskState, Volume
 from nasclustergui.subsystems.gluster.page.sections.rebalance.section import RebalanceSection
 from nasclustergui.ui.jobs import is_over
 from nasclustergui.ui.parts import Button
+from tests.lab.app import wait_for
 from tests.lab.cluster import Lab
 from tests.lab.files import POINT, Mount, hold_lock
 from tests.lab.kept import Lend
@@ -183,7 +184,7 @@ def test_a_fix_layout_says_that_nothing_is_counted(app: Watched, cluster: Lab) -
             break
         assert "does not go on" in str(job.error)  # a node was too quick for its glusterd: seen in 1 of 10 runs
         app.finish(press(app, section.stop))
-    app.wait(lambda: "New files use all sets" in titles(section), "what it did")
+    assert wait_for(lambda: "New files use all sets" in titles(section), 60), (titles(section), section.reading.value)
     assert section.figures.moved.text().startswith("0") or section.figures.moved.text() == "—"
 
 

@@ -321,6 +321,24 @@ def test_a_start_is_refused_before_gluster_says_only_already_started(text: str, 
     assert bool(checks()["rebalance_left_over"](manager.pool, plan.steps[0], Job("check"))) is not bool(why)
 
 
+@pytest.mark.parametrize(
+    ("pool_says", "process", "online", "expected"),
+    [
+        (TaskState.COMPLETED, "", True, TaskState.COMPLETED),
+        (TaskState.COMPLETED, "process=102\n", True, TaskState.RUNNING),
+        (TaskState.COMPLETED, "", None, TaskState.RUNNING),
+        (TaskState.STALE, "", True, TaskState.RUNNING),
+    ],
+)
+def test_an_end_that_a_node_never_wrote_down_is_taken_from_the_pool(
+    pool_says: TaskState, process: str, online: bool | None, expected: TaskState
+) -> None:
+    manager, _nodes = pool_with(STOPPED_STATE.replace("status=2\n", "status=1\n") + process)
+    bricks = tuple(replace(brick, online=online) for brick in SPREAD.bricks)
+    known = replace(SPREAD, bricks=bricks, tasks=(task(status=pool_says),))
+    assert read.look(manager.pool, known, Job("look")).nodes["node2"].progress.state is expected
+
+
 def test_the_wait_ends_with_the_process() -> None:
     manager, _nodes = pool_with(STOPPED_STATE)
     dist = manager.pool.now(Job("now")).volumes[0]

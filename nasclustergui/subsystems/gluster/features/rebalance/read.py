@@ -173,7 +173,15 @@ def look(pool: Pool, volume: Volume, job: Job) -> Look:
         return pool.told_by(node, command, partial(parse_look, peer=peers[node]), job)
 
     found, silent = ask_each(peers, ask)
-    return Look(wall_time(), {node: run for node, run in found.items() if run is not None}, silent)
+    return Look(wall_time(), {node: _ended(run, volume) for node, run in found.items() if run is not None}, silent)
+
+
+def _ended(run: NodeRun, volume: Volume) -> NodeRun:
+    """glusterd writes an end down when it loses the process: not where that was gone before it had connected."""
+    completed = [task.state for task in volume.tasks] == [TaskState.COMPLETED] and all(b.online for b in volume.bricks)
+    if completed and run.progress.state is TaskState.RUNNING and not run.process:
+        return replace(run, progress=replace(run.progress, state=TaskState.COMPLETED))
+    return run
 
 
 def look_closely(pool: Pool, volume: Volume, job: Job) -> Look:
