@@ -242,6 +242,7 @@ def test_a_node_dies_comes_back_and_goes_on_alone(app: Watched, cluster: Lab, ou
     app.shot(output, "rebalance-left-behind")
     cluster.sh(2, f"kill -STOP {LEFT}")  # it must not be through before it is ended
     try:
+        app.meanwhile(cluster.wait_healthy)  # only node2 can refuse: a start that misses it would set the others going
         app.wait(lambda: "already started" in answer(cluster, "start"), "gluster's refusal", 20)
         told = app.meanwhile(lambda: cli(cluster, NAME, "status", "--json"))
         assert json.loads(told)["left_over"] == ["node2"]
