@@ -6,15 +6,13 @@ import itertools
 import threading
 import time
 from collections import deque
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from collections.abc import Callable
 from enum import StrEnum
 
 from nasclustergui.core.errors import Cancelled
 
 _numbers = itertools.count(1)
 OUTPUT_LINES = 2000
-TURN = 0.1  # seconds between looks at a job that waits for a lock
 
 
 class JobState(StrEnum):
@@ -116,16 +114,6 @@ class Job:
         """Wait, but wake at once when cancelled."""
         if self._stop.wait(seconds):
             raise Cancelled
-
-    @contextmanager
-    def holding(self, lock: threading.Lock) -> Iterator[None]:
-        """As `with lock`, but a cancel ends the wait for it."""
-        while not lock.acquire(timeout=TURN):
-            self.check()
-        try:
-            yield
-        finally:
-            lock.release()
 
     def on_cancel(self, wake: Callable[[], None]) -> Callable[[], None]:
         """Call `wake` from the cancelling thread (it must not block). Returns a function that takes it back."""

@@ -110,6 +110,16 @@ class Slots:
             with self._lock:
                 self._waiting.discard(watch.bell)
 
+    @contextmanager
+    def held(self, job: Job) -> Iterator[None]:
+        """A slot for the time of the block, however long the wait for it. Raises Cancelled."""
+        with Watch(None, job) as watch:
+            self.acquire(watch)
+        try:
+            yield
+        finally:
+            self.release()
+
     def take(self, bell: Bell | None = None) -> bool:
         """Take a slot if one is free; else `bell` rings when one may be."""
         with self._lock:

@@ -135,7 +135,7 @@ def test_commands_under_the_lock_run_one_after_another() -> None:
 def test_waiting_for_our_own_lock_can_be_cancelled() -> None:
     client = GlusterClient(by_node())
     job = Job("wait")
-    with client._lock:
+    with client._turn.held(Job("first")):
         job.cancel()
         with pytest.raises(Cancelled):
             client.change("node1", commands.volume_stop("data"), job)

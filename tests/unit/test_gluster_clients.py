@@ -142,6 +142,6 @@ def test_when_gluster_cannot_tell_nothing_is_claimed() -> None:
 
 def test_a_person_is_not_kept_waiting_for_the_clients() -> None:
     pool = pool_of(Nodes())
-    with pool.client._lock:  # another command of ours holds the turn
+    with pool.client._turn.held(Job("first")):  # another command of ours holds the turn
         found = audience(pool, REP3, Job("t"), patience=0.15)
     assert "did not tell within" in found.unknown

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import random
-import threading
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import TypeVar
@@ -14,6 +13,7 @@ from nasclustergui.core.errors import LockBusy, NasError, NodeError, NotRecorded
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.remote.node import Nodes
+from nasclustergui.remote.waiting import Slots
 from nasclustergui.subsystems.gluster.commands.answer import TIMED_OUT, Answer
 from nasclustergui.subsystems.gluster.commands.understand import understand
 
@@ -48,7 +48,7 @@ class GlusterClient:
 
     def __init__(self, nodes: Nodes) -> None:
         self._nodes = nodes
-        self._lock = threading.Lock()
+        self._turn = Slots(1)
         self._faults: dict[str, Fault] = {}
         self._last_good = ""
 
@@ -142,7 +142,7 @@ class GlusterClient:
 
     def _once(self, name: str, command: Command, parse: Callable[[Answer], T], job: Job) -> T:
         if command.lock:
-            with job.holding(self._lock):
+            with self._turn.held(job):
                 result = self._nodes[name].run(command, job)
         else:
             result = self._nodes[name].run(command, job)

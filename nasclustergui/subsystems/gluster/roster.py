@@ -6,7 +6,6 @@ the node is only a label that no other machine may be able to resolve.
 
 from __future__ import annotations
 
-import threading
 import time
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
@@ -16,6 +15,7 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
 from nasclustergui.remote.node import Nodes
+from nasclustergui.remote.waiting import Slots
 from nasclustergui.subsystems.gluster import assemble, commands
 from nasclustergui.subsystems.gluster.client import GlusterClient
 from nasclustergui.subsystems.gluster.commands.peers import LOCALHOST, parse_peers
@@ -58,14 +58,14 @@ class Roster:
         self._known: dict[str, str] = {}  # peer id → node
         self._called: dict[str, _Called] = {}  # peer id → names
         self._learnt_at = -LEARN_EVERY
-        self._learning = threading.Lock()
+        self._learning = Slots(1)
 
     def resolve(self, peers: tuple[Peer, ...], asked: str, job: Job) -> tuple[Peer, ...]:
         """The peers with their nodes and names; asks the nodes themselves where that isn't known yet."""
         self._known.update({peer.uuid: asked for peer in peers if LOCALHOST in peer.hostnames})
         resolved = self._with_nodes(peers, asked)
         if any(not peer.node for peer in resolved):
-            with job.holding(self._learning):  # a reading beside this one must not go on with half of it
+            with self._learning.held(job):  # a reading beside this one must not go on with half of it
                 if time.monotonic() - self._learnt_at >= LEARN_EVERY:
                     self._learn(set(self._nodes) - {peer.node for peer in resolved}, job)
                     self._learn_by_address(self._with_nodes(peers, asked), asked, job)
