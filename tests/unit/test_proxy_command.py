@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import shlex
+import shutil
 import signal
 import subprocess
 import sys
@@ -12,9 +13,11 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
+from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 from nasclustergui.core.command import Command
-from nasclustergui.core.errors import Cancelled, NasError, Unreachable
+from nasclustergui.core.errors import Cancelled, HostKeyChanged, NasError, Unreachable
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import NodeProfile
 from nasclustergui.remote.link import LinkState
@@ -145,6 +148,18 @@ class TestFailure:
         assert "the ProxyCommand for 127.0.0.1 failed" in str(error)
         assert said in str(error)
         assert "exit status" in error.details
+
+    @pytest.mark.skipif(not shutil.which("ssh"), reason="needs OpenSSH")
+    def test_a_changed_key_on_its_way_is_the_headline(self, way: Way) -> None:
+        known, place = way.folder / "of-ssh", f"[127.0.0.1]:{way.sshd.port}"
+        other = Ed25519PrivateKey.generate().public_key().public_bytes(Encoding.OpenSSH, PublicFormat.OpenSSH)
+        known.write_text(f"{place} {other.decode()}\n")
+        options = f"-F none -o UserKnownHostsFile={known} -o StrictHostKeyChecking=yes -p %p"
+        error = error_of(way.nodes(f"ssh {options} %h nc behind 22"))
+        assert isinstance(error, HostKeyChanged)
+        assert f"the host key of {place} has changed" in str(error)
+        assert error.hint.endswith("ssh nas")
+        assert f"{known}:1" in error.details
 
     def test_no_shell(self, way: Way, monkeypatch: pytest.MonkeyPatch) -> None:
         monkeypatch.setenv("SHELL", "/no/such/shell")

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import errno
 import logging
+import re
 import socket
 import threading
 import time
@@ -13,7 +14,7 @@ from pathlib import Path
 import paramiko
 from paramiko.ssh_exception import IncompatiblePeer
 
-from nasclustergui.core.errors import Hangs, HostKeyUnknown, NasError, NodeError, Unreachable
+from nasclustergui.core.errors import Hangs, HostKeyChanged, HostKeyUnknown, NasError, NodeError, Unreachable
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import NodeProfile
 from nasclustergui.core.system_words import system_said
@@ -30,6 +31,7 @@ TCP_TIMEOUT = 8.0
 HANDSHAKE_TIMEOUT = 10.0
 LOGIN_TIMEOUT = 20.0
 USER_KNOWN_HOSTS = Path("~/.ssh/known_hosts")
+KEY_CHANGED = re.compile(r"Host key for (\S+) has changed and you have requested strict checking")  # OpenSSH's words
 
 # Every failure reaches us as an exception; paramiko would log it a second time, with a traceback.
 if logging.getLogger("paramiko").level == logging.NOTSET:
@@ -232,10 +234,7 @@ def shake_hands(transport: SshTransport, node: str, hop: Hop, keys: HostKeys, *,
         raise
     except (paramiko.SSHException, EOFError, OSError) as error:
         if proxy is not None and (failure := proxy.failure()):
-            status, words = _("exit status {status}").format(status=failure[0]), failure[1]
-            reason = "; ".join(line.strip().rstrip(".") for line in words.splitlines()[-2:]) or status
-            said = _("the ProxyCommand for {host} failed: {reason}")
-            raise _proxy_failed(node, hop, said, reason, f"{words}\n{status}".strip()) from error
+            raise _proxy_ended(node, hop, *failure) from error
         cause = transport.get_exception() or error
         if isinstance(cause.__context__, TimeoutError):  # paramiko's own patience ended a moment earlier
             raise _mute(transport, node, hop, last and proxy is None) from error
@@ -254,6 +253,21 @@ def _mute(transport: SshTransport, node: str, hop: Hop, certain: bool) -> Unreac
     if certain and not transport.remote_version:
         return Hangs(node, f"{hop.host}:{hop.port}")
     return _no_handshake(node, hop, _("no answer from the SSH server at {place}"), "")
+
+
+def _proxy_ended(node: str, hop: Hop, code: int, words: str) -> NodeError:
+    """By its last words; an `ssh` in it tells of a changed key long before these."""
+    status = _("exit status {status}").format(status=code)
+    details = f"{words}\n{status}".strip()
+    if changed := KEY_CHANGED.search(words):
+        said = _("the host key of {host} has changed, so there is no connection").format(host=changed[1])
+        hint = _(
+            "Somebody may be listening in, or the machine was installed again. The ProxyCommand of your ssh_config "
+            "leads through it; this command tells more: ssh {host}"
+        )
+        return HostKeyChanged(node, said, hint=hint.format(host=hop.asked), details=details)
+    reason = "; ".join(line.strip().rstrip(".") for line in words.splitlines()[-2:]) or status
+    return _proxy_failed(node, hop, _("the ProxyCommand for {host} failed: {reason}"), reason, details)
 
 
 def _proxy_failed(node: str, hop: Hop, said: str, reason: str, details: str = "") -> Unreachable:
