@@ -2,19 +2,20 @@
 
 from __future__ import annotations
 
-import time
+import json
 from collections.abc import Iterator
+from datetime import datetime
 from pathlib import Path
 
 import pytest
 
+from nasclustergui.core.settings import Settings
 from nasclustergui.subsystems.docker.dialogs.small import JoinDialog
 from tests.lab.cluster import Lab
 from tests.lab.swarm import SERVICES, SwarmApp
 
 pytestmark = pytest.mark.lab
 LAB = {"nodes": 3, "disks": 1, "etcd": False, "peer": False, "docker": 3, "swarm": True}
-SOON = 20.0  # seconds in which a node that is off must be shown so
 
 
 @pytest.fixture(scope="module")
@@ -31,13 +32,16 @@ def told(app: SwarmApp, key: str) -> bool:
 
 
 def test_a_node_without_power_is_shown_and_its_tasks_move(app: SwarmApp, cluster: Lab, output: Path) -> None:
-    began = time.monotonic()
     cluster.poweroff(3)
     rows = app.docker.body.tree.rows
     app.wait(lambda: rows.row(rows.find("web")).cells[1].state == "unknown", "its task to be not known")  # type: ignore[union-attr]
     assert app.member("node3").ready, "the Swarm misses it later"
-    app.wait(lambda: not app.member("node3").ready, "node3 to be down")
-    assert time.monotonic() - began < SOON
+    readings: set[float] = set()
+    app.wait(lambda: readings.add(app.state.read_at) or not app.member("node3").ready, "node3 to be down")
+    (node,) = json.loads(cluster.exec(1, "docker", "node", "inspect", "node3").stdout)
+    missed = datetime.fromisoformat(node["UpdatedAt"]).timestamp()  # the Swarm itself takes 10 to 17 s
+    assert sum(at > missed for at in readings) <= 2, "one may have been under way, the next one shows it"
+    assert max(readings) - missed < 2 * Settings().poll_seconds
     app.wait(
         lambda: sorted(set(app.nodes_of("web"))) == ["node1", "node2"] and len(app.nodes_of("web")) == 3, "the move"
     )
