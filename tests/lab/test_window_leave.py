@@ -25,11 +25,7 @@ from nasclustergui.window.host_key_dialog import HostKeyDialog
 from tests.lab.cluster import Lab
 from tests.lab.etcd_login import by_certificate, cli
 from tests.lab.files import resting
-from tests.lab.netns import on_hub
-from tests.lab.opened import Opened
-from tests.lab.services import etcd
-from tests.lab.shell import Completed
-from tests.lab.test_window_join import (
+from tests.lab.joining import (
     action,
     agree,
     checked,
@@ -42,6 +38,10 @@ from tests.lab.test_window_join import (
     plan_of,
     titles,
 )
+from tests.lab.netns import on_hub
+from tests.lab.opened import Opened
+from tests.lab.services import etcd
+from tests.lab.shell import Completed
 from tests.lab.watched import seen_texts
 
 pytestmark = pytest.mark.lab

@@ -39,10 +39,10 @@ from nasclustergui.subsystems.monitoring.plans import plan_setup, plan_unset
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
 from nasclustergui.ui.jobs import is_over
 from tests.lab.cluster import Lab
+from tests.lab.joining import action, agree, checked, describe, finished, open_add, plan_of
 from tests.lab.netns import on_hub
 from tests.lab.opened import Opened
 from tests.lab.procs import wait_until
-from tests.lab.test_window_join import action, agree, checked, describe, finished, open_add, plan_of
 
 pytestmark = pytest.mark.lab
 LAB = {"nodes": 4, "disks": 1, "disk_mb": 300, "etcd": False}

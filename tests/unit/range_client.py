@@ -82,3 +82,10 @@ class RangeClient:
                 lease=kv.lease,
             )
         return reply
+
+
+class OnlyClient:
+    """A Store as far as keys need it."""
+
+    def __init__(self, client: RangeClient) -> None:
+        self.client = client

@@ -31,7 +31,7 @@ from nasclustergui.subsystems.etcd.features.keys.read import (
     search,
 )
 from nasclustergui.subsystems.etcd.features.keys.values import Form, Side, merge
-from tests.unit.range_client import RangeClient
+from tests.unit.range_client import OnlyClient, RangeClient
 
 JOB = Job("test", quiet=True)
 CONFIG = b"/cluster/config/"
@@ -39,12 +39,7 @@ LINES = st.lists(st.sampled_from(["a\n", "b\n", "c\n", "d\n"]), max_size=12).map
 
 
 def store(client: RangeClient) -> Any:
-    class OnlyClient:
-        pass
-
-    out = OnlyClient()
-    out.client = client  # type: ignore[attr-defined]
-    return out
+    return OnlyClient(client)
 
 
 # ---- values

@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
-from dataclasses import dataclass, field, replace
+from dataclasses import replace
 
 import pytest
 
@@ -13,8 +12,6 @@ from nasclustergui.core.errors import (
     Cancelled,
     CommandFailed,
     InvalidInput,
-    LockHeld,
-    LockLost,
     LoginRefused,
     NasError,
     NoAnswer,
@@ -27,58 +24,20 @@ from nasclustergui.core.errors import (
 )
 from nasclustergui.core.job import Job
 from nasclustergui.core.outcome import StepOutcome, StepState
-from nasclustergui.core.plan import Plan, Recipe, Risk, Step
-from nasclustergui.core.profile import Environment, NodeProfile, Profile, SshDefaults
-from nasclustergui.core.recipe import whole
-from nasclustergui.core.undo import closing
-from nasclustergui.remote.audit import Entry
+from nasclustergui.core.plan import Plan, Risk, Step
+from nasclustergui.core.profile import Environment
 from nasclustergui.remote.executor import Executor
-
-NODES = tuple(NodeProfile(f"node{n}", f"10.0.0.{n}") for n in (1, 2, 3))
-PROFILE = Profile("lab", NODES, environment=Environment.LAB, ssh=SshDefaults(user="admin"))
-
-
-@dataclass
-class FakeDriver:
-    """Answers "ok" to everything and remembers it; `on` holds what happens instead, by "check/run/follow WORD"."""
-
-    seen: list[str] = field(default_factory=list)
-    on: dict[str, Callable[[], Result | None]] = field(default_factory=dict)
-    jobs: list[Job] = field(default_factory=list)
-
-    def _do(self, what: str, job: Job) -> Result | None:
-        self.seen.append(what)
-        self.jobs.append(job)
-        return self.on[what]() if what in self.on else None
-
-    def check(self, step: Step, job: Job) -> None:
-        self._do(f"check {step.command.argv[1]}", job)
-
-    def run(self, node: str, command: Command, job: Job) -> Result:
-        return self._do(f"run {command.argv[1]}", job) or Result(0, "ok\n")
-
-    def follow(self, step: Step, job: Job) -> None:
-        self._do(f"follow {step.command.argv[1]}", job)
-
-
-@dataclass
-class FakeAudit:
-    """Keeps entries; refuses everything once `full_after` of them are in."""
-
-    entries: list[Entry] = field(default_factory=list)
-    full_after: int = 1000
-
-    def write(self, entry: Entry) -> None:
-        if len(self.entries) >= self.full_after:
-            raise AuditFailed("disk full")
-        self.entries.append(entry)
-
-    @property
-    def story(self) -> list[str]:
-        return [
-            " ".join(filter(None, ["undo" if e.undo else "", e.kind, e.command.partition(" ")[2], e.outcome]))
-            for e in self.entries
-        ]
+from tests.unit.executor_fakes import (
+    PROFILE,
+    FakeAudit,
+    FakeDriver,
+    fails,
+    plan,
+    refused,
+    states,
+    step,
+    undoable,
+)
 
 
 @pytest.fixture
@@ -94,33 +53,6 @@ def audit() -> FakeAudit:
 @pytest.fixture
 def executor(driver: FakeDriver, audit: FakeAudit) -> Executor:
     return Executor({"gluster": driver}, audit, PROFILE)
-
-
-def step(word: str, node: str = "node1", **more: object) -> Step:
-    return Step(f"Do {word}", node, Command(("gluster", word)), "gluster", **more)  # type: ignore[arg-type]
-
-
-def plan(*steps: Step, **more: object) -> Plan:
-    return Plan("Change it", "lab", steps, **more)  # type: ignore[arg-type]
-
-
-def undoable(word: str, **more: object) -> Step:
-    return step(word, undo=Command(("gluster", f"un{word}")), **more)
-
-
-def fails(error: BaseException) -> Callable[[], Result | None]:
-    def fail() -> Result | None:
-        raise error
-
-    return fail
-
-
-def states(outcomes: list[StepOutcome]) -> list[StepState]:
-    return [o.state for o in outcomes]
-
-
-def refused(word: str = "b") -> CommandFailed:
-    return CommandFailed("node1", f"gluster {word}", 1, "volume: failed: no quorum\n")
 
 
 THREE = (step("a"), step("b", follow="work"), step("c", node="node2"))
@@ -487,136 +419,3 @@ def test_long_output_is_shortened_in_the_middle(executor: Executor, driver: Fake
     assert outcome.output.startswith("begin")
     assert outcome.output.endswith("end")
     assert "characters left out" in audit.entries[-2].output
-
-
-# ------------------------------------------------------------ the operation lock
-
-
-@dataclass
-class FakeGuard:
-    """Remembers what the executor does with the lock; `lost_before` is the step before which it is lost."""
-
-    driver: FakeDriver
-    taken: NasError | None = None
-    lost_before: str = ""
-    remark: str = ""
-
-    def hold(self, plan: Plan, job: Job, wait: float | None) -> FakeGuard:
-        self.driver.seen.append(f"hold {wait}")
-        if self.remark:
-            job.remark(self.remark)
-        if self.taken is not None:
-            raise self.taken
-        return self
-
-    def check(self, _job: Job) -> None:
-        self.driver.seen.append("still ours?")
-        if self.lost_before and self.driver.seen.count("still ours?") == int(self.lost_before):
-            raise LockLost("Somebody broke the cluster's lock while this plan ran.", hint="Look.")
-
-    def release(self) -> None:
-        self.driver.seen.append("release")
-
-
-def test_the_lock_is_held_from_before_the_first_step_to_the_end(driver: FakeDriver, audit: FakeAudit) -> None:
-    guarded = Executor({"gluster": driver}, audit, PROFILE, FakeGuard(driver))
-    guarded.run(plan(step("a"), step("b")), Job("x"), wait_lock=None)
-    assert driver.seen == ["hold None", "check a", "run a", "still ours?", "check b", "run b", "release"]
-
-
-def test_a_lock_that_somebody_else_holds_refuses_the_plan(driver: FakeDriver, audit: FakeAudit) -> None:
-    guarded = Executor({"gluster": driver}, audit, PROFILE, FakeGuard(driver, LockHeld("anna runs it.")))
-    with pytest.raises(LockHeld):
-        guarded.run(plan(step("a")), Job("x"))
-    assert (driver.seen, audit.entries) == (["hold 0.0"], [])
-
-
-def test_a_lock_lost_between_steps_stops_the_plan_and_undoes_nothing(driver: FakeDriver, audit: FakeAudit) -> None:
-    guarded = Executor({"gluster": driver}, audit, PROFILE, FakeGuard(driver, lost_before="1"))
-    with pytest.raises(LockLost) as caught:
-        guarded.run(plan(undoable("a"), step("b"), rollback=True), Job("x"))
-    assert driver.seen[-2:] == ["still ours?", "release"]
-    assert caught.value.hint.startswith("Done: 1 Do a. Not run: 2 Do b.")
-    assert audit.story[-1] == "end failed"
-
-
-def test_the_lock_is_given_back_whatever_happens(driver: FakeDriver, audit: FakeAudit) -> None:
-    driver.on["run a"] = fails(refused("a"))
-    guarded = Executor({"gluster": driver}, audit, PROFILE, FakeGuard(driver))
-    with pytest.raises(CommandFailed):
-        guarded.run(plan(step("a")), Job("x"))
-    assert driver.seen[-1] == "release"
-
-
-def test_a_missing_guard_is_recorded(driver: FakeDriver, audit: FakeAudit) -> None:
-    guarded = Executor({"gluster": driver}, audit, PROFILE, FakeGuard(driver, remark="Not guarded."))
-    guarded.run(plan(step("a")), Job("x"))
-    assert (audit.entries[0].kind, audit.entries[0].output) == ("start", "Not guarded.")
-
-
-def test_what_the_work_found_is_recorded(driver: FakeDriver, audit: FakeAudit) -> None:
-    job = Job("x")
-    driver.on["run a"] = lambda: job.find("All went.", {})
-    Executor({"gluster": driver}, audit, PROFILE).run(plan(step("a")), job)
-    assert (audit.entries[-1].kind, audit.entries[-1].output) == ("end", "All went.")
-
-
-def test_plans_that_take_no_lock(driver: FakeDriver, audit: FakeAudit) -> None:
-    guarded = Executor({"gluster": driver}, audit, PROFILE, FakeGuard(driver, LockHeld("anna runs it.")))
-    guarded.run(plan(step("a"), guarded=False), Job("x"))
-    assert driver.seen == ["check a", "run a"]
-
-
-def test_what_lasts_as_long_as_the_plan_ends_with_it(executor: Executor, driver: FakeDriver, audit: FakeAudit) -> None:
-    drain, quiet = undoable("drain"), undoable("quiet", node="node2")
-    steps = (drain, quiet, step("work"), *closing((drain, quiet)), step("note"))
-    ran = lambda: [word for word in driver.seen if word.startswith("run")]  # noqa: E731
-    executor.run(plan(*steps), Job("x"))
-    assert ran() == ["run drain", "run quiet", "run work", "run unquiet", "run undrain", "run note"]
-    driver.seen.clear()
-    driver.on = {"run work": fails(refused("work")), "run unquiet": fails(refused("unquiet"))}
-    outcomes: list[StepOutcome] = []
-    with pytest.raises(CommandFailed) as failed:
-        executor.run(plan(*steps), Job("x"), outcomes=outcomes)
-    assert ran() == ["run drain", "run quiet", "run work", "run unquiet", "run undrain"]
-    assert "Undo: Do quiet" in failed.value.details
-    assert states(outcomes)[2:] == [StepState.FAILED, StepState.FAILED, StepState.DONE, StepState.NOT_RUN]
-    driver.seen.clear()
-    driver.on = {"run quiet": fails(NoAnswer("node2", "no answer"))}
-    with pytest.raises(OutcomeUnknown):
-        executor.run(plan(*steps), Job("x"))
-    assert ran()[-2:] == ["run unquiet", "run undrain"], "it may have been begun"
-    driver.seen.clear()
-    driver.on = {"check quiet": fails(PlanOutdated("no"))}
-    with pytest.raises(PlanOutdated):
-        executor.run(plan(*steps), Job("x"))
-    assert ran() == ["run drain", "run undrain"], "what was not begun is not ended"
-    driver.seen.clear()
-    job = Job("x")
-    driver.on = {"run work": lambda: job.cancel() or job.check()}  # type: ignore[func-returns-value]
-    with pytest.raises(Cancelled):
-        executor.run(plan(*steps), job)
-    assert ran()[-2:] == ["run unquiet", "run undrain"]
-
-
-def test_a_plan_that_follows_is_made_again_when_its_turn_comes(driver: FakeDriver, audit: FakeAudit) -> None:
-    def turn(words: tuple[str, ...]) -> Plan:
-        then = Recipe(turn, (words[1:],), {}, 1.0) if words[1:] else None
-        return plan(step(words[0]), then=then)
-
-    def anew(old: Plan, _job: Job) -> Plan:
-        """Meanwhile "b" became "B"."""
-        return replace(
-            old, steps=tuple(replace(s, command=Command(("gluster", s.command.argv[1].upper()))) for s in old.steps)
-        )
-
-    first = turn(("a", "b", "c"))
-    assert [s.title for s in whole(first).steps] == ["Do a", "Do b", "Do c"]
-    outcomes = Executor({"gluster": driver}, audit, PROFILE, anew=anew).run(first, Job("x"))
-    assert [word for word in driver.seen if word.startswith("run")] == ["run a", "run B", "run C"]
-    assert [(o.number, o.title) for o in outcomes] == [(1, "Do a"), (2, "Do b"), (3, "Do c")]
-    assert [entry.kind for entry in audit.entries].count("start") == 3
-    driver.on = {"run B": fails(refused())}
-    with pytest.raises(CommandFailed):
-        Executor({"gluster": driver}, audit, PROFILE, anew=anew).run(first, Job("x"))
-    assert driver.seen[-1] == "run B"

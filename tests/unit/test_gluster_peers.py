@@ -9,15 +9,12 @@ import pytest
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import InvalidInput, NasError, UnexpectedOutput
 from nasclustergui.core.events import Severity
-from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Risk
 from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.core.script import to_script
 from nasclustergui.subsystems.gluster import commands as gluster
-from nasclustergui.subsystems.gluster.client import GlusterClient
 from nasclustergui.subsystems.gluster.commands.peers import parse_peers
-from nasclustergui.subsystems.gluster.features import Pool, checks, follows
-from nasclustergui.subsystems.gluster.features.peers import commands, driver
+from nasclustergui.subsystems.gluster.features.peers import commands
 from nasclustergui.subsystems.gluster.features.peers.doctor import Diagnosis, diagnose
 from nasclustergui.subsystems.gluster.features.peers.model import NodeConfig, Preflight, Survey, VolumeConfig
 from nasclustergui.subsystems.gluster.features.peers.plans import (
@@ -28,10 +25,9 @@ from nasclustergui.subsystems.gluster.features.peers.plans import (
     why_not_removed,
 )
 from nasclustergui.subsystems.gluster.features.peers.preflight import Seen, judge
-from nasclustergui.subsystems.gluster.features.peers.read import preflight, survey
 from nasclustergui.subsystems.gluster.model import GlusterState, Peer, PeerState, VolumeType
 from tests.recorded import pools
-from tests.recorded.fake_gluster import TIMED_OUT, FakeNodes, Reply, ok, recorded, xml
+from tests.recorded.fake_gluster import ok, recorded
 from tests.recorded.fake_gluster import said as told
 
 TOLD = """@hostname node1
@@ -359,129 +355,6 @@ def test_a_glusterd_that_hangs_is_restarted_as_a_plan() -> None:
     assert "node/node2/system" in plan.touches
     with pytest.raises(InvalidInput):
         plan_restart("node9", state(), "lab")
-
-
-# ---- with a pool
-
-
-class Nodes(FakeNodes):
-    """Answers surveys and views; `views` and `told` can be replaced."""
-
-    def __init__(self) -> None:
-        super().__init__(self.answer, ("node1", "node2", "node3"))
-        self.views = {n: _pool_list(n) for n in (1, 2, 3)}
-        self.sums = dict.fromkeys((1, 2, 3), "a")
-
-    def answer(self, node: str, words: tuple[str, ...]) -> Reply:
-        number = int(node[-1])
-        if words == ("pool", "list"):
-            return self.views[number]
-        if words[:2] == ("sh", "-c") and "@hostname" in words[2]:
-            told = f"@uuid uuid{number}\n@volume data\n@cksum {self.sums[number]}\nversion=3\n@end\n"
-            return Result(0, "@version glusterfs 10.3\n@active active\n" + told)
-        if words[:2] == ("sh", "-c") and "ahosts" in words[2] and "@address" in words[2]:
-            return Result(0, "@address 10.0.0.9\n@port open\n")
-        return ok()
-
-
-def _pool_list(asked: int, **states: int) -> Result:
-    peers = "".join(
-        f"<peer><uuid>uuid{n}</uuid><hostname>{'localhost' if n == asked else f'node{n}'}</hostname>"
-        f"<connected>1</connected><state>{states.get(f'node{n}', 3)}</state></peer>"
-        for n in (1, 2, 3)
-    )
-    return Result(0, xml(f"<peerStatus>{peers}</peerStatus>"))
-
-
-@pytest.fixture
-def nodes() -> Nodes:
-    return Nodes()
-
-
-@pytest.fixture
-def pool(nodes: Nodes, monkeypatch: pytest.MonkeyPatch) -> Pool:
-    monkeypatch.setattr(driver, "PAUSE", 0.001)
-    monkeypatch.setattr(driver, "WITHIN", 0.2)
-    return Pool(GlusterClient(nodes), nodes, lambda _job: state(pools.volume()), lambda _job: state(pools.volume()))
-
-
-def test_every_node_is_asked_itself(pool: Pool) -> None:
-    found = survey(pool, Job("t"))
-    assert set(found.configs) == set(found.views) == {"node1", "node2", "node3"}
-    assert not diagnose(found, state()).differing
-
-
-def test_a_host_that_the_profile_does_not_know_is_looked_at_from_the_pool(pool: Pool) -> None:
-    found = preflight(pool, "stranger", state(), Job("t"))
-    assert (found.node, found.obstacles) == ("", ())
-    with pytest.raises(InvalidInput):
-        preflight(pool, "-rf", state(), Job("t"))
-
-
-def test_a_label_that_no_member_can_resolve_is_looked_for_by_the_nodes_own_name(pool: Pool, nodes: Nodes) -> None:
-    normal = nodes.script
-
-    def script(node: str, words: tuple[str, ...]) -> Reply:
-        if words[:2] == ("sh", "-c") and "@address" in words[2]:
-            return Result(0, ("" if words[4] == "node3" else "@address 10.0.0.3\n") + "@port open\n")
-        found = normal(node, words)
-        named = words[:2] == ("sh", "-c") and "@hostname" in words[2] and isinstance(found, Result)
-        return replace(found, stdout="@hostname files-c.example\n" + found.stdout) if named else found
-
-    nodes.script = script
-    two = replace(state(), peers=state().peers[:2])
-    assert preflight(pool, "node3", two, Job("t")).host == "files-c.example"
-
-
-def _follow(pool: Pool, name: str, **args: str) -> None:
-    plan = plan_detach(pools.peer(4), pools.state(), "lab")
-    follows()[name](pool, replace(plan.steps[0], args=args), Job("t"))
-
-
-def test_only_a_glusterd_that_hangs_is_restarted_and_until_it_is_back(pool: Pool, nodes: Nodes) -> None:
-    steps = plan_restart("node2", state(pools.volume()), "lab").steps
-    check = checks()["glusterd_hangs"]
-    assert check(pool, steps[0], Job("t")) == "glusterd on node2 answers by now."
-    follows()["glusterd_answers"](pool, steps[1], Job("t"))
-    nodes.views[2] = TIMED_OUT
-    assert check(pool, steps[0], Job("t")) == ""
-    with pytest.raises(NasError, match="node2"):
-        follows()["glusterd_answers"](pool, steps[1], Job("t"))
-
-
-def test_joining_ends_only_when_everybody_sees_the_new_one(pool: Pool, nodes: Nodes) -> None:
-    _follow(pool, "peer_joined", host="node3", node="node3")
-    nodes.views[2] = _pool_list(2, node3=4)
-    with pytest.raises(NasError, match="node2"):
-        _follow(pool, "peer_joined", host="node3", node="node3")
-    nodes.views[1] = _pool_list(1, node3=6)
-    with pytest.raises(NasError, match="rejected"):
-        _follow(pool, "peer_joined", host="node3", node="node3")
-
-
-def test_leaving_and_mending_are_watched(pool: Pool, nodes: Nodes) -> None:
-    with pytest.raises(NasError, match="Waiting until node3 has left"):
-        _follow(pool, "peer_left", host="node3", id="uuid3", peer="node3")
-    _follow(pool, "peer_mended", node="node3", id="uuid3", peer="node3")
-    nodes.sums[3] = "b"
-    with pytest.raises(NasError, match="node3"):
-        _follow(pool, "peer_mended", node="node3", id="uuid3", peer="node3")
-
-
-def test_checks_look_at_the_pool_as_it_is(pool: Pool, nodes: Nodes) -> None:
-    def check(name: str, **args: str) -> str:
-        plan = plan_detach(pools.peer(4), pools.state(), "lab")
-        return checks()[name](pool, replace(plan.steps[0], args=args), Job("t"))
-
-    assert "by now" in check("peer_absent", host="node2")
-    assert check("peer_absent", host="node9") == ""
-    assert check("peer_present", id="uuid2", peer="node2") == ""
-    assert "not in the pool any more" in check("peer_present", id="gone", peer="node2")
-    assert "has bricks by now" in check("peer_without_bricks", id="uuid2", peer="node2")
-    assert "not rejected any more" in check("peer_rejected", node="node3")
-    nodes.sums[3] = "b"
-    nodes.views[1] = nodes.views[2] = _pool_list(1, node3=6)
-    assert check("peer_rejected", node="node3") == ""
 
 
 def test_gluster_s_own_refusals_have_sentences() -> None:
