@@ -14,11 +14,12 @@ import subprocess
 import sys
 import time
 from collections.abc import Iterator, Sequence
-from contextlib import ExitStack, contextmanager, suppress
+from contextlib import ExitStack, contextmanager, nullcontext, suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
 from xml.etree import ElementTree
 
+from tests.forked import Forked
 from tests.room import Room
 from tests.screen import NoScreen, virtual_screen
 
@@ -150,17 +151,8 @@ class Running:
         with ExitStack() as stack:
             environment = stack.enter_context(virtual_screen()) if part.x11 else _offscreen()
             self._printed = None if shown else PRINTED / f"{part.report.stem}.txt"
-            out = None if self._printed is None else stack.enter_context(self._printed.open("wb"))
             print(f"── {part.name}" if shown else f"   {part.name} begins", flush=True)
-            with _interruptible():
-                self._process = subprocess.Popen(
-                    (*part.command, *words, *part.tests),
-                    cwd=ROOT,
-                    env=_with_byte_code(environment),
-                    stdout=out,
-                    stderr=out,
-                    start_new_session=True,
-                )
+            self._process = _begin((*part.command, *words, *part.tests), _with_byte_code(environment), self._printed)
             self._stack = stack.pop_all()
             if part.busy:
                 _let_others_go_first(self._process.pid)
@@ -201,6 +193,13 @@ class Running:
             print(f"   The part left the lab {name} behind; it is gone now.")
         print(f"── {part.name}: {count}, {time.monotonic() - self._began:.0f} s", flush=True)
         return count
+
+
+def _begin(command: tuple[str, ...], environment: dict[str, str], printed: Path | None) -> Forked | subprocess.Popen:
+    if command[: len(LAB_PYTEST)] == LAB_PYTEST and sys.platform == "linux":
+        return Forked(command[command.index("pytest") + 1 :], ROOT, environment, printed)
+    with _interruptible(), printed.open("wb") if printed else nullcontext() as out:
+        return subprocess.Popen(command, cwd=ROOT, env=environment, stdout=out, stderr=out, start_new_session=True)
 
 
 def _let_others_go_first(pid: int) -> None:

@@ -61,4 +61,4 @@ def _inside(init: Process) -> list[Process]:
         wanted = os.stat(f"/proc/{init.pid}/ns/pid")
     except OSError:
         return []
-    return [process for process in procs.every() if procs.same_namespace(process.pid, "pid", wanted)]
+    return procs.every(lambda pid: procs.same_namespace(pid, "pid", wanted))

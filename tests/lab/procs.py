@@ -3,7 +3,7 @@
 import os
 import signal
 import time
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -57,22 +57,23 @@ def _stat(pid: int) -> list[str] | None:
         return None
 
 
-def every() -> Iterator[Process]:
-    """All processes that this one can see."""
-    for entry in os.listdir(PROC):
-        if entry.isdigit() and (process := Process.of(int(entry))):
-            yield process
+def every(like: Callable[[int], bool]) -> list[Process]:
+    """Of all processes that this one can see those whose number is `like` that."""
+    pids = [int(entry) for entry in os.listdir(PROC) if entry.isdigit()]
+    # Asked twice: in between the number may have gone to a stranger.
+    return [process for pid in pids if like(pid) and (process := Process.of(pid)) and like(pid)]
 
 
 def marked(mark: str) -> list[Process]:
     """Processes that were started with the environment entry `mark`."""
     wanted = mark.encode()
-    return [process for process in every() if wanted in _environment(process.pid)]
+    return every(lambda pid: wanted in _environment(pid))
 
 
 def _environment(pid: int) -> list[bytes]:
     try:
-        return (PROC / f"{pid}/environ").read_bytes().split(b"\0")
+        with open(f"/proc/{pid}/environ", "rb", buffering=0) as file:
+            return file.read().split(b"\0")
     except OSError:
         return []
 
@@ -83,7 +84,7 @@ def in_network(namespace: Path) -> list[Process]:
         wanted = namespace.stat()
     except OSError:
         return []
-    return [process for process in every() if same_namespace(process.pid, "net", wanted)]
+    return every(lambda pid: same_namespace(pid, "net", wanted))
 
 
 def same_namespace(pid: int, kind: str, wanted: os.stat_result) -> bool:
