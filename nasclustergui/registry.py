@@ -88,6 +88,12 @@ def services() -> tuple[tuple[Entry, Subsystem[Any, Any]], ...]:
 
 
 def subsystems() -> tuple[Subsystem[Any, Any], ...]:
+    return _subsystems(*MORE)
+
+
+@cache
+def _subsystems(*_more: Entry) -> tuple[Subsystem[Any, Any], ...]:
+    """Asked for many times a second; `entries` would translate all titles each time."""
     return tuple(subsystem for _entry, subsystem in services())
 
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import threading
+import time
 from collections import deque
 from collections.abc import Callable, Mapping
 from dataclasses import replace
@@ -40,6 +41,8 @@ EVERY_MS = 3000
 DISKS_MS = 30_000
 JOINED_MS = 500  # nodes answer one by one: the disks are read once for those that come in this time
 TOGETHER_MS = 20
+HELD_MS = 200  # subsystems answer one by one: so long an answer waits for the others, to be judged and shown with them
+AGES = 6.0  # seconds after which all is judged anew though nothing but samples came: it has aged
 
 
 class Controller(QObject):
@@ -51,11 +54,13 @@ class Controller(QObject):
 
     Signals:
         changed: state, verdict, events or disks are new.
+        sampled: nothing is new but the nodes' samples, and they change no verdict.
         ticked: once a second: samples are in the book, ages grew.
         plan_ended: (job, plan, error or None).
     """
 
     changed = Signal()
+    sampled = Signal()
     ticked = Signal()
     plan_ended = Signal(object, object, object)
     _linked = Signal()  # from worker threads
@@ -74,6 +79,8 @@ class Controller(QObject):
         self._headlines = Headlines()
         self._bridges: set[str] = set()  # subsystems whose state is of another moment of the recording
         self._samples: deque[tuple[str, Sample]] = deque()
+        self._answers: dict[str, tuple[object, float]] = {}  # of subsystems and when they came, not yet in `state`
+        self._concluded_at = 0.0
         self._bare_disks: tuple[Disk, ...] = ()
         self._placed: Mapping[str, Any] = {}  # the states for which `disks` says what lies on them
         self._link_told = threading.Event()  # a `_linked` is under way
@@ -87,6 +94,7 @@ class Controller(QObject):
         self._joined = later(self, JOINED_MS, self.disk_poller.poke)
         self._tick = every(self, NODES_MS, self._on_tick)
         self._together = later(self, TOGETHER_MS, self._conclude)
+        self._held = later(self, HELD_MS, self._merge)
         for name, poller in self.pollers.items():
             poller.state.connect(partial(self._on_read, name))
             poller.lost.connect(partial(self._on_lost, name))
@@ -119,6 +127,7 @@ class Controller(QObject):
         self._tick.stop()
         self._joined.stop()
         self._together.stop()
+        self._held.stop()
         for poller in (*self.pollers.values(), self.disk_poller):
             poller.stop()
         self._forget()
@@ -142,11 +151,17 @@ class Controller(QObject):
 
     @property
     def reading(self) -> bool:
-        return self._together.isActive() or self._answering
+        return self._together.isActive() or self._held.isActive() or self._answering
 
     @property
     def _answering(self) -> bool:
         return any(poller.job is not None for poller in self.pollers.values())
+
+    @property
+    def _is_judged(self) -> bool:
+        """The verdict is young and of this profile. A recording's time doesn't go by our clock."""
+        young = time.monotonic() - self._concluded_at < AGES
+        return young and self.state.profile is self.session.profile and self.session.playback is None
 
     def jump(self) -> None:
         """A recording shows another moment: read it at once. What is known of the one before only bridges the time."""
@@ -181,8 +196,12 @@ class Controller(QObject):
         if new == self.state.nodes:  # of a recording that rests
             return
         before, now = _online(self.state.nodes), _online(new)
-        if self.state.nodes.nodes:
-            self.chronicle.note(nodes_health.changes(self.state.nodes, new))
+        events = nodes_health.changes(self.state.nodes, new) if self.state.nodes.nodes else ()
+        if self._is_judged and not events and _gist(self.state.nodes) == _gist(new):
+            self.state = replace(self.state, nodes=new)
+            self.sampled.emit()
+            return
+        self.chronicle.note(events)
         self._merge(nodes=new)
         if before == now or self.session.playback is not None:  # a recording's states come by its time
             return
@@ -194,6 +213,20 @@ class Controller(QObject):
             self._joined.start()
 
     def _on_read(self, name: str, new: object) -> None:
+        if name in self._answers:
+            self._take_answers()  # what happened between two readings is not to be missed
+        self._answers[name] = new, wall_time()
+        if self.session.playback is not None or not self._answering:
+            self._merge()
+        elif not self._held.isActive():
+            self._held.start()
+
+    def _take_answers(self) -> None:
+        answers, self._answers = self._answers, {}
+        for name, answer in answers.items():
+            self._take(name, *answer)
+
+    def _take(self, name: str, new: object, now: float) -> None:
         subsystem, before = self._subsystems[name], self.state.states.get(name)
         if name in self._bridges:
             self._bridges.discard(name)
@@ -202,15 +235,15 @@ class Controller(QObject):
             back = subsystem.sees(new) - subsystem.sees(before)  # others see it before its next connection attempt
             silent = (node.name for node in self.state.nodes.nodes if not node.online)
             self.session.nodes.hurry(name for name in silent if name in back)
-        now = wall_time()
         for chart in chain(*subsystem.charts().values()):
             for thing, value in chart.of(new).items():
                 self.book.append(thing, chart.id, now, value)
         errors = {key: error for key, error in self.state.errors.items() if key != name}
         read_at = {**self.state.read_at, name: now}
-        self._merge(states={**self.state.states, name: new}, errors=errors, read_at=read_at)
+        self.state = replace(self.state, states={**self.state.states, name: new}, errors=errors, read_at=read_at)
 
     def _on_lost(self, name: str, error: Exception) -> None:
+        self._take_answers()
         errors = {**self.state.errors, name: as_told(error)}  # polling never opens a dialog
         if name in self._bridges:
             self._bridges.discard(name)
@@ -230,6 +263,8 @@ class Controller(QObject):
 
     def _merge(self, **new: Any) -> None:
         """Take over new fields of the state, and everything that follows from them."""
+        self._held.stop()
+        self._take_answers()
         self.state = replace(self.state, profile=self.session.profile, **new)
         if self.session.playback is None:
             self._conclude()
@@ -237,6 +272,7 @@ class Controller(QObject):
             self._together.start()
 
     def _conclude(self) -> None:
+        self._concluded_at = time.monotonic()
         if self.state.states is not self._placed:
             self.disks, self._placed = self.state.placed(self._bare_disks), self.state.states
         self.found = self.chronicle.stamp(problems(self.state))
@@ -281,6 +317,12 @@ class Controller(QObject):
         self._read_anew(plan)
         self.plan_ended.emit(job, plan, error)
         self.changed.emit()
+
+
+def _gist(state: NodesState) -> tuple[object, ...]:
+    """All that is judged of the nodes: their figures count only where they are a problem."""
+    nodes = [(replace(node, sample=None, seen_at=None), node.sample is None) for node in state.nodes]
+    return nodes, nodes_health.problems(state)
 
 
 def _online(state: NodesState) -> set[str]:

@@ -107,6 +107,7 @@ class Workspace(QObject):
     def _connect(self) -> None:
         frame, controller = self.frame, self.controller
         controller.changed.connect(self.refresh)
+        controller.sampled.connect(self._show_samples)
         controller.ticked.connect(self._on_tick)
         self.past.changed.connect(self._show_timeline)
         controller.plan_ended.connect(self._on_plan_ended)
@@ -185,6 +186,13 @@ class Workspace(QObject):
         self.lock.refresh()
         self._show_freshness(state)
         self.frame.sidebar.set_connection(*_connection(state))
+
+    def _show_samples(self) -> None:
+        controller = self.controller
+        self.overview.set_samples(controller.state)
+        self.nodes.set_state(controller.state)
+        for page in self.services.values():
+            page.set_cluster(controller.state.nodes, controller.book, (*controller.events, *self.past.events))
 
     def _on_notice(self) -> None:
         self.frame.show_page("alerts")

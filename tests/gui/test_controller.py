@@ -1,5 +1,7 @@
 """The controller: merges readings, keeps what is old, tells what changed, runs plans as jobs."""
 
+import math
+import threading
 import time
 from collections.abc import Callable, Iterator
 from dataclasses import replace
@@ -23,7 +25,7 @@ from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.subsystems.monitoring.model import MonitoringState
 from nasclustergui.subsystems.scaling.model import ScalingState
 from nasclustergui.ui.jobs import Jobs
-from nasclustergui.window.controller import Controller
+from nasclustergui.window.controller import AGES, Controller
 from tests.gui import cluster_scenes, storage_scenes
 
 
@@ -256,3 +258,57 @@ def test_figures_of_services_are_noted_with_each_reading(qtbot: QtBot, controlle
     assert 0 < used.last < 100
     controller.book.gap("data", time.time())  # a node of that name is silent: that says nothing of the volume
     assert 0 < used.last < 100
+
+
+def settled(qtbot: QtBot, controller: Controller) -> list[str]:
+    """All is read and nothing happens by itself any more; what it tells from here on."""
+    qtbot.waitUntil(lambda: not controller.state.unread and not controller.reading and bool(controller.disks))
+    for timer in (controller._tick, controller._joined, *(poller._next for poller in controller.pollers.values())):
+        timer.stop()
+    told: list[str] = []
+    controller.changed.connect(lambda: told.append("changed"))
+    controller.sampled.connect(lambda: told.append("sampled"))
+    return told
+
+
+def sampled(session: FakeSession, **figures: float) -> None:
+    first, *others = session.machines_now.nodes
+    first = replace(first, sample=replace(first.sample, **figures), seen_at=first.seen_at + 1)
+    session.machines_now = NodesState((first, *others), session.machines_now.read_at + 1)
+
+
+def test_samples_are_shown_each_second_and_judged_where_they_matter(
+    qtbot: QtBot, controller: Controller, session: FakeSession
+) -> None:
+    told = settled(qtbot, controller)
+    controller._concluded_at = math.inf  # however slow this machine is
+    sampled(session, cpu_percent=77.0)
+    controller._on_tick()
+    assert (told, controller.state.nodes.nodes[0].sample.cpu_percent) == (["sampled"], 77.0)
+    sampled(session, memory_available=0)
+    controller._on_tick()
+    assert told == ["sampled", "changed"]
+    assert [problem.key for problem in controller.found] == ["nodes/node1/memory"]
+    controller._concluded_at -= AGES
+    sampled(session, cpu_percent=78.0)
+    controller._on_tick()
+    assert told == ["sampled", "changed", "changed"]
+
+
+def test_answers_are_shown_together_and_one_that_hangs_holds_none_up(
+    qtbot: QtBot, controller: Controller, session: FakeSession
+) -> None:
+    told, hangs, patience = settled(qtbot, controller), threading.Event(), controller._held.interval()
+    controller._held.setInterval(60_000)
+    controller.read_now()
+    controller.disk_poller.stop()
+    qtbot.waitUntil(lambda: not controller.reading)
+    assert told == ["changed"]
+
+    controller._held.setInterval(patience)
+    before = controller.state.read_at
+    controller.pollers["gluster"]._read = lambda _job: hangs.wait(60) and session.pool
+    controller.read_now()
+    qtbot.waitUntil(lambda: controller.state.read_at["etcd"] > before["etcd"])
+    assert controller.state.read_at["gluster"] == before["gluster"]
+    hangs.set()

@@ -124,6 +124,7 @@ class App:
             self.session.managers()[name].expire()
             poller.poke()
         self.wait(lambda: not any(poller.job for poller in pollers.values()), "a new reading")
+        self.controller._merge()  # at once, whoever else still reads
         self.wait_open()
 
     # ---- waiting

@@ -95,12 +95,16 @@ class OverviewPage(Page):
         self.verdict.show_verdict(verdict)
         self.first.show_step(first_step(state), verdict.problem is None)
         self.tiles.show_figures(figures(state))
-        self._state = state
         self.survives.set_state(state)
-        if self.isVisible():
-            self._show_picture()
+        self.set_samples(state)
         versions = (each.version(now) for each, now in state.read)
         self.set_facts(" · ".join(filter(None, (state.profile.name, *versions))))
+
+    def set_samples(self, state: ClusterState) -> None:
+        """Of the nodes' figures only the picture shows something."""
+        self._state = state
+        if self.isVisible():
+            self._show_picture()
 
     def showEvent(self, event: QShowEvent) -> None:
         super().showEvent(event)

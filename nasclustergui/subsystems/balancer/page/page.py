@@ -63,7 +63,7 @@ class BalancerPage(ServicePage):
     def set_state(self, state: BalancerState | None, error: NasError | None = None) -> None:
         """See `ServicePage`; likewise the others."""
         if state is self._state and error is self._error:
-            return  # it comes with every tick, new or not
+            return  # it comes whenever anything was read
         self._state, self._error = state, error
         self.body.set_state(state or BalancerState(), error)
         self._offer()

@@ -91,7 +91,7 @@ class DockerPage(ServicePage):
 
     def set_state(self, state: DockerState | None, error: NasError | None = None) -> None:
         """See `ServicePage`; likewise the others."""
-        if state is not self._state or error is not self._error:  # it comes with every tick, new or not
+        if state is not self._state or error is not self._error:  # it comes whenever anything was read
             self._state, self._error = state, error
             self._show()
 

@@ -145,7 +145,7 @@ class StoragePage(ServicePage):
             self.desk.heals.gap(wall_time())
             self.desk.works.gap(wall_time())
         if state is self._state and error is self._error:
-            return  # it comes with every tick, new or not
+            return  # it comes whenever anything was read
         self._error = error
         if state is not None and state is not self._state:
             self.row_keeper.remember(self._state or GlusterState(), state)

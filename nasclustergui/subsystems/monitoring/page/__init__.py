@@ -68,7 +68,7 @@ class MonitoringPage(ServicePage):
         self.charts.show_cluster(nodes, book, events)
 
     def set_state(self, state: MonitoringState | None, error: NasError | None = None) -> None:
-        if (state, error) != self._shown:  # it comes with every tick, new or not
+        if (state, error) != self._shown:  # it comes whenever anything was read
             self._shown = state, error
             if state is not None:
                 self.tabs.setVisible(bool(state.stations))  # recordings of earlier releases have nothing but charts

@@ -116,7 +116,7 @@ class ScalingPage(ServicePage):
         """See `ServicePage`; likewise the others."""
         if state is not None and state.doubt:
             error = ServiceDown(state.doubt)
-        if state is not self._state or str(error) != str(self._error):  # it comes with every tick, new or not
+        if state is not self._state or str(error) != str(self._error):  # it comes whenever anything was read
             self._state, self._error = state, error
             self.policies.show_state(state, error)
             if state is not None:
