@@ -45,6 +45,15 @@ class _Task:
         self.done, self.failed, self.stopped = done, failed, stopped
         self.forget_waker: Callable[[], None] = lambda: None
         self.begun = False
+        self._told: tuple[object, ...] = ()
+
+    def has_news(self) -> bool:
+        """Since this was asked last, it reported something or has run for another second."""
+        job = self.job
+        seconds = int(time.time() - (job.started or job.created))
+        step = job.state, job.step, job.step_number, job.step_count, job.progress, job.seconds_left
+        before, self._told = self._told, (*step, job.waits_for, job.cancelled, job.output[-1:], seconds)
+        return before != self._told
 
     def run(self) -> None:
         """In a worker thread: never raises, leaves the outcome in the job."""
@@ -93,7 +102,7 @@ class Jobs(QObject):
 
     Signals: of listed jobs only, in the GUI thread.
         added: the job, when submitted.
-        changed: the job, ten times a second while it runs: its progress is sampled, never pushed.
+        changed: the job, each second while it runs, and up to ten times with news: these are sampled, never pushed.
         finished: the job, after its callbacks.
     """
 
@@ -259,12 +268,12 @@ class Jobs(QObject):
 
     @Slot()
     def _on_sample(self) -> None:
-        listed = [job for job in self._tasks if not job.quiet]
+        listed = [task for task in self._tasks.values() if not task.job.quiet]
         if not listed:
             self._sampler.stop()
-        for job in listed:
-            if job.state is not JobState.WAITING:
-                self.changed.emit(job)
+        for task in listed:
+            if task.job.state is not JobState.WAITING and task.has_news():
+                self.changed.emit(task.job)
 
 
 def _cancel_all(jobs: list[Job]) -> None:

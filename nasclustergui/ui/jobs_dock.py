@@ -189,7 +189,7 @@ def _running(job: Job) -> Cell:
     if job.waits_for:  # another administrator's change, or a lock that a program holds
         return Cell(_("Waits"), "state", state="wait", tip=job.waits_for)
     if job.progress is None:
-        return Cell(_("Runs"), "state", state="busy", sub=duration(_took(job)))
+        return Cell(_("Runs"), "state", state="busy", sub=duration(int(_took(job))))
     text = percent(100 * job.progress)
     if job.seconds_left is not None:
         text += ", " + _("about {time} left").format(time=duration(round(job.seconds_left[1])))

@@ -64,6 +64,12 @@ class Stack(QWidget):
             self._loading.start()
             self._pages.setCurrentWidget(self._loading)
 
+    def show_loading_anew(self) -> None:
+        """What it has is of no use any more."""
+        self._has_content, self._error = False, None
+        self._hide_banners()
+        self.show_loading()
+
     def show_empty(self, icon: str, title: str, text: str, buttons: Sequence[QWidget] = ()) -> None:
         """Read, and nothing is there. The buttons are taken from the first call; later calls change the texts."""
         self._has_content, self._error = False, None
@@ -103,10 +109,13 @@ class Stack(QWidget):
         self._dated.set_message("info", _("As it was at {time}").format(time=clock(at)), text)
         self._dated.show()
 
-    def _show(self, page: QWidget) -> None:
+    def _hide_banners(self) -> None:
         for banner in (self._banner, self._dated):
             if banner is not None:
                 banner.hide()
+
+    def _show(self, page: QWidget) -> None:
+        self._hide_banners()
         self._loading.finish()
         if self._pages.currentWidget() is not page:
             self._pages.setCurrentWidget(page)

@@ -214,7 +214,7 @@ class Controller(QObject):
 
     def _on_read(self, name: str, new: object) -> None:
         if name in self._answers:
-            self._take_answers()  # what happened between two readings is not to be missed
+            self._merge()  # what happened between two readings is not to be missed
         self._answers[name] = new, wall_time()
         if self.session.playback is not None or not self._answering:
             self._merge()

@@ -7,6 +7,7 @@ import random
 import sys
 import threading
 from collections.abc import Iterator
+from unittest.mock import patch
 
 import pytest
 import shiboken6
@@ -113,6 +114,21 @@ def test_an_error_after_cancel_is_not_hidden(jobs: Jobs, qtbot: QtBot, owner: QO
     job.cancel()
     wait_over(qtbot, jobs, job)
     assert [str(error) for error in failed] == ["undo failed"]
+
+
+def test_a_job_without_news_is_told_of_once_a_second(jobs: Jobs, qtbot: QtBot, owner: QObject) -> None:
+    job = jobs.submit(owner, Job("t"), lambda job: job.sleep(60))
+    qtbot.waitUntil(lambda: job.state is JobState.RUNNING)
+    told: list[Job] = []
+    jobs.changed.connect(told.append)
+    job.report("first")
+    with patch("time.time", return_value=job.started) as clock:
+        news = (bool, lambda: job.write("node1", "a line"), lambda: job.report("next", 0.5))
+        for count, happen in enumerate((*news, lambda: setattr(clock, "return_value", job.started + 1)), 1):
+            happen()
+            for _look in range(3):
+                jobs._on_sample()
+            assert len(told) == count
 
 
 def test_progress_is_sampled(jobs: Jobs, qtbot: QtBot, owner: QObject) -> None:

@@ -41,7 +41,7 @@ while stop.is_alive():
         written.append(name)
     except OSError as error:
         errors.append(f"{name}: {error}")
-    stop.join(0.05)
+    stop.join(0.2)
 lost = [name for name in written if open(name).read() != name]
 print(json.dumps({"written": len(written), "errors": errors, "lost": lost}))
 """

@@ -71,6 +71,8 @@ class Hands(App):
 
 @pytest.fixture(scope="module")
 def cluster(cluster: Lab) -> Lab:
+    for n in (1, 2):  # apt has no cache there and would read all of Debian for each answer; the updates' lists stay
+        cluster.sh(n, "find /var/lib/apt/lists -size +5M -delete")
     bricks = [f"node{n}:/bricks/d1/data" for n in (1, 2)]
     cluster.exec(1, "gluster", "--mode=script", "volume", "create", "data", "replica", "2", *bricks, "force")
     # Else a brick ends by itself if it happens to look while a test has its disk read-only.

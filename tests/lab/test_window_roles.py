@@ -125,8 +125,9 @@ def carry_out(app: App, dialog: PromoteDialog | DemoteDialog) -> Job:
     return app.finish(app.agree(review(app, dialog)))
 
 
-def until_step(app: App, job: Job, words: str) -> None:
-    app.wait(lambda: words in job.step or is_over(job), f"the step {words}", 60)
+def until_start(app: App, job: Job) -> None:
+    """By its output: the step's title gives way to its progress at once."""
+    app.wait(lambda: any("enable --now" in line for *_, line in job.output) or is_over(job), "etcd's start", 60)
     assert not is_over(job), (job.error, job.output)
 
 
@@ -304,7 +305,7 @@ def test_the_cable_is_pulled_in_the_middle_and_the_promotion_goes_on_later(app: 
     slow_start(cluster, 4, 6)
     try:
         job = app.agree(review(app, promoting(app)))
-        until_step(app, job, "Start etcd")
+        until_start(app, job)
         app.wait(lambda: "https://10.77.0.14:2380" in members(cluster), "the learner to be known")
         cluster.unplug(4)
         app.wait(lambda: is_over(job), "the end of the job", 120)
@@ -328,7 +329,7 @@ def test_a_cancelled_promotion_is_taken_back(app: App, cluster: Lab) -> None:
     slow_start(cluster, 4, 8)
     try:
         job = app.agree(review(app, promoting(app)))
-        until_step(app, job, "Start etcd")
+        until_start(app, job)
         app.wait(lambda: "https://10.77.0.14:2380" in members(cluster), "the learner to be known")
         job.cancel()
         app.wait(lambda: is_over(job), "the end of the job", 60)
@@ -352,7 +353,7 @@ def test_the_leader_dies_while_a_node_is_promoted(app: App, cluster: Lab) -> Non
     try:
         leader = app.controller.state.leader
         job = app.agree(review(app, promoting(app)))
-        until_step(app, job, "Start etcd")
+        until_start(app, job)
         cluster.exec(int(leader[-1]), "systemctl", "kill", "-s", "KILL", "etcd")
         app.finish(job)
     finally:

@@ -58,8 +58,7 @@ class LeaveDialog(AskingDialog):
     def look(self) -> None:
         self.forget()
         self.again_button.set_enabled(False)
-        self.findings.show_empty("search", _("Looking"), "")  # what was found before goes at once
-        self.findings.show_loading()
+        self.findings.show_loading_anew()
         self._look(self._on_found, self._on_failed)
         self.refresh()
 

@@ -72,8 +72,7 @@ class RoleDialog(AskingDialog):
         """What was found, and what is on its way, is about a choice before this one."""
         self.found = None
         self._turn += 1
-        self.findings.show_empty("search", _("Looking"), "")
-        self.findings.show_loading()
+        self.findings.show_loading_anew()
         self.refresh()
 
     def look(self) -> None:
