@@ -15,6 +15,7 @@ from nasclustergui.ui.garbage import Garbage
 
 @pytest.fixture(scope="session")
 def _garbage(qapp: QApplication) -> Garbage:
+    style.setup(qapp)
     return Garbage(qapp)
 
 
@@ -22,7 +23,6 @@ def _garbage(qapp: QApplication) -> Garbage:
 def _theme(qapp: QApplication, _garbage: Garbage) -> Iterator[None]:
     """Without a running event loop closed widgets would live on, and each change of the theme restyle them all."""
     set_language("en")
-    style.setup(qapp)
     theme.use("light")
     _garbage.start()  # as in the program: Qt's list of all windows must not lose one while Python reads it
     yield

@@ -7,6 +7,7 @@ import signal
 import sys
 from dataclasses import replace
 from pathlib import Path
+from unittest.mock import patch
 
 import pytest
 
@@ -156,6 +157,26 @@ def test_a_file_that_cannot_be_imported_keeps_no_other_from_being_run(
     )
     assert run_patiently([Part("unit", everything.PYTEST, ("test_good.py", "test_bad.py"))]) == {"unit": Count(2)}
     assert (folders / "ran").read_text() == "a"
+
+
+@pytest.mark.skipif(sys.platform != "linux", reason="the lab needs Linux")
+def test_a_lab_is_forked_with_the_program_loaded_and_takes_itself_down_when_it_is_late(folders: Path) -> None:
+    (folders / "test_quick.py").write_text(
+        "import os, sys\n"
+        "def test_a(): assert 'nasclustergui.window.frame' in sys.modules and os.getsid(0) == os.getpid()\n"
+        "def test_b(): assert not os.environ['QT_QPA_PLATFORM']\n"
+    )
+    (folders / "test_slow.py").write_text(
+        "import pathlib, time\n"
+        "def test_c():\n"
+        "    try: pathlib.Path('begun').touch(); time.sleep(60)\n"
+        "    finally: pathlib.Path('down').touch()\n"
+    )
+    with patch.object(everything, "ROOT", folders):
+        assert run(Part("lab/quick", everything.LAB_PYTEST, ("test_quick.py",))) == Count(passed=1, failed=1)
+        with patch.object(everything.Running, "late", property(lambda _self: (folders / "begun").exists())):
+            assert run(Part("lab/slow", everything.LAB_PYTEST, ("test_slow.py",))) == Count(failed=1)
+    assert (folders / "down").exists()
 
 
 def test_the_sum_is_one_plain_line() -> None:

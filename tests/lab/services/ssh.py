@@ -65,6 +65,7 @@ class Ssh(Service):
         tree.empty("/etc/ssh")
         tree.write("/etc/ssh/sshd_config", SSHD_CONFIG)
         tree.write("/etc/ssh/ssh_config", "")
+        tree.write("/etc/default/ssh", "SSHD_OPTS=-r\n")  # it forks for a login, and doesn't load itself anew
         key = _host_key(context.spec.paths, context.n)
         tree.copy(key, "/etc/ssh/ssh_host_ed25519_key", 0o600)
         tree.copy(key.with_suffix(".pub"), "/etc/ssh/ssh_host_ed25519_key.pub")
