@@ -158,8 +158,7 @@ class TestFailure:
         error = error_of(way.nodes(f"ssh {options} %h nc behind 22"))
         assert isinstance(error, HostKeyChanged)
         assert f"the host key of {place} has changed" in str(error)
-        assert error.hint.endswith("ssh nas")
-        assert f"{known}:1" in error.details
+        assert f"remove line 1 of {known} and connect again" in error.hint
 
     def test_no_shell(self, way: Way, monkeypatch: pytest.MonkeyPatch) -> None:
         monkeypatch.setenv("SHELL", "/no/such/shell")

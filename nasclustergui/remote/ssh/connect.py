@@ -14,7 +14,7 @@ from pathlib import Path
 import paramiko
 from paramiko.ssh_exception import IncompatiblePeer
 
-from nasclustergui.core.errors import Hangs, HostKeyChanged, HostKeyUnknown, NasError, NodeError, Unreachable
+from nasclustergui.core.errors import Hangs, HostKeyUnknown, NasError, NodeError, Unreachable
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import NodeProfile
 from nasclustergui.core.system_words import system_said
@@ -22,7 +22,7 @@ from nasclustergui.core.units import duration
 from nasclustergui.remote.ssh.auth import Login
 from nasclustergui.remote.ssh.channel import ChannelRefused, open_channel
 from nasclustergui.remote.ssh.config import Hop, SshConfig
-from nasclustergui.remote.ssh.host_keys import GLOBAL, HostKeys
+from nasclustergui.remote.ssh.host_keys import GLOBAL, HostKeys, key_changed
 from nasclustergui.remote.ssh.proxy_command import ProxyCommand
 from nasclustergui.remote.ssh.transport import SshChannel, SshTransport
 from nasclustergui.remote.waiting import TimeUp, Watch
@@ -31,7 +31,9 @@ TCP_TIMEOUT = 8.0
 HANDSHAKE_TIMEOUT = 10.0
 LOGIN_TIMEOUT = 20.0
 USER_KNOWN_HOSTS = Path("~/.ssh/known_hosts")
-KEY_CHANGED = re.compile(r"Host key for (\S+) has changed and you have requested strict checking")  # OpenSSH's words
+KEY_CHANGED = re.compile(  # OpenSSH's words
+    r"Offending \S+ key in (?P<file>[^\r\n]+):(?P<line>\d+).*Host key for (?P<host>\S+) has changed", re.DOTALL
+)
 
 # Every failure reaches us as an exception; paramiko would log it a second time, with a traceback.
 if logging.getLogger("paramiko").level == logging.NOTSET:
@@ -260,12 +262,7 @@ def _proxy_ended(node: str, hop: Hop, code: int, words: str) -> NodeError:
     status = _("exit status {status}").format(status=code)
     details = f"{words}\n{status}".strip()
     if changed := KEY_CHANGED.search(words):
-        said = _("the host key of {host} has changed, so there is no connection").format(host=changed[1])
-        hint = _(
-            "Somebody may be listening in, or the machine was installed again. The ProxyCommand of your ssh_config "
-            "leads through it; this command tells more: ssh {host}"
-        )
-        return HostKeyChanged(node, said, hint=hint.format(host=hop.asked), details=details)
+        return key_changed(node, details=details, **changed.groupdict())
     reason = "; ".join(line.strip().rstrip(".") for line in words.splitlines()[-2:]) or status
     return _proxy_failed(node, hop, _("the ProxyCommand for {host} failed: {reason}"), reason, details)
 

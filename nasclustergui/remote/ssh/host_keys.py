@@ -184,17 +184,22 @@ class HostKeys:
             raise InvalidInput(said, details=str(problem)) from problem
 
 
-def _changed(node: str, token: str, entry: Entry, key_type: str, key: bytes) -> HostKeyChanged:
-    said = _("the host key of {host} has changed, so there is no connection").format(host=token)
+def key_changed(node: str, host: str, file: str, line: str, details: str) -> HostKeyChanged:
+    """The stop, whoever found it out. `file`, `line`: where the key is that the host had."""
+    said = _("the host key of {host} has changed, so there is no connection").format(host=host)
     hint = _(
         "Somebody may be listening in, or the machine was installed again. Compare the new fingerprint on the "
         "machine itself; if it is right, remove line {line} of {file} and connect again."
     )
+    return HostKeyChanged(node, said, hint=hint.format(file=file, line=line), details=details)
+
+
+def _changed(node: str, token: str, entry: Entry, key_type: str, key: bytes) -> HostKeyChanged:
     place, before, now = {"file": entry.file, "line": entry.line}, fingerprint(entry.key), fingerprint(key)
     stored = _("stored: {type} {fingerprint} ({file}, line {line})")
     stored = stored.format(type=entry.key_type, fingerprint=before, **place)
     shown = _("shown now: {type} {fingerprint}").format(type=key_type, fingerprint=now)
-    error = HostKeyChanged(node, said, hint=hint.format(**place), details=f"{stored}\n{shown}")
+    error = key_changed(node, token, str(entry.file), str(entry.line), f"{stored}\n{shown}")
     error.host, error.file, error.line = token, str(entry.file), entry.line
     error.key_type, error.stored, error.shown = key_type, before, now
     return error
