@@ -21,6 +21,7 @@ from nasclustergui.cluster.nodes.page import NodesPage
 from nasclustergui.cluster.overview.page import OverviewPage
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import LockHeld
+from nasclustergui.core.events import Event
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.oplock import LockState
@@ -166,7 +167,7 @@ class Workspace(QObject):
         controller, state = self.controller, self.controller.state
         self.overview.set_state(state, controller.verdict)
         self.overview.set_events(controller.events[:60])
-        self.nodes.set_state(state)
+        self._show_nodes()
         self.machines.set_state(state)
         self.differences.set_state(state)
         for flow in self.flows:
@@ -176,10 +177,8 @@ class Workspace(QObject):
             self.notices.look(controller.found)
         self.nodes.badge_changed.emit(*nodes_badge(state, controller.found))
         self._show_timeline()
-        events = (*controller.events, *self.past.events)
         for name, page in self.services.items():
             page.set_disks(controller.disks)
-            page.set_cluster(state.nodes, controller.book, events)
             if name in state.states or name in state.errors:
                 page.set_state(state.states.get(name), state.errors.get(name))
             page.set_problems([problem for problem in controller.found if problem.key.startswith(f"{name}/")])
@@ -188,11 +187,19 @@ class Workspace(QObject):
         self.frame.sidebar.set_connection(*_connection(state))
 
     def _show_samples(self) -> None:
-        controller = self.controller
-        self.overview.set_samples(controller.state)
-        self.nodes.set_state(controller.state)
+        self.overview.set_samples(self.controller.state)
+        self._show_nodes()
+
+    def _show_nodes(self) -> None:
+        """On their own page and on those of the subsystems."""
+        state, events = self.controller.state, self._events()
+        self.nodes.set_state(state)
         for page in self.services.values():
-            page.set_cluster(controller.state.nodes, controller.book, (*controller.events, *self.past.events))
+            page.set_cluster(state.nodes, self.controller.book, events)
+
+    def _events(self) -> tuple[Event, ...]:
+        """Since the window was opened, and before."""
+        return (*self.controller.events, *self.past.events)
 
     def _on_notice(self) -> None:
         self.frame.show_page("alerts")
@@ -200,7 +207,7 @@ class Workspace(QObject):
         self.frame.activateWindow()
 
     def _show_timeline(self) -> None:
-        self.timeline.set_events((*self.controller.events, *self.past.events), self.past.facts)
+        self.timeline.set_events(self._events(), self.past.facts)
 
     def _on_tick(self) -> None:
         self.nodes.refresh_charts()

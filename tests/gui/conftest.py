@@ -14,13 +14,17 @@ from nasclustergui.ui.garbage import Garbage
 
 
 @pytest.fixture(scope="session")
-def _garbage(qapp: QApplication) -> Garbage:
+def _style(qapp: QApplication) -> None:
     style.setup(qapp)
+
+
+@pytest.fixture(scope="session")
+def _garbage(qapp: QApplication) -> Garbage:
     return Garbage(qapp)
 
 
 @pytest.fixture(autouse=True)
-def _theme(qapp: QApplication, _garbage: Garbage) -> Iterator[None]:
+def _theme(qapp: QApplication, _style: None, _garbage: Garbage) -> Iterator[None]:
     """Without a running event loop closed widgets would live on, and each change of the theme restyle them all."""
     set_language("en")
     theme.use("light")

@@ -13,8 +13,6 @@ from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
-from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
-from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import Cancelled, HostKeyChanged, NasError, Unreachable
@@ -24,7 +22,7 @@ from nasclustergui.remote.link import LinkState
 from nasclustergui.remote.ssh import connect as ssh_connect
 from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.remote.ssh.proxy_command import ProxyCommand
-from tests.unit.ssh_server import FakeSshd, Person, profile_of, wait_for
+from tests.unit.ssh_server import HOST_KEYS, FakeSshd, Person, profile_of, wait_for
 
 # What `nc HOST PORT` does, and like many of them it goes on when its input ends.
 NC = """\
@@ -152,8 +150,8 @@ class TestFailure:
     @pytest.mark.skipif(not shutil.which("ssh"), reason="needs OpenSSH")
     def test_a_changed_key_on_its_way_is_the_headline(self, way: Way) -> None:
         known, place = way.folder / "of-ssh", f"[127.0.0.1]:{way.sshd.port}"
-        other = Ed25519PrivateKey.generate().public_key().public_bytes(Encoding.OpenSSH, PublicFormat.OpenSSH)
-        known.write_text(f"{place} {other.decode()}\n")
+        other = HOST_KEYS["other"]
+        known.write_text(f"{place} {other.get_name()} {other.get_base64()}\n")
         options = f"-F none -o UserKnownHostsFile={known} -o StrictHostKeyChecking=yes -p %p"
         error = error_of(way.nodes(f"ssh {options} %h nc behind 22"))
         assert isinstance(error, HostKeyChanged)
