@@ -69,6 +69,8 @@ class VerbTable(Section):
         self.state: Any = None
         self.tree, self._profile, self._rows, self._blocked = tree, profile, rows, reading
         self.verbs = {tool(verb.text, verb.icon, partial(self._do, verb), verb.kind): verb for verb in verbs}
+        for one in self.verbs:
+            one.set_enabled(False, reading)
         self.buttons, self._said = FlowButtons(tuple(self.verbs)), ElidedLabel("", "caption", "text2")
         heading = [Label(title, "heading")] if title else []
         tools = row(*heading, (self._said, 1), self.buttons, gap=8, margins=(12, 8, 12, 8))

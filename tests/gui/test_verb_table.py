@@ -45,6 +45,7 @@ def test_buttons_follow_the_row_and_the_state(qtbot: QtBot) -> None:
     def offered() -> list[tuple[str, str]]:
         return [(view.verbs[one].id, "" if one.isEnabled() else one.toolTip()) for one in view.buttons.present()]
 
+    assert offered() == [("new", "Reading bells…"), ("edit", "Reading bells…")]
     view.show_state(SimpleNamespace(bells=(), read_at=1.0))
     assert offered() == [("new", "")]
     view.press("new")
