@@ -28,6 +28,7 @@ class Poller(QObject):
     Attributes:
         job: the read under way, None while there is none.
         failures: reads that failed since the last good one.
+        deadline_ms: how long a read may take.
 
     Signals:
         state: what `read` returned.
@@ -49,7 +50,8 @@ class Poller(QObject):
         parent: QObject | None = None,
     ) -> None:
         super().__init__(parent)
-        self.failures = 0
+        self.failures, self.deadline_ms = 0, deadline_ms
+        self._allowed_ms = deadline_ms  # of the read under way
         self._jobs, self._read, self._every_ms = jobs, read, every_ms
         self._name = name
         self.job: Job | None = None
@@ -82,6 +84,12 @@ class Poller(QObject):
         else:
             self._begin()
 
+    def hurry(self, within_ms: int) -> None:
+        """An answer is unlikely: the read under way has at most so long left."""
+        if self._deadline.remainingTime() > within_ms:
+            self._allowed_ms = round(1000 * (time.monotonic() - self._began)) + within_ms
+            self._deadline.start(within_ms)
+
     def set_visible(self, visible: bool) -> None:
         """Hidden, it reads `HIDDEN_FACTOR` times less often; shown again, at once if the state is old."""
         if visible == self._visible:
@@ -106,7 +114,8 @@ class Poller(QObject):
         self._next.stop()
         self._again = self._overdue = False
         self._began = time.monotonic()
-        self._deadline.start()
+        self._allowed_ms = self.deadline_ms
+        self._deadline.start(self.deadline_ms)
         self.job = Job(self._name, quiet=True)
         self._jobs.submit(self, self.job, self._read, self._on_state, self._on_error, self._on_stopped)
 
@@ -154,7 +163,7 @@ class Poller(QObject):
         self.job.cancel()
 
     def _no_answer(self) -> NasError:
-        waited = duration(self._deadline.interval() / 1000)
+        waited = duration(self._allowed_ms / 1000)
         return ServiceDown(
             _("No answer within {time}").format(time=waited),
             hint=_("It is read again as soon as the cluster answers."),

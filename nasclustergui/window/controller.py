@@ -42,6 +42,7 @@ DISKS_MS = 30_000
 JOINED_MS = 500  # nodes answer one by one: the disks are read once for those that come in this time
 TOGETHER_MS = 20
 HELD_MS = 200  # subsystems answer one by one: so long an answer waits for the others, to be judged and shown with them
+SILENT_MS = 2000  # left to a reading when the last node fell silent: it would wait for each of them in turn
 AGES = 6.0  # seconds after which all is judged anew though nothing but samples came: it has aged
 
 
@@ -209,6 +210,8 @@ class Controller(QObject):
             if name in self.state.states:
                 manager.expire()
             self.pollers[name].poke()
+            if not now:
+                self.pollers[name].hurry(SILENT_MS)
         if now - before and not self._joined.isActive():
             self._joined.start()
 

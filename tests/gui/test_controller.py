@@ -12,6 +12,7 @@ import pytest
 from PySide6.QtWidgets import QApplication
 from pytestqt.qtbot import QtBot
 
+from nasclustergui.cluster.overview.page import figures
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import ServiceDown
 from nasclustergui.core.events import Severity
@@ -293,6 +294,22 @@ def test_samples_are_shown_each_second_and_judged_where_they_matter(
     sampled(session, cpu_percent=78.0)
     controller._on_tick()
     assert told == ["sampled", "changed", "changed"]
+
+
+@pytest.mark.parametrize(("answering", "hurried"), [(0, True), (1, False)])
+def test_when_the_last_node_falls_silent_no_reading_is_waited_for_long(
+    qtbot: QtBot, controller: Controller, session: FakeSession, answering: int, hurried: bool
+) -> None:
+    settled(qtbot, controller)
+    poller, nodes = controller.pollers["gluster"], session.machines_now.nodes
+    poller._read, poller.deadline_ms = lambda job: job.sleep(600), 3_600_000
+    session.machines_now = NodesState((*nodes[:answering], *(replace(n, link=Link.LOST) for n in nodes[answering:])))
+    controller._on_tick()
+    assert (poller._deadline.remainingTime() < 60_000) is hurried
+    if hurried:
+        qtbot.waitUntil(lambda: "gluster" in controller.state.errors, timeout=30_000)
+        assert {tile.title: tile.state for tile in figures(controller.state)}["Volumes"] == "stale"
+        assert "etcd" not in controller.state.errors  # it answers without SSH
 
 
 def test_answers_are_shown_together_and_one_that_hangs_holds_none_up(

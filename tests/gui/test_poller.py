@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import threading
 from collections.abc import Iterator
 
@@ -208,6 +209,22 @@ def test_a_hanging_read_is_told_once_and_cancelled(jobs: Jobs, qtbot: QtBot, sou
     poller.stop()
 
 
+def test_hurry_shortens_the_read_under_way_and_no_other(jobs: Jobs, qtbot: QtBot, source: Source) -> None:
+    poller = Poller(jobs, source.read, 3_600_000, deadline_ms=3_600_000)
+    heard = Heard(poller)
+    poller.hurry(1)  # nothing is read
+    assert not poller._deadline.isActive()
+    source.heeds_cancel = True
+    poller.start()
+    poller.hurry(10)
+    poller.hurry(600_000)  # gives no time back
+    qtbot.waitUntil(lambda: poller.job is None and len(heard.errors) == 1)
+    assert re.fullmatch(r"No answer within [\d.]+\ss", str(heard.errors[0]))
+    poller.poke()
+    assert poller._deadline.remainingTime() > 3_000_000
+    poller.stop()
+
+
 def test_a_read_that_ignores_cancel_blocks_only_itself(jobs: Jobs, qtbot: QtBot, source: Source) -> None:
     poller = Poller(jobs, source.read, 3_600_000, deadline_ms=500)  # enough for the read to begin
     heard = Heard(poller)
@@ -215,7 +232,7 @@ def test_a_read_that_ignores_cancel_blocks_only_itself(jobs: Jobs, qtbot: QtBot,
     poller.start()
     qtbot.waitUntil(lambda: len(heard.errors) == 1)
     poller.poke()
-    poller._deadline.setInterval(60_000)  # for the second read
+    poller.deadline_ms = 60_000  # for the second read
     assert poller.job is not None  # still that one: a second would pile up
     source.gate.set()
     qtbot.waitUntil(lambda: len(heard.states) == 2)  # its late answer counts, then the poke

@@ -9,6 +9,7 @@ from typing import Any
 
 import pytest
 
+from nasclustergui.cluster.overview.page import figures
 from tests.lab.cluster import Lab
 from tests.lab.kept import Lend
 from tests.lab.netns import on_hub
@@ -132,5 +133,25 @@ def test_a_node_that_hangs(program: WindowProcess, app: Watched, cluster: Lab, o
     app.shoot(output, "hang")
     assert app.meanwhile(program.close) < GONE_WITHIN
     app.meanwhile(lambda: cluster.thaw(3))
+    app.wait_well()
+    app.assert_honest()
+
+
+def test_all_nodes_hang(app: Watched, cluster: Lab, output: Path) -> None:
+    def tiles() -> set[str]:
+        return {tile.state for tile in figures(app.controller.state)}
+
+    app.page("overview")
+    app.meanwhile(lambda: [cluster.freeze(n) for n in cluster.spec.numbers])
+    try:
+        app.wait_told("No node answers")
+        told = time.monotonic()
+        app.wait(lambda: "ok" not in tiles(), "no tile to be green")
+        print(f"tiles were green for {time.monotonic() - told:.1f} s beside the headline")
+        assert "Partly live" not in app.status_says()
+        assert app.row(app.space.services["gluster"].tree, "rep").cells[2].text.startswith("Seen ")
+        app.shot(output, "fault-all-hang-overview")
+    finally:
+        app.meanwhile(lambda: [cluster.thaw(n) for n in cluster.spec.numbers])
     app.wait_well()
     app.assert_honest()
