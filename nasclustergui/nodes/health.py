@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable, Iterator, Sequence
 
 from nasclustergui.core.errors import Unreachable
 from nasclustergui.core.events import Action, Event, Problem, Severity
-from nasclustergui.core.i18n import _, sentences
+from nasclustergui.core.i18n import _, ngettext, sentences
 from nasclustergui.core.units import NB, clock, percent, size
 from nasclustergui.nodes.model import Link, NodesState, NodeState
 
@@ -48,7 +48,7 @@ def _shared(texts: Iterable[str]) -> str:
 def _link(node: NodeState) -> Iterator[Problem]:
     key = f"nodes/{node.name}/link"
     if node.link is Link.REFUSED:
-        title, text = _("{node} does not let us in").format(node=node.name), sentences(_said(node))
+        title, text = refusal((node,)), sentences(_said(node))
         todo = (node.hint,) if node.hint else ()
         log_in = Action("nodes.connect", node.name, _("Connect…"))
         yield Problem(key, Severity.WARN, title, text, todo, log_in, node.name, urgency=1, silent=node.name)
@@ -62,6 +62,14 @@ def _link(node: NodeState) -> Iterator[Problem]:
     retry = Action("nodes.retry", name, _("Connect now"))
     urgency = 4 if node.hangs else 1  # what hangs there too is no help to begin with
     yield Problem(key, Severity.CRITICAL, title, text, steps, retry, name, node.seen_at, urgency, silent=name)
+
+
+def refusal(nodes: Sequence[NodeState]) -> str:
+    """Who refuses whom, of nodes that are alike in that."""
+    names = ", ".join(node.name for node in nodes)
+    if nodes[0].untrusted:
+        return _("No connection to {names}: a host key is not trusted").format(names=names)
+    return ngettext("{names} does not let us in", "{names} do not let us in", len(nodes)).format(names=names)
 
 
 def _said(node: NodeState) -> str:

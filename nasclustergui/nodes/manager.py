@@ -9,7 +9,7 @@ from functools import partial
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.command import Command, Result, checked
 from nasclustergui.core.disks import Disk
-from nasclustergui.core.errors import Hangs, NasError, NoAnswer
+from nasclustergui.core.errors import Hangs, HostKeyChanged, HostKeyUnknown, NasError, NoAnswer
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.metrics import Sample
@@ -101,6 +101,7 @@ class NodesManager:
             feed.facts.kernel,
             feed.facts.cores,
             hangs=isinstance(shown, Hangs),
+            untrusted=isinstance(error, HostKeyUnknown | HostKeyChanged),
         )
 
     def disks(self, job: Job | None = None) -> tuple[Disk, ...]:

@@ -21,6 +21,7 @@ class NodeState:
         sample: the last good sample, however old: compare `seen_at`; None if never.
         system: "Debian GNU/Linux 12 (bookworm)"; kernel: release.
         hangs: it is on and takes connections, but none of its programs answers.
+        untrusted: it is we who refuse: its host key, or a jump host's, is unknown, changed or revoked.
     """
 
     name: str
@@ -35,6 +36,7 @@ class NodeState:
     kernel: str = ""
     cores: int = 0
     hangs: bool = False
+    untrusted: bool = False
 
     @property
     def online(self) -> bool:

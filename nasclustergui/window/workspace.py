@@ -29,6 +29,7 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.core.plan_changes import PlanChanged
 from nasclustergui.core.undo import undo_of
 from nasclustergui.core.units import clock, moment, percent
+from nasclustergui.nodes.health import refusal
 from nasclustergui.nodes.model import Link
 from nasclustergui.registry import subsystems, views
 from nasclustergui.remote.files import write_private
@@ -372,14 +373,13 @@ def _profile_facts(session: Session) -> str:
 def _doubts(state: ClusterState) -> list[str]:
     """What of the picture is not fresh, shortly."""
     found = []
-    refused = [node.name for node in state.nodes.nodes if node.link is Link.REFUSED]
-    silent = [node.name for node in state.nodes.nodes if not node.online and node.name not in refused]
+    refused = [node for node in state.nodes.nodes if node.link is Link.REFUSED]
+    silent = [node.name for node in state.nodes.nodes if not node.online and node.link is not Link.REFUSED]
     if silent:
         text = ngettext("{names} does not answer", "{names} do not answer", len(silent))
         found.append(text.format(names=", ".join(silent)))
-    if refused:
-        text = ngettext("{names} does not let us in", "{names} do not let us in", len(refused))
-        found.append(text.format(names=", ".join(refused)))
+    kinds = [node for node in refused if node.untrusted], [node for node in refused if not node.untrusted]
+    found += [refusal(alike) for alike in kinds if alike]
     for subsystem, now in state.read:
         if subsystem.id in state.errors:
             at = clock(state.read_at.get(subsystem.id))

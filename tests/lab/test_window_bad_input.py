@@ -265,13 +265,13 @@ def test_profiles_that_open_but_cannot_work(cluster: Lab, tmp_path: Path, output
     folder = tmp_path / "folder"
     folder.mkdir()
     missing = tmp_path / "missing"
-    keys, etcd = "does not let us in", "etcd"
+    keys, trust, etcd = "does not let us in", "is not trusted", "etcd"
     cases = {
         "key-missing": ({"identity_files": f'["{missing}"]'}, keys, str(missing)),
         "key-garbage": ({"identity_files": f'["{garbage}"]'}, keys, str(garbage)),
         "key-broken": ({"identity_files": f'["{broken}"]'}, keys, str(broken)),
         "key-folder": ({"identity_files": f'["{folder}"]'}, keys, str(folder)),
-        "known-hosts-folder": ({"known_hosts": f'"{folder}"'}, keys, "is not known"),  # asked, never trusted
+        "known-hosts-folder": ({"known_hosts": f'"{folder}"'}, trust, "is not known"),  # asked, never trusted
         "etcd-elsewhere": ({"endpoints": '["https://10.77.0.11:22"]'}, etcd, ""),
         "etcd-closed": ({"endpoints": '["https://10.77.0.11:9"]'}, etcd, ""),
         "etcd-nowhere": ({"endpoints": '["https://10.99.0.1:2379"]'}, etcd, ""),

@@ -19,6 +19,7 @@ from tests.lab.opened import Opened
 from tests.lab.watched import seen_texts
 
 pytestmark = pytest.mark.lab
+UNTRUSTED = "No connection to node2: a host key is not trusted"
 LAB = dict(nodes=3, disks=1, disk_mb=400, etcd_auth=True)
 QUICK = 3.0  # seconds in which a window closes, whatever it asks or waits for
 
@@ -121,7 +122,7 @@ def test_unknown_host_keys_are_compared_first(cluster: Lab, tmp_path: Path, outp
         assert shown in seen_texts(dialog)
         window.shot(output, "fault-host-keys", dialog)
         window.click(dialog.cancel_button)
-        said = window.wait_alert("node2 does not let us in")
+        said = window.wait_alert(UNTRUSTED)
         assert "the host key of 10.77.0.12 is not known" in said.replace("The host key", "the host key")
         assert "Compare SHA256:" in said
         assert hosts.read_text() == ""
@@ -153,11 +154,11 @@ def test_a_changed_host_key_is_a_hard_stop(cluster: Lab, tmp_path: Path, output:
         assert not any("ccept" in text for text in said.splitlines() if len(text) < 30)  # no button takes it
         window.shot(output, "fault-host-key-changed", dialog)
         window.click(dialog.close_button)
-        said = window.wait_alert("node2 does not let us in")
+        said = window.wait_alert(UNTRUSTED)
         assert "host key" in said
         window.wait(lambda: window.controller.state.of(GLUSTER) is not None, "the other nodes to be asked")
         assert refused(window) == ["node2"]
-        assert "node2 does not let us in" in seen_texts(window.frame.status)
+        assert UNTRUSTED in seen_texts(window.frame.status)
         window.shot(output, "fault-host-key-alert")
         hosts.write_text(right)
         space = window.opener.space

@@ -103,6 +103,14 @@ def test_a_cause_that_all_nodes_share_is_told_first() -> None:
     assert told.todo[0] == "Look at gate."
 
 
+@pytest.mark.parametrize(
+    ("untrusted", "title"),
+    [(False, "node2 does not let us in"), (True, "No connection to node2: a host key is not trusted")],
+)
+def test_the_headline_says_who_refuses_whom(untrusted: bool, title: str) -> None:
+    assert of(cluster(link=Link.REFUSED, untrusted=untrusted)).title == title
+
+
 def test_unknown_bricks_of_a_silent_node_are_no_trouble_of_their_own() -> None:
     assert not [p for p in problems(cluster(None)) if p.key.endswith("/unknown")]
 
