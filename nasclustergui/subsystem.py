@@ -313,6 +313,10 @@ class Subsystem(Generic[S, M]):
         """The others see that all of it on the node goes on, though the node is silent to us."""
         return False
 
+    def answered(self, now: S) -> frozenset[str]:
+        """Nodes on which the service itself answered in that reading, without their SSH server."""
+        return frozenset()
+
     def after(self, plan: Plan) -> tuple[str, Action] | None:
         """What one does next where that plan ended well: a sentence and a button."""
         return None

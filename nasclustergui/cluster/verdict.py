@@ -33,7 +33,7 @@ class Verdict:
 
 def problems(state: ClusterState) -> tuple[Problem, ...]:
     """All problems of nodes and subsystems, worst first; equal ones stay in the subsystems' order."""
-    found = list(nodes_health.problems(state.nodes))
+    found = list(nodes_health.problems(state.nodes, state.running))
     for subsystem, now in state.read:
         found.extend(_dated(subsystem.problems(now, state.away), subsystem.id, state))
     found.extend(machine_problems(state))
@@ -60,9 +60,12 @@ def _weighed(problem: Problem, state: ClusterState) -> Problem:
     node = state.nodes.node(problem.silent)
     if node is not None and node.link is Link.LOST:
         problem = replace(problem, text=sentences(state.silence(node), problem.text))
-        if node.hangs and node.name not in state.away:
+        if node.hangs and (node.name not in state.away or node.name in state.running):
             title = _("The SSH server of {node} hangs").format(node=node.name)
             problem = replace(problem, title=title, urgency=1)
+    if node is not None and all(each.link is Link.REFUSED for each in state.nodes.nodes):
+        # It is why nothing can be read; a host key in doubt comes before any login.
+        return replace(problem, severity=Severity.CRITICAL, urgency=4 + node.untrusted)
     if problem.severity > Severity.WARN and state.carries_nothing(problem.silent):
         return replace(problem, severity=Severity.WARN)
     return problem

@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from nasclustergui.core.errors import Unreachable
 from nasclustergui.core.events import Action, Event, Problem, Severity
-from nasclustergui.core.i18n import _, ngettext, sentences
+from nasclustergui.core.i18n import _, few, ngettext, sentences
 from nasclustergui.core.units import NB, clock, percent, size
 from nasclustergui.nodes.model import Link, NodesState, NodeState
 
@@ -14,8 +14,9 @@ FULL_PERCENT = 90.0
 MEMORY_PERCENT = 95.0
 
 
-def problems(state: NodesState) -> tuple[Problem, ...]:
-    found = list(_nobody(state))
+def problems(state: NodesState, running: Collection[str] = ()) -> tuple[Problem, ...]:
+    """`running`: silent nodes that are known to run."""
+    found = list(_nobody(state, running))
     for node in state.nodes:
         found.extend(_link(node))
         if node.online:
@@ -24,7 +25,7 @@ def problems(state: NodesState) -> tuple[Problem, ...]:
     return tuple(found)
 
 
-def _nobody(state: NodesState) -> Iterator[Problem]:
+def _nobody(state: NodesState, running: Collection[str]) -> Iterator[Problem]:
     """All silent at once: more likely the way to them than each of them."""
     if len(state.nodes) < 2 or any(node.link is not Link.LOST for node in state.nodes):
         return
@@ -33,10 +34,15 @@ def _nobody(state: NodesState) -> Iterator[Problem]:
         hint = ""
     text = _("Either all are off, and nobody can use their files, or this computer alone does not reach them.")
     check = _("Check this computer's network, then the switch and the power that the nodes share.")
+    title = _("No node answers")
+    if running:
+        title = _("No node answers over SSH")
+        text = _("Not all are off: a service answers on {nodes}.").format(nodes=few(sorted(running)))
+        check = _("Check the SSH servers at the nodes' consoles, and the way to them: firewall, jump host.")
+        hint = "" if not cause or hint == Unreachable("").hint else hint  # nobody is sent to reset what runs
     todo = tuple(filter(None, (hint, check, _("Ask somebody whether the files can be used."))))
     retry = Action("gluster.read", "", _("Connect now"))
-    title, text = _("No node answers"), sentences(cause, text)
-    yield Problem("nodes/all", Severity.CRITICAL, title, text, todo, retry, urgency=5)
+    yield Problem("nodes/all", Severity.CRITICAL, title, sentences(cause, text), todo, retry, urgency=5)
 
 
 def _shared(texts: Iterable[str]) -> str:

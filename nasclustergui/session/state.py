@@ -17,6 +17,7 @@ from nasclustergui.registry import present, subsystems
 from nasclustergui.subsystem import OnNode, Role, Subsystem
 
 S = TypeVar("S")
+LATER = 12.0  # seconds after a node's last sample: a reading that ends sooner may have begun while it still answered
 
 
 @dataclass(frozen=True)
@@ -63,10 +64,22 @@ class ClusterState:
         fresh = [(each, now) for each, now in self.read if each.id not in self.errors]
         return frozenset(node.name for node in lost if not any(each.serves(now, node) for each, now in fresh))
 
+    @cached_property
+    def running(self) -> frozenset[str]:
+        """Silent nodes on which a service has answered since: they are neither off nor frozen."""
+        lost = [node for node in self.nodes.nodes if node.link is Link.LOST]
+        fresh = [(each, now) for each, now in self.read if lost and each.id not in self.errors]
+        heard = [(each.answered(now), self.read_at.get(each.id, 0.0) - LATER) for each, now in fresh]
+        return frozenset(n.name for n in lost if any(n.name in on and at > (n.seen_at or 0.0) for on, at in heard))
+
     def silence(self, node: NodeState) -> str:
-        """What it means for people that the node is silent, in sentences; "" where nobody was asked yet."""
+        """What it means for people that the node is silent, in sentences; "" where nobody was asked yet.
+
+        An old reading tells what a node's loss does, and nothing of a node that runs.
+        """
         known = (each for each in present(self.profile) if each.id in self.states or each.id in self.errors)
-        return sentences(*(each.silence(self.states.get(each.id), node, self.away) for each in known))
+        of = self.fresh if node.name in self.running else self.of
+        return sentences(*(each.silence(of(each), node, self.away) for each in known))
 
     @cached_property
     def _on_nodes(self) -> Mapping[str, tuple[OnNode, ...]]:

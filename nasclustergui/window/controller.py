@@ -210,8 +210,10 @@ class Controller(QObject):
             if name in self.state.states:
                 manager.expire()
             self.pollers[name].poke()
-            if not now:
-                self.pollers[name].hurry(SILENT_MS)
+            if not now and self._subsystems[name].figures(self.state.states.get(name), None):
+                self.pollers[name].hurry(SILENT_MS)  # its tile is not to stay green
+        if not before:  # what kept all of them silent may be over
+            self.session.nodes.hurry(node.name for node in new.nodes if node.link is Link.LOST)
         if now - before and not self._joined.isActive():
             self._joined.start()
 

@@ -302,14 +302,29 @@ def test_when_the_last_node_falls_silent_no_reading_is_waited_for_long(
 ) -> None:
     settled(qtbot, controller)
     poller, nodes = controller.pollers["gluster"], session.machines_now.nodes
-    poller._read, poller.deadline_ms = lambda job: job.sleep(600), 3_600_000
+    unused = controller.pollers["docker"]  # no alarm for what the cluster doesn't run
+    for each in (poller, unused):
+        each._read, each.deadline_ms = lambda job: job.sleep(600), 3_600_000
     session.machines_now = NodesState((*nodes[:answering], *(replace(n, link=Link.LOST) for n in nodes[answering:])))
     controller._on_tick()
     assert (poller._deadline.remainingTime() < 60_000) is hurried
+    assert unused._deadline.remainingTime() > 60_000
     if hurried:
         qtbot.waitUntil(lambda: "gluster" in controller.state.errors, timeout=30_000)
         assert {tile.title: tile.state for tile in figures(controller.state)}["Volumes"] == "stale"
         assert "etcd" not in controller.state.errors  # it answers without SSH
+
+
+def test_the_first_node_that_is_back_has_the_others_tried_at_once(
+    qtbot: QtBot, controller: Controller, session: FakeSession
+) -> None:
+    settled(qtbot, controller)
+    nodes = session.machines_now.nodes
+    for answering in (0, 1, 2):
+        lost = (replace(node, link=Link.LOST) for node in nodes[answering:])
+        session.machines_now = NodesState((*nodes[:answering], *lost))
+        controller._on_tick()
+    assert session.hurried == [node.name for node in nodes[1:]]
 
 
 def test_answers_are_shown_together_and_one_that_hangs_holds_none_up(

@@ -155,3 +155,22 @@ def test_all_nodes_hang(app: Watched, cluster: Lab, output: Path) -> None:
         app.meanwhile(lambda: [cluster.thaw(n) for n in cluster.spec.numbers])
     app.wait_well()
     app.assert_honest()
+
+
+def test_ssh_hangs_on_all_nodes_while_etcd_answers(app: Watched, cluster: Lab, output: Path) -> None:
+    def signal(name: str) -> None:
+        app.meanwhile(lambda: [cluster.sh(n, f"kill -{name} $(pidof sshd)") for n in cluster.spec.numbers])
+
+    app.page("overview")
+    signal("STOP")
+    try:
+        app.wait_told("No node answers over SSH")
+        app.wait_told("The SSH server of node1 hangs")
+        assert "a service answers on node1, node2, node3" in app.verdict_says()
+        assert "reset" not in app.verdict_says()
+        app.shot(output, "fault-all-ssh-overview")
+        assert "Whether people can use their files is not known." in app.alert("The SSH server of node1 hangs")
+    finally:
+        signal("CONT")
+    app.wait_well()
+    app.assert_honest()

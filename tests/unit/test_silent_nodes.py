@@ -80,10 +80,34 @@ def test_bricks_that_others_still_see_run(hangs: bool, title: str) -> None:
     assert told.text.startswith("Its bricks still serve files: only the way to log in is gone.")
 
 
-def test_all_nodes_at_once_point_to_what_they_share() -> None:
-    seen = cluster()
-    silent = tuple(replace(node, link=Link.LOST) for node in seen.nodes.nodes)
-    seen = replace(seen, nodes=NodesState(silent))
+def all_alike(*unread: str, read: float = 1000.0, **how: object) -> ClusterState:
+    seen = cluster(True, read=read)
+    nodes = tuple(replace(node, **{"link": Link.LOST, "seen_at": SEEN} | how) for node in seen.nodes.nodes)
+    return replace(seen, nodes=NodesState(nodes), errors=dict.fromkeys(unread, ServiceDown("nobody answers")))
+
+
+def test_nodes_whose_etcd_answers_are_neither_off_nor_frozen() -> None:
+    seen = all_alike("gluster", hangs=True, hint="Reset it.")
+    now = problems(seen)[0]
+    assert (now.severity, now.title) == (Severity.CRITICAL, "No node answers over SSH")
+    assert now.text == "Not all are off: a service answers on node1, node3."
+    assert now.todo[0].startswith("Check the SSH servers")
+    assert "Reset it." not in now.todo
+    assert (of(seen, "node1").severity, of(seen, "node1").title) == (Severity.CRITICAL, "The SSH server of node1 hangs")
+    assert of(seen, "node1").text.startswith("Whether people can use their files is not known.")
+    assert of(seen, "node2").title == "node2 hangs"
+
+
+@pytest.mark.parametrize("untrusted", ["", "node3"])
+def test_where_all_nodes_are_refused_that_is_the_headline_and_a_host_key_first(untrusted: str) -> None:
+    seen = all_alike("gluster", link=Link.REFUSED)
+    nodes = tuple(replace(node, untrusted=node.name == untrusted) for node in seen.nodes.nodes)
+    first = problems(replace(seen, nodes=NodesState(nodes)))[0]
+    assert (first.severity, first.key) == (Severity.CRITICAL, f"nodes/{untrusted or 'node1'}/link")
+
+
+@pytest.mark.parametrize("seen", [all_alike("gluster", "etcd"), all_alike(read=SEEN + 10)], ids=["unread", "too-early"])
+def test_all_nodes_at_once_point_to_what_they_share(seen: ClusterState) -> None:
     now = verdict(seen, problems(seen))
     assert (now.severity, now.title) == (Severity.CRITICAL, "No node answers")
     assert now.problem is not None
@@ -97,7 +121,7 @@ def test_a_cause_that_all_nodes_share_is_told_first() -> None:
         replace(node, link=Link.LOST, error=f"{node.name}: {said}", hint="Look at gate.")
         for node in cluster().nodes.nodes
     )
-    found = problems(replace(cluster(), nodes=NodesState(silent)))
+    found = problems(replace(all_alike("etcd"), nodes=NodesState(silent)))
     told = next(p for p in found if p.key == "nodes/all")
     assert told.text.startswith(f"J{said[1:]}. Either all are off")
     assert told.todo[0] == "Look at gate."

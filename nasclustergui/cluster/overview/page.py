@@ -356,11 +356,13 @@ def nodes_figure(state: ClusterState) -> Figure:
     silent = [node for node in nodes if not node.online]
     if not silent:
         return tile._replace(foot=_("all answer"), state="ok") if nodes else tile
-    foot = ", ".join(node.name for node in silent)
-    if len(silent) == 1 and silent[0].seen_at:
-        foot = _("{node} last seen {time}").format(node=foot, time=clock(silent[0].seen_at))
-    elif len(silent) == 1:
-        foot = _("{node} not reached so far").format(node=foot)
+    names = ", ".join(node.name for node in silent)
+    if len(silent) > 1:
+        foot = _("not reached: {nodes}").format(nodes=names)
+    elif silent[0].seen_at:
+        foot = _("{node} last seen {time}").format(node=names, time=clock(silent[0].seen_at))
+    else:
+        foot = _("{node} not reached so far").format(node=names)
     return tile._replace(foot=foot, state="stale")
 
 

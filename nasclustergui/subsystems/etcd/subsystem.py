@@ -88,6 +88,9 @@ class Etcd(Subsystem[EtcdState, EtcdService]):
     def sees(self, now: EtcdState) -> frozenset[str]:
         return frozenset(each.name for each in now.registrations)
 
+    def answered(self, now: EtcdState) -> frozenset[str]:
+        return frozenset(member.node for member in now.members if member.healthy and member.node)
+
     def edges(self, now: EtcdState) -> Iterator[Edge]:
         """Members vote together."""
         members = {member.node for member in now.members}
