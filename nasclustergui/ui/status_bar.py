@@ -54,9 +54,10 @@ class StatusBar(Fill):
         self._job_icon = state_icon("busy", 14)
         self._jobs = _Clickable("", "text2")
         self._hints = row(gap=12)
-        guard = (self._guard_icon, self._guard)
-        left = row(self._icon, self._word, self._detail, 10, *guard, 10, self._job_icon, self._jobs, gap=6)
-        self.setLayout(row((left, 0), None, self._hints, gap=6, margins=(24, 0, 24, 0)))
+        # What stretches gives way first: a reason and the jobs can be of any length.
+        fresh, guard = (self._icon, self._word, (self._detail, 100)), (self._guard_icon, self._guard)
+        jobs = (self._job_icon, (self._jobs, 100))
+        self.setLayout(row(*fresh, 10, *guard, 10, *jobs, None, self._hints, gap=6, margins=(24, 0, 24, 0)))
         self._jobs.clicked.connect(self.jobs_clicked)
         self._guard.clicked.connect(self.guard_clicked)
         self.set_jobs("")

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import pytest
 from PySide6.QtCore import QPoint, Qt
 from PySide6.QtGui import QColor
@@ -122,6 +124,21 @@ def test_hints_of_the_status_bar_can_be_clicked(qtbot: QtBot) -> None:
     with qtbot.waitSignal(bar.hint_clicked) as clicked:
         qtbot.mouseClick(hint, Qt.MouseButton.LeftButton, pos=QPoint(5, 5))
     assert clicked.args == ["Ctrl+J"]
+
+
+@pytest.mark.parametrize("times", [1, 20])
+def test_in_the_status_bar_only_a_long_reason_is_cut(qtbot: QtBot, output: Path, times: int) -> None:
+    bar = StatusBar()
+    qtbot.addWidget(bar)
+    bar.resize(1200, 28)
+    bar.set_stale(0.0, "node1: no sign of life. " * times)
+    bar.set_guard("Not guarded against a second administrator", "unknown")
+    bar.set_jobs("1 job: heal data 78 %")
+    bar.set_hints([("F5", "Read now"), ("Ctrl+J", "Jobs")])
+    bar.show()
+    bar.grab().save(str(output / f"status-bar-{times}.png"))
+    cut = [each for each in bar.findChildren(ElidedLabel) if each.width() < each.sizeHint().width()]
+    assert cut == ([bar._detail] if times > 1 else [])
 
 
 def test_running_jobs_open_the_jobs(qtbot: QtBot) -> None:
