@@ -86,6 +86,11 @@ class Job:
         self.write("", text)
 
     @property
+    def took(self) -> float:
+        """Seconds that it ran, or has run or waited so far."""
+        return max(0.0, (self.ended or time.time()) - (self.started or self.created))
+
+    @property
     def output(self) -> tuple[tuple[float, str, str], ...]:
         """(Unix time, node, line), oldest first, at most `OUTPUT_LINES`."""
         while True:

@@ -30,17 +30,18 @@ def _nobody(state: NodesState, running: Collection[str]) -> Iterator[Problem]:
     if len(state.nodes) < 2 or any(node.link is not Link.LOST for node in state.nodes):
         return
     cause, hint = _shared(map(_said, state.nodes)), _shared(node.hint for node in state.nodes)
-    if not cause and hint == Unreachable("").hint:  # the usual one, which looks at each node alone
-        hint = ""
-    text = _("Either all are off, and nobody can use their files, or this computer alone does not reach them.")
-    check = _("Check this computer's network, then the switch and the power that the nodes share.")
-    title = _("No node answers")
+    usual = hint == Unreachable("").hint  # it looks at each node alone
     if running:
         title = _("No node answers over SSH")
         text = _("Not all are off: a service answers on {nodes}.").format(nodes=few(sorted(running)))
         check = _("Check the SSH servers at the nodes' consoles, and the way to them: firewall, jump host.")
-        hint = "" if not cause or hint == Unreachable("").hint else hint  # nobody is sent to reset what runs
-    todo = tuple(filter(None, (hint, check, _("Ask somebody whether the files can be used."))))
+        helps = bool(cause) and not usual  # nobody is sent to reset what runs
+    else:
+        title = _("No node answers")
+        text = _("Either all are off, and nobody can use their files, or this computer alone does not reach them.")
+        check = _("Check this computer's network, then the switch and the power that the nodes share.")
+        helps = bool(cause) or not usual
+    todo = tuple(filter(None, (hint if helps else "", check, _("Ask somebody whether the files can be used."))))
     retry = Action("gluster.read", "", _("Connect now"))
     yield Problem("nodes/all", Severity.CRITICAL, title, sentences(cause, text), todo, retry, urgency=5)
 

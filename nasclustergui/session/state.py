@@ -54,6 +54,11 @@ class ClusterState:
         return tuple((each, now) for each, now in known if now is not None)
 
     @cached_property
+    def read_fresh(self) -> tuple[tuple[Subsystem[Any, Any], Any], ...]:
+        """As `read`, without those whose newest reading failed."""
+        return tuple((each, now) for each, now in self.read if each.id not in self.errors)
+
+    @cached_property
     def unread(self) -> tuple[Subsystem[Any, Any], ...]:
         return tuple(each for each in present(self.profile) if each.reads and each.id not in self.states)
 
@@ -61,16 +66,17 @@ class ClusterState:
     def away(self) -> frozenset[str]:
         """Silent nodes, as far as nobody sees that what they carry goes on."""
         lost = (node for node in self.nodes.nodes if node.link is Link.LOST)
-        fresh = [(each, now) for each, now in self.read if each.id not in self.errors]
-        return frozenset(node.name for node in lost if not any(each.serves(now, node) for each, now in fresh))
+        return frozenset(node.name for node in lost if not any(each.serves(now, node) for each, now in self.read_fresh))
 
     @cached_property
     def running(self) -> frozenset[str]:
         """Silent nodes on which a service has answered since: they are neither off nor frozen."""
-        lost = [node for node in self.nodes.nodes if node.link is Link.LOST]
-        fresh = [(each, now) for each, now in self.read if lost and each.id not in self.errors]
-        heard = [(each.answered(now), self.read_at.get(each.id, 0.0) - LATER) for each, now in fresh]
-        return frozenset(n.name for n in lost if any(n.name in on and at > (n.seen_at or 0.0) for on, at in heard))
+        return frozenset(node.name for node in self.nodes.nodes if node.link is Link.LOST and self._answered(node))
+
+    def _answered(self, node: NodeState) -> bool:
+        since = (node.seen_at or 0.0) + LATER
+        later = ((each, now) for each, now in self.read_fresh if self.read_at.get(each.id, 0.0) > since)
+        return any(node.name in each.answered(now) for each, now in later)
 
     def silence(self, node: NodeState) -> str:
         """What it means for people that the node is silent, in sentences; "" where nobody was asked yet.

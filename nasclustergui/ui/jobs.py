@@ -50,9 +50,8 @@ class _Task:
     def has_news(self) -> bool:
         """Since this was asked last, it reported something or has run for another second."""
         job = self.job
-        seconds = int(time.time() - (job.started or job.created))
         step = job.state, job.step, job.step_number, job.step_count, job.progress, job.seconds_left
-        before, self._told = self._told, (*step, job.waits_for, job.cancelled, job.output[-1:], seconds)
+        before, self._told = self._told, (*step, job.waits_for, job.cancelled, job.output[-1:], int(job.took))
         return before != self._told
 
     def run(self) -> None:

@@ -174,7 +174,7 @@ def _progress(job: Job) -> Cell:
         case JobState.RUNNING:
             return _running(job)
         case JobState.DONE:
-            return Cell(_("Done in {time}").format(time=duration(_took(job))), "state", state="ok")
+            return Cell(_("Done in {time}").format(time=duration(job.took)), "state", state="ok")
         case JobState.CANCELLED:
             return Cell(_("Cancelled"), "state", state="stopped")
         case _:
@@ -189,12 +189,8 @@ def _running(job: Job) -> Cell:
     if job.waits_for:  # another administrator's change, or a lock that a program holds
         return Cell(_("Waits"), "state", state="wait", tip=job.waits_for)
     if job.progress is None:
-        return Cell(_("Runs"), "state", state="busy", sub=duration(int(_took(job))))
+        return Cell(_("Runs"), "state", state="busy", sub=duration(int(job.took)))
     text = percent(100 * job.progress)
     if job.seconds_left is not None:
         text += ", " + _("about {time} left").format(time=duration(round(job.seconds_left[1])))
     return Cell(text, "progress", value=job.progress)
-
-
-def _took(job: Job) -> float:
-    return max(0.0, (job.ended or time.time()) - (job.started or job.created))

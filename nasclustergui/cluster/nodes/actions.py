@@ -34,8 +34,7 @@ def node_actions() -> tuple[NodeAction, ...]:
 def why_not_joined(state: ClusterState, node: NodeState) -> str:
     if not node.online:
         return _("{node} does not answer.").format(node=node.name)
-    fresh = ((each, now) for each, now in state.read if each.id not in state.errors)
-    lacks = any(node.name in each.lacks(now, state.profile) for each, now in fresh)
+    lacks = any(node.name in each.lacks(now, state.profile) for each, now in state.read_fresh)
     return "" if lacks else _("{node} has everything of the cluster.").format(node=node.name)
 
 

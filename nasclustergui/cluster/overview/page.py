@@ -183,11 +183,10 @@ class OverviewPage(Page):
 def first_step(state: ClusterState) -> FirstStep | None:
     """None where there is something already, or nobody knows whether there is."""
     online = [node.name for node in state.nodes.nodes if node.online]
-    for subsystem, now in state.read:
-        if subsystem.id not in state.errors:
-            lacks = subsystem.lacks(now, state.profile)
-            if found := subsystem.first_step(now, [name for name in online if name in lacks]):
-                return found
+    for subsystem, now in state.read_fresh:
+        lacks = subsystem.lacks(now, state.profile)
+        if found := subsystem.first_step(now, [name for name in online if name in lacks]):
+            return found
     return None
 
 
