@@ -27,6 +27,7 @@ from nasclustergui.core.plan import Consequence, Plan, Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import Reader
+from nasclustergui.core.search import SearchItem, SearchSource
 from nasclustergui.core.topology import Edge
 from nasclustergui.machines.model import NodeState
 
@@ -486,6 +487,10 @@ class OverviewHooks(Generic[S]):
         """Name the parts of the state that are stale, for the status bar."""
         return ""
 
+    def is_in_use(self, state: S) -> bool:
+        """Return whether the service is on any node that was read. If not, its page is left out of the sidebar."""
+        return True
+
     def sidebar_status(self, state: S, error: NasError | None) -> tuple[str, bool]:
         """Return the line below the sidebar, such as "etcd 3 of 3" or "", and whether everything is online."""
         return "", True
@@ -493,6 +498,18 @@ class OverviewHooks(Generic[S]):
     def version(self, state: S) -> str:
         """Return the version that the cluster runs, such as "GlusterFS 10.3"."""
         return ""
+
+
+class SearchHooks(Generic[S, M]):
+    """Hooks for the search (Ctrl+K). They are called in a worker thread when it opens."""
+
+    def search_items(self, state: S) -> Iterable[SearchItem]:
+        """Return the objects in the state, the actions on them, and the tabs of the subsystem's page."""
+        return ()
+
+    def search_sources(self, state: S, manager: M) -> Iterable[SearchSource]:
+        """Return the queries for items that are not in the state. Does no I/O itself."""
+        return ()
 
 
 class StatusOutputHooks(Generic[S]):
@@ -521,6 +538,7 @@ class Subsystem(
     LifecycleHooks[S],
     PlanHooks[S],
     OverviewHooks[S],
+    SearchHooks[S, M],
     StatusOutputHooks[S],
     Generic[S, M],
 ):

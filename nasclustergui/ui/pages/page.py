@@ -51,6 +51,14 @@ class Page(QWidget):
             self.facts = text
             self.facts_changed.emit(text)
 
+    def embed_page(self, page: Page, title: str) -> None:
+        """Add a page whose registry entry names this one as its parent, usually as a tab."""
+        raise NotImplementedError
+
+    def show_embedded_page(self, page: Page) -> None:
+        """Bring a page that was passed to `embed_page` to the front."""
+        raise NotImplementedError
+
     def focus_filter(self) -> None:
         """Focus the page's filter field, if it has one (Ctrl+F)."""
 
