@@ -151,7 +151,7 @@ def _report_error(error: NasError, options: Namespace) -> None:
         if options.json:
             print_json(error_data(error))
         else:
-            _print_plugin_line(" ".join(filter(None, (f"{_plugin_label(Severity.UNKNOWN)}.", str(error), error.hint))))
+            _print_plugin_line(f"{_plugin_label(Severity.UNKNOWN)}. {error.with_hint}")
     except (BrokenPipeError, OutputError) as write_error:
         handle_output_error(write_error)
 

@@ -93,7 +93,7 @@ def _check_profile(path: Path, options: Namespace) -> Exit:
         text = ngettext("{file}: {cluster}, {n} node, no problems.", "{file}: {cluster}, {n} nodes, no problems.", n)
         print_line(text.format(file=path, cluster=loaded.name, n=n))
     for problem in () if options.json else errors:
-        print_line(f"{path}: {problem.field}: {problem}" + (f" {problem.hint}" if problem.hint else ""))
+        print_line(f"{path}: {problem.field}: {problem.with_hint}")
     return Exit.INVALID if errors else Exit.OK
 
 

@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from typing import TYPE_CHECKING, Self
 
 from nasclustergui import deprecated_names
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.text import elide_scripts
 
 
@@ -21,6 +21,11 @@ class NasError(Exception):
         super().__init__(message)
         self.hint = hint
         self.details = details
+
+    @property
+    def with_hint(self) -> str:
+        """The message followed by the hint, if there is one, with a full stop between them."""
+        return join_sentences(str(self), self.hint) if self.hint else str(self)
 
 
 class NodeError(NasError):

@@ -130,7 +130,7 @@ def _profile_row(stored: StoredProfile, is_current: bool) -> Row:
     profile = stored.profile
     file = Cell(stored.path.name, role="text3", tip=str(stored.path))
     if profile is None:
-        error_text = " ".join(filter(None, (str(stored.error), stored.error.hint))) if stored.error is not None else ""
+        error_text = stored.error.with_hint if stored.error is not None else ""
         name = Cell(stored.path.stem, CellKind.NAME, "server", strong=True, tip=error_text)
         unusable = Cell(_("Invalid"), CellKind.STATE, state=DisplayState.CRITICAL, tip=error_text)
         return Row(str(stored.path), (name, unusable, Cell("—", role="text3"), file), data=stored)

@@ -8,10 +8,10 @@ from pathlib import Path
 from PySide6.QtCore import QSize, Qt, Signal
 from PySide6.QtWidgets import QFileDialog, QWidget
 
+from nasclustergui.core.bugs import as_nas_error
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
 from nasclustergui.local import profiles
-from nasclustergui.ui.dialogs.errors import describe_error
 from nasclustergui.ui.dialogs.frame import DialogFrame
 from nasclustergui.ui.jobs.runner import Jobs
 from nasclustergui.ui.pages.profile_part import ProfilePart
@@ -168,8 +168,7 @@ class ProfileDialog(DialogFrame):
 
     def _on_failed(self, error: Exception) -> None:
         self._saving = False
-        title, hint, _details = describe_error(error)
-        self._error_text = " ".join(part for part in (title, hint) if part)
+        self._error_text = as_nas_error(error).with_hint
         self._update_status()
 
     def reject(self) -> None:

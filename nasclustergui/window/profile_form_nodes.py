@@ -150,7 +150,7 @@ def problem_cell(problem: InvalidInput) -> tuple[int, str] | None:
 
 def problem_message(problem: InvalidInput) -> str:
     """Return the problem's message followed by its hint."""
-    return " ".join(part for part in (str(problem), problem.hint) if part)
+    return problem.with_hint
 
 
 def _reword_if_empty(profile: Profile, problem: InvalidInput) -> InvalidInput:

@@ -6,9 +6,9 @@ from PySide6.QtCore import QObject, QUrl, Signal
 from PySide6.QtGui import QDesktopServices
 from PySide6.QtWidgets import QCheckBox, QWidget
 
+from nasclustergui.core.bugs import as_nas_error
 from nasclustergui.core.i18n import _
 from nasclustergui.remote.updates import Release, UpdateChecker
-from nasclustergui.ui.dialogs.errors import describe_error
 from nasclustergui.ui.jobs.runner import Jobs
 from nasclustergui.ui.timers import repeating_timer
 from nasclustergui.ui.widgets.parts import Label, box, button, col, label, row
@@ -89,7 +89,7 @@ class UpdatesField(QWidget):
             self._show_status(_("This is the latest version."))
 
     def _on_failed(self, error: Exception) -> None:
-        self._show_status(" ".join(filter(None, describe_error(error)[:2])))
+        self._show_status(as_nas_error(error).with_hint)
 
     def _open(self) -> None:
         if self._release is not None:

@@ -16,6 +16,7 @@ from nasclustergui.cluster.audit.reader import (
     ChangeDetails,
     outcome_label,
 )
+from nasclustergui.core.bugs import as_nas_error
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import DASH, count, exact_time
 from nasclustergui.local.audit import AuditVerification
@@ -225,7 +226,7 @@ class ChangeDetailPanel(Panel):
         self._show_text(details.text, details.no_undo_reason)
 
     def show_error(self, error: Exception) -> None:
-        self._show_text("", f"{error} {getattr(error, 'hint', '')}".strip())
+        self._show_text("", as_nas_error(error).with_hint)
 
     def _show_text(self, text: str, no_undo_reason: str) -> None:
         self.console.set_text(text)

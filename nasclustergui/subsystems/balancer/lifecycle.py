@@ -35,7 +35,7 @@ def lifecycle_steps(state: BalancerState, node: str, event: LifecycleEvent) -> L
         title = _("The load balancers cannot be updated for {node}").format(node=node)
         return LifecycleSteps(
             consequences=(
-                Consequence(Severity.WARN, title, f"{error} {error.hint}"),
+                Consequence(Severity.WARN, title, error.with_hint),
                 *_remaining_duties(state, node, target_state),
             )
         )

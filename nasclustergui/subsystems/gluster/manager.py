@@ -11,7 +11,7 @@ from functools import cache, partial
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import CommandFailed, InvalidInput, NasError, OutcomeUnknown, PlanOutdated
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
@@ -226,7 +226,7 @@ class GlusterManager(Manager[GlusterState]):
             return self._client.run_change(node, command, job)
         except OutcomeUnknown as error:
             blocked = self._reader.find_blocking_nodes(Job("probe", quiet=True))
-            error.hint = f"{blocked.message if blocked else ''} {error.hint}".strip()
+            error.hint = join_sentences(blocked.message if blocked else "", error.hint)
             raise
         finally:
             self._expire_after(command.argv)

@@ -69,7 +69,7 @@ class ScalingManager(Manager[ScalingState]):
         try:
             self._state = self.read_or_raise(job)
         except NasError as error:
-            self._state = replace(self._state, etcd_error=f"{error} {error.hint}".strip())
+            self._state = replace(self._state, etcd_error=error.with_hint)
         return self._state
 
     def read_or_raise(self, job: Job) -> ScalingState:

@@ -78,7 +78,7 @@ class PlaybackTimeField(QLineEdit):
             at = parse_time(self.text(), self._slider.first, self._slider.last)
         except NasError as error:
             set_invalid(self, invalid=True)
-            self.setAccessibleDescription(f"{error} {error.hint}")
+            self.setAccessibleDescription(error.with_hint)
             below = self.mapToGlobal(self.rect().bottomLeft())
             QToolTip.showText(below, f"{error}\n{error.hint}", self)
             return

@@ -156,7 +156,7 @@ class FormDialog(ValidatingDialog):
         try:
             self.plan = self.make_plan()
         except NasError as error:
-            reason = f"{error} {error.hint}".strip()
+            reason = error.with_hint
             invalid_field = error.field if isinstance(error, InvalidInput) else ""
         for name, field in self.fields.items():
             # An empty field is not marked as invalid

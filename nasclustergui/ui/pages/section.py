@@ -157,7 +157,7 @@ class Section(QWidget):
         try:
             make()
         except NasError as error:
-            return f"{error} {error.hint}".strip()
+            return error.with_hint
         return ""
 
     def report_error(self, error: NasError) -> None:

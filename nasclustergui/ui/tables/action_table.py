@@ -130,7 +130,7 @@ class ActionTable(Section):
         """Show the latest state (None before the first reading) and any error that prevents a newer one."""
         if state is not None:
             self.state = state
-            self._blocked_reason = f"{error} {error.hint}".strip() if error else ""
+            self._blocked_reason = error.with_hint if error else ""
             rows = self._rows(state, error is not None)
             self.tree.update_rows(rows)
             if rows or (placeholder := self.empty_state()) is None:

@@ -69,7 +69,7 @@ class ConfigHistoryDialog(FormDialog):
             self.refresh()
 
     def _show_error(self, error: NasError) -> None:
-        self.diff_view.set_text(f"{error} {error.hint}")
+        self.diff_view.set_text(error.with_hint)
 
     def make_plan(self) -> Plan:
         if not self._text:

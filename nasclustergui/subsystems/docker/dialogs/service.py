@@ -183,7 +183,7 @@ class ConvertContainerDialog(ServiceDialog):
         self.show_spec(spec)
 
     def _show_error(self, error: NasError) -> None:
-        self._not_ready_reason = f"{error} {error.hint}"
+        self._not_ready_reason = error.with_hint
         self.refresh()
 
     def make_plan(self) -> Plan:

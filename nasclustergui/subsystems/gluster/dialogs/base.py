@@ -79,7 +79,7 @@ class CompactPlanDialog(ProposalDialog):
         if invalid_field is None:
             self.refused.emit(error)
         else:
-            invalid_field.set_invalid(f"{error} {error.hint}".strip())
+            invalid_field.set_invalid(error.with_hint)
             invalid_field.editor.setFocus()
             self.fit_to_content_later()
 
@@ -133,7 +133,7 @@ class FooterPlanDialog(ProposalDialog):
 
 def message_with_hint(error: NasError) -> str:
     """Return the error message followed by its hint."""
-    return f"{error} {error.hint}".strip()
+    return error.with_hint
 
 
 def validation_error(check: Callable[[str], object], text: str) -> str:

@@ -59,7 +59,7 @@ class VolumeStack(QStackedWidget):
 
     def show_failed(self, error: NasError) -> None:
         """Show that the volumes cannot be read and that there is no earlier data."""
-        reason = " ".join(part for part in (str(error), error.hint) if part)
+        reason = error.with_hint
         self.failed.set_error(NasError(_("Cannot read the volumes"), hint=reason, details=error.details))
         self._show(self.failed)
 

@@ -143,7 +143,7 @@ class RuleDialog(PlanForm):
         self.preview.set_text(preview_text(result, PREVIEW_DAYS))
 
     def _on_failed(self, error: NasError) -> None:
-        self.preview.set_text(f"{error} {error.hint}".strip())
+        self.preview.set_text(error.with_hint)
 
 
 def _combo_with_selection(items: Iterable[tuple[str, object]], selected: object) -> QComboBox:

@@ -134,7 +134,7 @@ class PolicyDialog(PlanForm):
     def _show_preview(self, result: PolicyPreview | NasError, policy: ScalingPolicy | None = None) -> None:
         self.preview_button.set_enabled(True)
         if isinstance(result, NasError):
-            self.preview_label.set_text(f"{result} {result.hint}".strip())
+            self.preview_label.set_text(result.with_hint)
         elif self.preview_label.text() and policy is not None:  # Otherwise the form has changed since
             self.preview_label.set_text(columns.preview_text(result))
 

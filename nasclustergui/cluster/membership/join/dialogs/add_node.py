@@ -236,7 +236,7 @@ class NodeForm(QWidget):
         prefix = f"nodes[{len(profile.nodes)}]."
         for problem in profile_errors(Profile(profile.name, (*profile.nodes, node), ssh=profile.ssh)):
             field = problem.field.removeprefix(prefix)
-            message = " ".join(filter(None, (str(problem), problem.hint)))
+            message = problem.with_hint
             if field != problem.field:
                 messages.setdefault(field, message)
             elif field == "nodes":

@@ -207,7 +207,7 @@ class JoinPlanningDialog(InspectionDialog):
         self._preparing = False
         self._refresh()
         if isinstance(error, NasError) and getattr(error, "field", "") == "login":
-            self.login_form.show_error(" ".join(part for part in (str(error), error.hint) if part))
+            self.login_form.show_error(error.with_hint)
         else:
             show_error(self, error)
 

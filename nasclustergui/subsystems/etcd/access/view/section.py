@@ -10,7 +10,7 @@ from PySide6.QtWidgets import QLineEdit, QWidget
 
 from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import NasError
-from nasclustergui.core.i18n import N_, _
+from nasclustergui.core.i18n import N_, _, join_sentences
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.units import short_time
@@ -172,7 +172,7 @@ class AccessSection(EtcdSection):
         shown = rows.certificate_rows(tls, names, stale=error is not None) if tls is not None else []
         checked_text = _("Checked at {time}.").format(time=short_time(tls.read_at)) if tls is not None else ""
         self.certificates.show_rows(
-            shown, f"{error} {error.hint} {checked_text}".strip() if error is not None else checked_text
+            shown, join_sentences(error.with_hint, checked_text) if error is not None else checked_text
         )
 
     def read_certificates(self) -> None:
@@ -389,4 +389,4 @@ def denied_text(access: AccessState) -> str:
         return _("{user} is not allowed to administer etcd: sign in as root.").format(
             user=access.acting_user or _("This user")
         )
-    return f"{error} {error.hint}".strip()
+    return error.with_hint

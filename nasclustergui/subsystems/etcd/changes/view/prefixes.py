@@ -132,7 +132,7 @@ class PrefixView(EtcdSection):
     def _on_failed(self, error: NasError) -> None:
         self.cancel_button.hide()
         self.stats = None
-        self.status_label.set_text(f"{error} {error.hint}".strip())
+        self.status_label.set_text(error.with_hint)
         self.examples_label.set_text("")
         self._show_buttons()
 

@@ -203,4 +203,4 @@ def read_with_holdings(store: Store, job: Job) -> tuple[CoordinationState, tuple
 
 
 def _error_text(error: NasError | None) -> str:
-    return f"{error} {error.hint}".strip() if error is not None else ""
+    return error.with_hint if error is not None else ""
