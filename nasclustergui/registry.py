@@ -62,14 +62,14 @@ def entries() -> tuple[Entry, ...]:
         Entry(
             id="gluster",
             icon="database",
-            title=_("Distributed Storage"),
+            title="GlusterFS",
             package=f"{package}.gluster",
             commands=gluster_help,
         ),
         Entry(
             id="balancer",
             icon="scale",
-            title=_("Load Balancer"),
+            title=_("Load balancer"),
             package=f"{package}.balancer",
             commands=balancer_help,
             profile=True,
@@ -77,14 +77,14 @@ def entries() -> tuple[Entry, ...]:
         Entry(
             id="docker",
             icon="container",
-            title=_("Container Orchestration"),
+            title="Docker Swarm",
             package=f"{package}.docker",
             commands=_("manage Docker services, stacks, containers …"),
         ),
         Entry(
             id="config",
             icon="sliders-horizontal",
-            title=_("Configuration (etcd)"),
+            title="etcd",
             package=f"{package}.etcd",
             commands=etcd_help,
             profile=True,
@@ -92,7 +92,7 @@ def entries() -> tuple[Entry, ...]:
         Entry(
             id="monitoring",
             icon="activity",
-            title=_("Monitoring"),
+            title=_("Metrics"),
             package=f"{package}.monitoring",
             commands=monitoring_help,
         ),

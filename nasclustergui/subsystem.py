@@ -274,7 +274,7 @@ class OverviewTile(NamedTuple):
 
 
 class Chart(NamedTuple):
-    """A chart on the Monitoring page that shows one metric for several objects over time.
+    """A chart on the Metrics page that shows one metric for several objects over time.
 
     Attributes:
         id: "SUBSYSTEM.NAME".
@@ -453,7 +453,7 @@ class PlanHooks(Generic[S]):
 
 
 class OverviewHooks(Generic[S]):
-    """Hooks for the Overview and Monitoring pages, the status bar and the sidebar."""
+    """Hooks for the Overview and Metrics pages, the status bar and the sidebar."""
 
     name: str
 
@@ -465,7 +465,7 @@ class OverviewHooks(Generic[S]):
         return ()
 
     def charts(self) -> Mapping[str, tuple[Chart, ...]]:
-        """Return the charts for the Monitoring page, grouped by a heading such as "Volumes"."""
+        """Return the charts for the Metrics page, grouped by a heading such as "Volumes"."""
         return {}
 
     def setup_suggestion(self, state: S, outside: Sequence[str]) -> tuple[str, str, Action] | None:

@@ -33,10 +33,10 @@ from nasclustergui.window.main_window import PageHeader
 PAGES = [
     PageEntry("overview", "layout-dashboard", "Overview"),
     PageEntry("nodes", "server", "Nodes"),
-    PageEntry("gluster", "database", "Distributed Storage"),
-    PageEntry("balancer", "scale", "Load Balancer"),
-    PageEntry("containers", "container", "Container Orchestration"),
-    PageEntry("config", "sliders-horizontal", "Configuration (etcd)"),
+    PageEntry("gluster", "database", "GlusterFS"),
+    PageEntry("balancer", "scale", "Load balancer"),
+    PageEntry("containers", "container", "Docker Swarm"),
+    PageEntry("config", "sliders-horizontal", "etcd"),
     PageEntry("monitoring", "activity", "Monitoring"),
     PageEntry("logs", "scroll-text", "Logs"),
     PageEntry("scaling", "trending-up", "Scaling"),
@@ -174,7 +174,7 @@ def window(environment: Environment = Environment.PROD, width: int = 1440) -> QW
     side.set_current("gluster")
     side.adapt_to_width(width)
     actions = [button("Import…", "quiet", "download"), button("Create volume…", "primary", "plus")]
-    head = PageHeader("Distributed Storage", f"5 volumes · 61.4 of 96.0{TIB} used · GlusterFS 10.3", actions)
+    head = PageHeader("GlusterFS", f"5 volumes · 61.4 of 96.0{TIB} used · GlusterFS 10.3", actions)
     tabs = QTabBar()
     for name in ("Volumes", "Peers", "Snapshots", "Quotas"):
         tabs.addTab(name)

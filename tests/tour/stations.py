@@ -20,9 +20,9 @@ SECOND = "media"
 PAGES = (
     ("overview", "Overview"),
     ("nodes", "Nodes"),
-    ("gluster", "Distributed Storage"),
-    ("docker", "Container Orchestration"),
-    ("config", "Configuration (etcd)"),
+    ("gluster", "GlusterFS"),
+    ("docker", "Docker Swarm"),
+    ("config", "etcd"),
 )
 
 
@@ -39,7 +39,7 @@ def connect(guide: TourGuide) -> None:
     guide.app.wait(lambda: all(_has_metrics(node) for node in control.state.nodes.nodes), "metrics of all nodes")
     guide.station("overview", "Overview: all four nodes are online, and there are no volumes yet.")
     guide.app.page("gluster")
-    guide.station("storage-empty", "Distributed Storage explains volumes and offers to create one.")
+    guide.station("storage-empty", "GlusterFS explains volumes and offers to create one.")
 
 
 def _has_metrics(node: NodeState) -> bool:
@@ -185,7 +185,7 @@ def show_load_balancer(guide: TourGuide) -> None:
     app.workspace.run_action("balancer.show:web/node3")
     guide.lab.exec(3, "systemctl", "stop", "stand-in-nas")
     app.wait(lambda: serving() == 3, "node3 to be left out")
-    guide.station("balancer", "Load Balancer: the web interface of node3 is down, so clients use the other nodes.")
+    guide.station("balancer", "Load balancer: the web interface of node3 is down, so clients use the other nodes.")
     guide.lab.exec(3, "systemctl", "start", "stand-in-nas")
     app.wait(lambda: serving() == 4, "node3 to serve again")
 
@@ -209,7 +209,7 @@ def show_containers(guide: TourGuide) -> None:
     app.wait(lambda: nodes() == {"node1", "node2", "node3"}, "the drained node's task elsewhere")
     app.workspace.run_action("docker.service:web")
     app.workspace.services["docker"].body.tree.expand_key("web")
-    guide.station("containers", "Container Orchestration: node4 is drained, and its task has moved.")
+    guide.station("containers", "Docker Swarm: node4 is drained, and its task has moved.")
     lab.exec(1, "docker", "node", "update", "--availability=active", "node4")
 
 

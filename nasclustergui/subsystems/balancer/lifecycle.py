@@ -18,7 +18,7 @@ def lifecycle_steps(state: BalancerState, node: str, event: LifecycleEvent) -> L
     """Return the load balancer steps for a lifecycle event of a node."""
     servers = [(balancer, server) for balancer in state.balancers for server in balancer.servers if server.node == node]
     if event == LifecycleEvent.JOIN:
-        text = _("Drag it onto a load balancer on the Load Balancer page, or run: nasclustergui balancer add-server")
+        text = _("Drag it onto a load balancer on the Load balancer page, or run: nasclustergui balancer add-server")
         offer = Consequence(Severity.INFO, _("The node is not a backend server of any load balancer yet"), text)
         return LifecycleSteps(consequences=(offer,) if state.balancers and not servers else ())
     if event == LifecycleEvent.LEAVE:

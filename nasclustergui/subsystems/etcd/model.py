@@ -195,7 +195,7 @@ def hidden_info_text(state: EtcdState) -> str:
 
 
 def sign_in_hint() -> str:
-    return _("Sign in as root under Configuration (etcd), Access (on the command line: --as root).")
+    return _("Sign in as root under etcd, Access (on the command line: --as root).")
 
 
 def unknown_leader_reason(state: EtcdState) -> str:

@@ -112,7 +112,7 @@ def rules_drift(state: MonitoringState, node: str, file: Result, loaded_at: floa
     )
     is_reload_pending = modified_at.isdigit() and loaded_at < int(modified_at)
     if in_file or is_reload_pending:
-        reason = _("Prometheus evaluates different alert rules from those on the Monitoring page.")
+        reason = _("Prometheus evaluates different alert rules from those on the Metrics page.")
         values = _("as configured"), in_file, _("an older version of the file") if is_reload_pending else ""
         enforce = partial(plan_sync_rules, state, node)
         yield Drift(f"monitoring/rules/{node}", _("Alert rules"), node, *values, reason, enforce=enforce)
@@ -128,7 +128,7 @@ def silences_drift(state: MonitoringState, node_state: MonitoringNode) -> Iterat
             node_state.node,
             wanted=_("as configured"),
             running=running,
-            why=_("The silences in Alertmanager differ from those on the Monitoring page."),
+            why=_("The silences in Alertmanager differ from those on the Metrics page."),
             enforce=_setup_planner(state, node_state),
         )
 

@@ -347,7 +347,7 @@ class MonitoringManager(Manager[MonitoringState]):
     def _query_server(self, job: Job) -> str:
         if not (servers := self.prometheus_nodes(job)):
             message = _("No Prometheus server is responding on any node.")
-            raise ServiceDown(message, hint=_("Set one up on the Monitoring page."))
+            raise ServiceDown(message, hint=_("Set one up on the Metrics page."))
         return servers[0]
 
     def query_instant(self, query: str, job: Job) -> tuple[QuerySeries, ...]:

@@ -17,7 +17,7 @@ from nasclustergui.subsystems.scaling.plans import plan_install_engine
 
 def drifts(state: ScalingState, _manager: object, _cluster: Cluster, _job: Job) -> Iterator[Drift]:
     """Yield a drift for each outdated or modified engine. An engine from a newer release is not a drift."""
-    reason = _("It may make different decisions from those described on the Scaling page.")
+    reason = _("It may make different decisions from those described on the Scaling tab.")
     version_text = _("version {number}")
     for engine in state.engines:
         if engine.version and not engine.up_to_date and engine.version <= version():

@@ -163,7 +163,7 @@ def plan_install_engine(state: ScalingState, nodes: Sequence[str], cluster: str)
     ]
     selected = [engine for engine in requested if not (engine.up_to_date and engine.running)]
     if not nodes and not any(engine.in_swarm for engine in state.engines):
-        hint = _("Create one on the Container Orchestration page.")
+        hint = _("Create one on the Docker Swarm page.")
         raise InvalidInput(_("No node is in a swarm."), hint=hint, field="nodes")
     if not requested and state.engines:
         _require_prerequisites(max(state.engines, key=lambda engine: engine.in_swarm))
@@ -182,7 +182,7 @@ def plan_install_engine(state: ScalingState, nodes: Sequence[str], cluster: str)
         text = _("The resource usage of tasks on {nodes} is not measured.").format(nodes=", ".join(missing))
         consequences.append(Consequence(INFO, _("Not all swarm nodes have an scaling engine"), text))
     title = _("Install the scaling engine")
-    undo = _("Use “Remove…” on the Scaling page.")
+    undo = _("Use “Remove…” on the Scaling tab.")
     return Plan(
         title=title,
         cluster=cluster,
@@ -236,7 +236,7 @@ def plan_remove_engine(state: ScalingState, nodes: Sequence[str], cluster: str) 
         if any(engine.uses_heartbeat_user for engine in selected):
             steps.append(_permission_step("revoke"))
     title = _("Remove the scaling engine")
-    undo = _("Use “Install…” on the Scaling page.")
+    undo = _("Use “Install…” on the Scaling tab.")
     return Plan(
         title=title,
         cluster=cluster,

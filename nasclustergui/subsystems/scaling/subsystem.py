@@ -57,7 +57,7 @@ class Scaling(Subsystem[ScalingState, "ScalingManager"]):
                     and not state.pause
                     and tasks != "0"
                 ):
-                    text = _("The policy follows the load. You can change or disable it on the Scaling page.")
+                    text = _("The policy follows the load. You can change or disable it on the Scaling tab.")
                     return Consequence(
                         Severity.WARN, _("A scaling policy will change the number of replicas again"), text
                     )

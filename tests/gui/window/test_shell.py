@@ -85,7 +85,7 @@ def test_cluster_name_is_a_button(qtbot: QtBot, side: Sidebar) -> None:
 def test_page_header_updates_in_place_and_collapses_its_actions(qtbot: QtBot) -> None:
     create = button("Create volume…", "primary", "plus")
     scan = button("Import…", "quiet", "download")
-    head = PageHeader("Distributed Storage", "5 volumes", [QComboBox(), scan, create])
+    head = PageHeader("GlusterFS", "5 volumes", [QComboBox(), scan, create])
     qtbot.addWidget(head)
     head.resize(900, 60)
     head.show()

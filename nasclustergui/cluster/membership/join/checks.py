@@ -182,7 +182,7 @@ def _check_glusterd(facts: JoinFacts, machine: MachineInspection) -> Iterator[Jo
             yield _ok(JoinCheck.GLUSTERD, _("Already a connected peer of the pool"))
         else:
             text = _("Already in the pool, in the state “{state}”").format(state=facts.peer.state.value)
-            hint = _("Run the diagnosis under Distributed Storage, Peers to find the cause.")
+            hint = _("Run the diagnosis under GlusterFS, Peers to find the cause.")
             yield JoinFinding(JoinCheck.GLUSTERD, Severity.CRITICAL, text, hint)
     else:
         yield _ok(JoinCheck.GLUSTERD, _("glusterd is running"))

@@ -135,7 +135,7 @@ def _replica_problem(facts: NodeRemovalFacts, hosted: HostedBrick) -> PreflightF
     if split:
         text = ngettext("{n} file of {volume} is in split-brain.", "{n} files of {volume} are in split-brain.", split)
         text = text.format(n=count(split), volume=volume.name)
-        return critical_finding(text, _("Resolve the split-brain first, under Distributed Storage, Split-brain."), name)
+        return critical_finding(text, _("Resolve the split-brain first, under GlusterFS, Split-brain."), name)
     if hosted.only_copy is not None:
         return critical_finding(hosted.only_copy.reason, _only_copy_hint(facts, hosted), name)
     others = [brick for brick in group if brick is not hosted.brick]
@@ -151,7 +151,7 @@ def _replica_problem(facts: NodeRemovalFacts, hosted: HostedBrick) -> PreflightF
 def _only_copy_hint(facts: NodeRemovalFacts, hosted: HostedBrick) -> str:
     group = next(g for g in hosted.volume.sets if hosted.brick in g)
     if len(group) > 1 and all(brick.online for brick in group):
-        text = _("Heal {volume} first (under Distributed Storage), then check again.")
+        text = _("Heal {volume} first (under GlusterFS), then check again.")
     elif hosted.brick.online:
         text = _("Bring the other bricks of the set back online, wait for the heal, then remove {node}.")
     else:
@@ -189,7 +189,7 @@ def _offline_bricks_finding(facts: NodeRemovalFacts, volume: Volume, offline: Se
         hint = _(
             "Bring {node} back online. If it has failed permanently, its files are lost. "
             "In that case, remove the brick from {volume} without migrating its data, using “Remove bricks…” "
-            "under Distributed Storage (add another brick first if it is the only one), and restore the "
+            "under GlusterFS (add another brick first if it is the only one), and restore the "
             "files from a backup."
         )
     else:

@@ -1,1 +1,1 @@
-"""The dialogs of the Load Balancer page. Each one produces a plan."""
+"""The dialogs of the Load balancer page. Each one produces a plan."""

@@ -1,4 +1,4 @@
-"""The Load Balancer page."""
+"""The Load balancer page."""
 
 from __future__ import annotations
 

@@ -18,7 +18,7 @@ PENDING_PROBLEM_KEY = "balancer/trial"
 
 
 class BalancerBanner(ProblemBanner):
-    """The `ProblemBanner` of the Load Balancer page."""
+    """The `ProblemBanner` of the Load balancer page."""
 
     def __init__(self) -> None:
         self._pending: PendingConfig | None = None

@@ -1,4 +1,4 @@
-"""The Load Balancer page: a banner, the virtual IPs, the tree of load balancers and servers, and charts."""
+"""The Load balancer page: a banner, the virtual IPs, the tree of load balancers and servers, and charts."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The dialogs of the Container Orchestration page. Each one produces a plan."""
+"""The dialogs of the Docker Swarm page. Each one produces a plan."""
 
 from nasclustergui.subsystems.docker.manager import DockerManager
 from nasclustergui.subsystems.docker.model import DockerState

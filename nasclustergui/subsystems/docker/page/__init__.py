@@ -1,4 +1,4 @@
-"""The Container Orchestration page: services, nodes, containers, networks and data, and logs."""
+"""The Docker Swarm page: services, nodes, containers, networks and data, and logs."""
 
 from __future__ import annotations
 

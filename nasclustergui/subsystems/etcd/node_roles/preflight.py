@@ -74,7 +74,7 @@ def _check_cluster(candidate: PromotionCandidate) -> Iterator[PreflightFinding]:
             )
     for alarm in state.alarms:
         text = _("etcd has raised the alarm {alarm} on {member}.").format(alarm=alarm.kind, member=alarm.member)
-        yield PreflightFinding(Severity.CRITICAL, text, _("Resolve that first, under Configuration (etcd), Members."))
+        yield PreflightFinding(Severity.CRITICAL, text, _("Resolve that first, under etcd, Members."))
     offline = [m.label for m in others if not m.healthy and not m.learner and m.name]
     if offline:
         text = ngettext("{names} is not responding", "{names} are not responding", len(offline))
@@ -98,7 +98,7 @@ def _check_template(candidate: PromotionCandidate) -> Iterator[PreflightFinding]
     if isinstance(installation, EtcdInstallation) and installation.uses_config_file:
         path = installation.settings.get("ETCD_CONFIG_FILE", "")
         text = _("etcd on {node} uses the configuration file {path}, whose settings cannot be copied.")
-        details = _("Set up etcd on {node} manually, then add and promote it under Configuration (etcd).")
+        details = _("Set up etcd on {node} manually, then add and promote it under etcd.")
         yield PreflightFinding(
             Severity.CRITICAL, text.format(node=candidate.template_node, path=path), details.format(node=candidate.node)
         )

@@ -1,4 +1,4 @@
-"""The Configuration (etcd) page: keys, changes, coordination, members and access control."""
+"""The etcd page: keys, changes, coordination, members and access control."""
 
 from __future__ import annotations
 

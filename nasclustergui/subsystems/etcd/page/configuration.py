@@ -1,4 +1,4 @@
-"""The Configuration (etcd) page: one tab per section and a shared filter field."""
+"""The etcd page: one tab per section and a shared filter field."""
 
 from __future__ import annotations
 

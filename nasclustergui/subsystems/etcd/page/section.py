@@ -1,4 +1,4 @@
-"""The base class of the Configuration page's sections, and their background reader."""
+"""The base class of the etcd page's sections, and their background reader."""
 
 from __future__ import annotations
 
@@ -34,7 +34,7 @@ class EtcdView:
 
 
 class EtcdSection(section.Section):
-    """A section of the Configuration page. `query_job` is the running job of `run_query`, if any."""
+    """A section of the etcd page. `query_job` is the running job of `run_query`, if any."""
 
     reader: EtcdReader
 

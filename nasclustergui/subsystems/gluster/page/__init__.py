@@ -1,4 +1,4 @@
-"""The Distributed Storage page: volumes and peers."""
+"""The GlusterFS page: volumes and peers."""
 
 from __future__ import annotations
 

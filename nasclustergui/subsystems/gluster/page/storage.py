@@ -1,4 +1,4 @@
-"""The Distributed Storage page: a volume tree with details of the selection, and the pool's sections."""
+"""The GlusterFS page: a volume tree with details of the selection, and the pool's sections."""
 
 from __future__ import annotations
 

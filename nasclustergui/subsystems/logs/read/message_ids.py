@@ -17,10 +17,10 @@ class MessageExplanation(NamedTuple):
 def explain_message_id(message_id: str) -> MessageExplanation | None:
     """Return the explanation of a message ID, or None if there is none."""
     check_brick = _(
-        "Check on the Distributed Storage page whether the brick is online. Its own log shows why it exited."
+        "Check on the GlusterFS page whether the brick is online. Its own log shows why it exited."
     )
     restore_quorum = _("Bring the missing nodes back online, or repair the network between the nodes.")
-    check_peers = _("Check the peers on the Distributed Storage page. A rejected peer can be repaired there.")
+    check_peers = _("Check the peers on the GlusterFS page. A rejected peer can be repaired there.")
     add_space = _("Delete files, or add bricks and rebalance.")
     table = {
         106001: MessageExplanation(_("Server quorum is not met, so glusterd rejected the change."), restore_quorum),
@@ -47,7 +47,7 @@ def explain_message_id(message_id: str) -> MessageExplanation | None:
         ),
         108008: MessageExplanation(
             _("Split-brain: the replicas of a file differ, and it is unknown which is correct."),
-            _("Compare them in the volume's Split-brain tab on the Distributed Storage page, and select one."),
+            _("Compare them in the volume's Split-brain tab on the GlusterFS page, and select one."),
         ),
         108026: MessageExplanation(_("Self-heal is bringing a replica up to date.")),
         109008: MessageExplanation(

@@ -317,7 +317,7 @@ def plan_receivers(state: MonitoringState, receivers: Receivers, password: Secre
             _("The node that runs Alertmanager is unreachable: {nodes}.").format(nodes=", ".join(unreachable))
         )
     if not node_states:
-        hint = _("Set up Prometheus on the Monitoring page. An unmanaged Alertmanager is left unchanged.")
+        hint = _("Set up Prometheus on the Metrics page. An unmanaged Alertmanager is left unchanged.")
         raise InvalidInput(_("No node has an Alertmanager that the application manages."), hint=hint)
     if receivers.email_addresses and not (receivers.smtp_server and receivers.sender):
         raise InvalidInput(_("Email requires an SMTP server and a sender address."), field="server")

@@ -1,4 +1,4 @@
-"""The Monitoring page: charts, components and scrape targets, PromQL queries, and alert rules."""
+"""The Metrics page: charts, components and scrape targets, PromQL queries, and alert rules."""
 
 from __future__ import annotations
 
@@ -46,7 +46,7 @@ def make(session: Session, jobs: Jobs) -> MonitoringPage:
 
 
 class MonitoringPage(ServicePage):
-    """The Monitoring page. `history_reader` reads from a `MetricHistory`, `reader` from the manager."""
+    """The Metrics page. `history_reader` reads from a `MetricHistory`, `reader` from the manager."""
 
     page_id = "monitoring"
 

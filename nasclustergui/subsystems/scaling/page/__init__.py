@@ -1,4 +1,4 @@
-"""The Scaling page: policies, their decisions, and the engines that apply them."""
+"""The Scaling tab: policies, their decisions, and the engines that apply them."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ class PoliciesTable(ActionTable):
 
 
 class ScalingPage(ServicePage):
-    """The Scaling page. It receives states and emits plans. `user` is recorded when scaling is paused."""
+    """The Scaling tab. It receives states and emits plans. `user` is recorded when scaling is paused."""
 
     page_id = "scaling"
 

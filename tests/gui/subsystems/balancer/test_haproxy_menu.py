@@ -1,4 +1,4 @@
-"""The HAProxy menu of the Load Balancer page: configuration editor, statistics, start and stop."""
+"""The HAProxy menu of the Load balancer page: configuration editor, statistics, start and stop."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The Load Balancer page: rows, banner, virtual IPs, and the plans that its buttons propose."""
+"""The Load balancer page: rows, banner, virtual IPs, and the plans that its buttons propose."""
 
 from __future__ import annotations
 

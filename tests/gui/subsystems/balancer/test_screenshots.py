@@ -1,4 +1,4 @@
-"""Screenshots of the Load Balancer page and its dialogs, for visual review."""
+"""Screenshots of the Load balancer page and its dialogs, for visual review."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def test_page(qtbot: QtBot, output: Path) -> None:
     page = BalancerPage(scenes.PROFILE)
     page.set_state(scenes.pending_confirmation(time.time()))
     page.body.tree.select_key("web-ui/node3")
-    window = show_with_header(page, "Load Balancer", qtbot, LARGE)
+    window = show_with_header(page, "Load balancer", qtbot, LARGE)
     for name in ("light", "dark", "contrast-dark"):
         theme.apply_theme(name)
         save_screenshot(window, output / f"balancer-{name}.png")
@@ -47,7 +47,7 @@ def test_statistics(qtbot: QtBot, output: Path, monkeypatch: pytest.MonkeyPatch)
         state = scenes.with_traffic(requests, n // 40)
         page.set_state(state, ServiceDown("nobody answers") if 100 < n < 110 else None)
     page.statistics.button.click()
-    window = show_with_header(page, "Load Balancer", qtbot, LARGE)
+    window = show_with_header(page, "Load balancer", qtbot, LARGE)
     for name in ("light", "dark"):
         theme.apply_theme(name)
         save_screenshot(window, output / f"balancer-statistics-{name}.png")
@@ -63,7 +63,7 @@ def test_large_text_and_german_numbers(qtbot: QtBot, output: Path, monkeypatch: 
     theme.apply_theme("light", 1.5)
     page = BalancerPage(scenes.PROFILE)
     page.set_state(scenes.drifted())
-    window = show_with_header(page, "Load Balancer", qtbot, SMALL)
+    window = show_with_header(page, "Load balancer", qtbot, SMALL)
     save_screenshot(window, output / "balancer-de-150.png")
     assert page.body.tree.current_row().cells[4].text == "1.214"  # type: ignore[union-attr]
 
@@ -76,7 +76,7 @@ def test_empty_failed_and_stale_states(name: str, qtbot: QtBot, output: Path) ->
         page.set_state(scenes.busy() if name == "old" else replace(scenes.busy(), balancers=(), addresses=()))
     if name != "empty":
         page.set_state(scenes.busy() if name == "old" else None, down)
-    window = show_with_header(page, "Load Balancer", qtbot, QSize(1056, 560))
+    window = show_with_header(page, "Load balancer", qtbot, QSize(1056, 560))
     save_screenshot(window, output / f"balancer-{name}.png")
     assert page.body.stack.showing() == {"empty": "empty", "failed": "failed", "old": "content"}[name]
 
@@ -84,7 +84,7 @@ def test_empty_failed_and_stale_states(name: str, qtbot: QtBot, output: Path) ->
 def test_dialogs(qtbot: QtBot, output: Path) -> None:
     page = BalancerPage(scenes.PROFILE)
     page.set_state(scenes.busy())
-    window = show_with_header(page, "Load Balancer", qtbot, LARGE)
+    window = show_with_header(page, "Load balancer", qtbot, LARGE)
     page.create_new()
     save_screenshot(page.body.dialog, output / "balancer-create.png")
     page.body.tree.select_key("web-ui")
@@ -107,7 +107,7 @@ def test_vip_with_many_nodes_fits_small_window(qtbot: QtBot, output: Path) -> No
     one = scenes.address()
     routers = tuple(replace(one.routers[0], node=f"storage-{n}") for n in range(2, 7))
     page.set_state(replace(state, addresses=(replace(one, routers=(*one.routers, *routers)),)))
-    window = show_with_header(page, "Load Balancer", qtbot, QSize(960, 720))
+    window = show_with_header(page, "Load balancer", qtbot, QSize(960, 720))
     save_screenshot(window, output / "balancer-many-nodes.png")
     (card,) = page.vip_cards.values()
     assert page.minimumSizeHint().width() < window.width()

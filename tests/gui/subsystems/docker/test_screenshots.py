@@ -19,7 +19,7 @@ from tests.support import docker_states as states
 
 LARGE = QSize(1216, 864)
 SMALL = QSize(1056, 764)
-TITLE = "Container Orchestration"
+TITLE = "Docker Swarm"
 
 
 def test_page(qtbot: QtBot, output: Path) -> None:

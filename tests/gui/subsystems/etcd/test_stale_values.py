@@ -1,4 +1,4 @@
-"""Tests of the Configuration page while etcd is unavailable, and of line breaking in a plan's card."""
+"""Tests of the etcd page while etcd is unavailable, and of line breaking in a plan's card."""
 
 from PySide6.QtWidgets import QApplication
 from pytestqt.qtbot import QtBot

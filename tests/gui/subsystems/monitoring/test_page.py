@@ -1,4 +1,4 @@
-"""The Monitoring page: components, scrape targets and PromQL queries."""
+"""The Metrics page: components, scrape targets and PromQL queries."""
 
 from __future__ import annotations
 

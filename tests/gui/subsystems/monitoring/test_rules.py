@@ -134,12 +134,12 @@ def test_query_preview_without_prometheus_shows_hint(
     here: MonitoringDialogContext, manager: FakePreviewManager, qtbot: QtBot
 ) -> None:
     manager.error = ServiceDown(
-        "No Prometheus server is responding on any node.", hint="Set one up on the Monitoring page."
+        "No Prometheus server is responding on any node.", hint="Set one up on the Metrics page."
     )
     dialog = RuleDialog(here, "disk-waits")
     dialog.show()
     assert dialog.query.isVisible()
-    qtbot.waitUntil(lambda: "Set one up on the Monitoring page." in dialog.preview.text())
+    qtbot.waitUntil(lambda: "Set one up on the Metrics page." in dialog.preview.text())
 
 
 def test_silence_covers_only_its_own_problem(here: MonitoringDialogContext) -> None:

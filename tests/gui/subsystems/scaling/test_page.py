@@ -1,4 +1,4 @@
-"""The Scaling page: what it shows, and the plans that its buttons propose."""
+"""The Scaling tab: what it shows, and the plans that its buttons propose."""
 
 from __future__ import annotations
 

@@ -45,7 +45,7 @@ def fill(page: StoragePage) -> None:
 
 def test_storage(page: StoragePage, qtbot: QtBot, output: Path) -> None:
     fill(page)
-    window = show_with_header(page, "Distributed Storage", qtbot, WINDOW["light"])
+    window = show_with_header(page, "GlusterFS", qtbot, WINDOW["light"])
     for name in ("light", "dark", "contrast-dark"):
         theme.apply_theme(name)
         QApplication.processEvents()
@@ -64,14 +64,14 @@ def test_large_text(page: StoragePage, qtbot: QtBot, output: Path) -> None:
     theme.apply_theme("light", 1.5)
     fill(page)
     save_screenshot(
-        show_with_header(page, "Distributed Storage", qtbot, WINDOW["1280"]), output / "storage-1280-150.png"
+        show_with_header(page, "GlusterFS", qtbot, WINDOW["1280"]), output / "storage-1280-150.png"
     )
 
 
 def test_storage_states(page: StoragePage, qtbot: QtBot, output: Path) -> None:
     page.set_disks(scenes.disks())
     page.set_state(None, DOWN)
-    window = show_with_header(page, "Distributed Storage", qtbot, QSize(1056, 560))
+    window = show_with_header(page, "GlusterFS", qtbot, QSize(1056, 560))
     save_screenshot(window, output / "storage-failed.png")
     page.set_state(replace(scenes.pool(), volumes=()))
     save_screenshot(window, output / "storage-empty.png")
@@ -87,7 +87,7 @@ def test_storage_states(page: StoragePage, qtbot: QtBot, output: Path) -> None:
 
 def test_storage_loading(page: StoragePage, qtbot: QtBot, output: Path) -> None:
     page.set_loading("Reading volumes from 7 nodes…")
-    window = show_with_header(page, "Distributed Storage", qtbot, QSize(1056, 560))
+    window = show_with_header(page, "GlusterFS", qtbot, QSize(1056, 560))
     qtbot.waitUntil(lambda: page.volume_stack.loading.findChildren(QWidget)[0].isVisible(), timeout=5000)
     save_screenshot(window, output / "storage-loading.png")
     assert page.volume_stack.showing() == "loading"

@@ -1,4 +1,4 @@
-"""The Distributed Storage page, operated by keyboard and mouse."""
+"""The GlusterFS page, operated by keyboard and mouse."""
 
 from __future__ import annotations
 
