@@ -61,7 +61,7 @@ def print_unchanged(options: Namespace, text: str, **extra: Any) -> Exit:
         print_json({"state": "done", "changed": False, "reason": text, "steps": [], **extra})
     elif options.script:
         print_line("#!/bin/sh")
-        print_line("# " + _("Nothing to do: {why}").format(why=text))
+        print_line("# " + _("Nothing to do: {reason}").format(reason=text))
     else:
         print_line(text)
     return Exit.OK

@@ -96,8 +96,8 @@ def _not_confirmed_error(name: str, options: Namespace) -> NotConfirmed:
     missing_options = [] if options.yes else ["--yes"]
     if name and options.confirm != name:
         missing_options.append(f"--confirm {name}")
-    error.hint = _("Review the plan with --dry-run. To run it without a prompt, add {words}.").format(
-        words=" ".join(missing_options)
+    error.hint = _("Review the plan with --dry-run. To run it without a prompt, add {options}.").format(
+        options=" ".join(missing_options)
     )
     return error
 

@@ -79,7 +79,9 @@ class Unresponsive(Unreachable):
 
     def __init__(self, node: str, place: str) -> None:
         hint = _("Check the node's console. If that is frozen too, reset the machine.")
-        super().__init__(node, _("{place} accepts the connection but does not respond").format(place=place), hint=hint)
+        super().__init__(
+            node, _("{address} accepts the connection but does not respond").format(address=place), hint=hint
+        )
 
 
 class CommandTimeout(NodeError):

@@ -146,10 +146,10 @@ def _is_endpoint(text: str) -> bool:
 
 def _check_label(text: str, field: str, label: str, *, required: bool = False) -> Iterator[InvalidInput]:
     if required and not text.strip():
-        yield _error(field, _("{what} is empty."), what=label)
+        yield _error(field, _("{label} is empty."), label=label)
     elif not text.isprintable() or text != text.strip() or len(text) > 200:
         hint = _("Use a single line of at most 200 characters, without control characters or surrounding spaces.")
-        yield _error(field, _("{what} “{text}” is not valid."), hint, what=label, text=text)
+        yield _error(field, _("{label} “{text}” is not valid."), hint, label=label, text=text)
 
 
 def _check_path(field: str, path: str, *, required: bool = False) -> Iterator[InvalidInput]:

@@ -70,5 +70,5 @@ class LineEdits(Generic[F]):
         try:
             return "".join([*terminated, *texts[-1:]]).encode(self.file.encoding)
         except UnicodeEncodeError as error:
-            message = _("The file is not encoded in UTF-8 and cannot contain “{letter}”.")
-            raise InvalidInput(message.format(letter=error.object[error.start])) from None
+            message = _("The file is not encoded in UTF-8 and cannot contain “{character}”.")
+            raise InvalidInput(message.format(character=error.object[error.start])) from None

@@ -52,9 +52,9 @@ class YamlLines:
             message = (
                 _("The line contains a tab or a no-break space. YAML requires ordinary spaces.")
                 if bad_whitespace
-                else _("Invalid YAML: {why}")
+                else _("Invalid YAML: {reason}")
             )
-            raise yaml_error(LineMessage(mark.line + 1, message.format(why=error.problem))) from None
+            raise yaml_error(LineMessage(mark.line + 1, message.format(reason=error.problem))) from None
 
     def message_at(self, path: Path, text: str) -> LineMessage:
         """Return a message for the line of `path`, or of its nearest ancestor."""

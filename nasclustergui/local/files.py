@@ -136,7 +136,7 @@ def too_large(limit: int) -> FileRefused:
 
 
 def _read_error(name: str | Path, error: OSError, field: str) -> InvalidInput:
-    text = _("{file} could not be read: {why}.").format(file=name, why=os_error_text(error))
+    text = _("{file} could not be read: {reason}.").format(file=name, reason=os_error_text(error))
     return InvalidInput(text, field=field)
 
 
@@ -145,7 +145,7 @@ def save_text(path: Path, text: str) -> None:
     try:
         write_private(path, text)
     except OSError as error:
-        message = _("{file} could not be written: {why}").format(file=path, why=os_error_text(error))
+        message = _("{file} could not be written: {reason}").format(file=path, reason=os_error_text(error))
         raise NasError(message) from error
 
 

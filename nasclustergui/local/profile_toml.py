@@ -85,7 +85,7 @@ class _Table:
 
     def type_error(self, key: str, expected: str) -> InvalidInput:
         name = self._name(key)
-        text = _("{file}: {key} must be {wanted}.").format(file=self.source, key=name, wanted=expected)
+        text = _("{file}: {key} must be {expected}.").format(file=self.source, key=name, expected=expected)
         return InvalidInput(text, field=name)
 
     def get(self, key: str, default: T) -> T:

@@ -21,7 +21,7 @@ def reject_drained_nodes(session: Session, nodes: Iterable[str]) -> None:
             try:
                 state = run_job(Job(_("Check for drained nodes"), quiet=True), session.of(subsystem).read)
             except NasError as error:
-                print_note(_("Could not check whether a node is drained: {why}").format(why=error))
+                print_note(_("Could not check whether a node is drained: {reason}").format(reason=error))
             else:
                 drained |= subsystem.drained_nodes(state)
     for node in nodes:

@@ -136,7 +136,7 @@ class FilesDriver:
             try:
                 path.unlink(missing_ok=True)
             except OSError as error:
-                message = _("{file} could not be deleted: {why}").format(file=path, why=os_error_text(error))
+                message = _("{file} could not be deleted: {reason}").format(file=path, reason=os_error_text(error))
                 raise NasError(message) from error
         return Result(0, stdout="")
 

@@ -136,7 +136,7 @@ class AuditPage(Page):
 
     def _show_count(self, matching: int, total: int) -> None:
         if matching < total:
-            text = _("{n} of {all} changes").format(n=count(matching), all=count(total))
+            text = _("{n} of {total} changes").format(n=count(matching), total=count(total))
         else:
             text = ngettext("{n} change", "{n} changes", total).format(n=count(total))
         if matching > MAX_ROWS:

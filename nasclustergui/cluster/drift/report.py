@@ -137,7 +137,7 @@ def plan_adopt(report: DriftReport, key: str, cluster: str) -> Plan:
 
 def _build_remedy(drift: Drift, build: Callable[[str], Plan] | None, cluster: str) -> Plan:
     if build is None:
-        text = _("The application cannot make this change automatically: {what}.").format(what=drift.what)
+        text = _("The application cannot make this change automatically: {setting}.").format(setting=drift.what)
         raise InvalidInput(text, field="key", hint=drift.why)
     return build(cluster)
 
@@ -147,7 +147,7 @@ def plan_ignore(report: DriftReport, key: str, user: str, reason: str, cluster: 
     drift = report.get(key)
     if not reason.strip():
         raise InvalidInput(_("Enter a reason. Other administrators will want to know."), field="reason")
-    title = _("Ignore: {what}").format(what=drift.name)
+    title = _("Ignore: {setting}").format(setting=drift.name)
     consequence = Consequence(
         Severity.INFO, _("The drift stays listed and is reported again if it changes"), reason.strip()
     )
@@ -166,7 +166,7 @@ def plan_unignore(report: DriftReport, key: str, cluster: str) -> Plan:
     drift = report.get(key)
     if drift.ignored is None:
         raise NotFound(_("This drift is not ignored."), field="key")
-    title = _("Stop ignoring: {what}").format(what=drift.name)
+    title = _("Stop ignoring: {setting}").format(setting=drift.name)
     return _ignore_plan(
         report,
         drift,

@@ -95,7 +95,7 @@ def fault_tolerance(state: ClusterState) -> FaultTolerance:
     if unknown:
         return FaultTolerance(
             "unknown",
-            _("{survives}, as far as is known").format(survives=text),
+            _("{tolerance}, as far as is known").format(tolerance=text),
             summarize_names(unknown),
             critical_sets,
         )

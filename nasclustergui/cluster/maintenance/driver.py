@@ -118,7 +118,7 @@ class MaintenanceDriver:
                 return state
             if refused.update(decision.answer is RebootAnswer.NO):
                 raise _refusal_error(decision)
-            job.report(_("Waiting before {node}: {why}").format(node=node, why=decision.reasons[0].effect.title))
+            job.report(_("Waiting before {node}: {reason}").format(node=node, reason=decision.reasons[0].effect.title))
             job.seconds_left = decision.time_left
             job.sleep(POLL_INTERVAL)
 
@@ -152,9 +152,9 @@ class MaintenanceDriver:
             lost = {key: name for key, name in working_before.items() if key not in working_now}
             failed_elsewhere = [name for (host, _key), name in lost.items() if host != node]
             if failed.update(bool(failed_elsewhere)):
-                text = _("Something else failed during the maintenance of {node}: {what}.")
+                text = _("Something else failed during the maintenance of {node}: {problems}.")
                 hint = _("No further nodes are changed. Fix this first, then resume the maintenance.")
-                raise NasError(text.format(node=node, what=summarize_names(failed_elsewhere)), hint=hint)
+                raise NasError(text.format(node=node, problems=summarize_names(failed_elsewhere)), hint=hint)
             pending = (
                 next(iter(lost.values()), "")
                 or _lagging_component(state, node)
@@ -167,9 +167,11 @@ class MaintenanceDriver:
                 last = pending
                 since = time.monotonic()
             if time.monotonic() - since > RECOVERY_TIMEOUT:
-                text = _("{node} is back online but has not fully recovered: {what}.").format(node=node, what=pending)
+                text = _("{node} is back online but has not fully recovered: {problems}.").format(
+                    node=node, problems=pending
+                )
                 raise NasError(text, hint=_("Fix this, then resume the maintenance."))
-            job.report(_("{node} is online, waiting for: {what}").format(node=node, what=pending))
+            job.report(_("{node} is online, waiting for: {pending}").format(node=node, pending=pending))
             job.sleep(POLL_INTERVAL)
 
     def _not_recovered(self, before: ClusterState | None, state: ClusterState, node: str, job: Job) -> str:

@@ -314,7 +314,9 @@ def _consequences(facts: MaintenanceFacts, nodes: tuple[str, ...], pause: bool) 
     for decision in sorted(decisions, key=lambda decision: -decision.answer):
         noticeable = [reason.effect.title for reason in decision.reasons if reason.effect.harm >= Harm.DEGRADED]
         title = _("{node} now: {answer}").format(node=decision.nodes[0], answer=decision.answer.label)
-        while_down = _("While it is down: {what}").format(what=join_sentences(*noticeable[:3])) if noticeable else ""
+        while_down = (
+            _("While it is down: {effects}").format(effects=join_sentences(*noticeable[:3])) if noticeable else ""
+        )
         if decision.answer is RebootAnswer.GO and decision.nodes not in checked:
             title = _("{node} now: no obstacles so far").format(node=decision.nodes[0])
             later = _("Liveness and boot readiness are checked when its turn comes.")

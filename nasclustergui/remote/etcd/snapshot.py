@@ -144,7 +144,7 @@ def _check_with_tool(info: SnapshotInfo) -> SnapshotInfo:
 
 
 def _damaged_error(reason: str, total: int) -> NasError:
-    text = _("The snapshot is damaged: {why} ({size}).").format(why=reason, size=size(total))
+    text = _("The snapshot is damaged: {reason} ({size}).").format(reason=reason, size=size(total))
     return NasError(text, hint=_("Save a new snapshot from a different member."))
 
 

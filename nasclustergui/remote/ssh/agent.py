@@ -109,12 +109,12 @@ class SshAgent:
 
     def _problem(self, error: Exception, waited: float = REPLY_TIMEOUT) -> KeyProblem:
         hint = _("Restart the agent, or correct IdentityAgent in your ssh_config or the variable SSH_AUTH_SOCK.")
-        message = _("no SSH agent is reachable at {place}")
+        message = _("no SSH agent is reachable at {socket}")
         if isinstance(error, TimeoutError):
-            message = _("the SSH agent at {place} did not respond within {time}")
+            message = _("the SSH agent at {socket} did not respond within {time}")
         elif isinstance(error, ValueError):
-            message = _("the service at {place} is not an SSH agent")
-        return KeyProblem(message, hint, place=self.path, time=duration(waited))
+            message = _("the service at {socket} is not an SSH agent")
+        return KeyProblem(message, hint, socket=self.path, time=duration(waited))
 
     def close(self) -> None:
         if self._connection is not None:

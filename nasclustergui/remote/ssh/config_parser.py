@@ -81,7 +81,7 @@ class _HostConfigParser:
         active = reached
         for line in lines:
             if line.malformed or not line.arguments:
-                self._note(_("{place}: this line cannot be parsed").format(place=line.location))
+                self._note(_("{location}: this line cannot be parsed").format(location=line.location))
                 active &= line.keyword not in ("host", "match")
             elif line.keyword == "host":
                 active = matches_patterns(self.host, line.arguments) and reached
@@ -109,7 +109,7 @@ class _HostConfigParser:
         elif keyword in _MULTI_VALUE:
             self.options.setdefault(keyword, words)
         elif keyword == "port" and not (words[0].isascii() and words[0].isdigit() and 0 < int(words[0]) < 65536):
-            self._note(_("{place}: “{port}” is not a valid port").format(place=line.location, port=words[0]))
+            self._note(_("{location}: “{port}” is not a valid port").format(location=line.location, port=words[0]))
         elif keyword in _SINGLE_VALUE:
             self.options.setdefault(keyword, words[:1])
 
@@ -136,8 +136,8 @@ class _HostConfigParser:
                         raise ValueError(line.raw_arguments)
                     holds &= result is not negated
         except ValueError:
-            text = _("{place}: this Match cannot be parsed, so its section is ignored")
-            self._note(text.format(place=line.location))
+            text = _("{location}: this Match cannot be parsed, so its section is ignored")
+            self._note(text.format(location=line.location))
             return False
         return holds
 

@@ -228,14 +228,14 @@ def _tcp_error(node: str, hop: Hop, error: OSError) -> Unreachable:
     address = f"{hop.host}:{hop.port}"
     hint = ""
     if isinstance(error, TimeoutError):
-        message = _("no response from {place} within {time}").format(place=address, time=duration(TCP_TIMEOUT))
+        message = _("no response from {address} within {time}").format(address=address, time=duration(TCP_TIMEOUT))
     elif isinstance(error, ConnectionRefusedError):
-        message = _("nothing is listening on {place}").format(place=address)
+        message = _("nothing is listening on {address}").format(address=address)
         hint = _("Check that the SSH server is running and that the port is correct.")
     elif error.errno in (errno.EHOSTUNREACH, errno.ENETUNREACH, errno.EHOSTDOWN):
-        message = _("no route to {place}").format(place=address)
+        message = _("no route to {address}").format(address=address)
     else:
-        message = _("cannot connect to {place} ({reason})").format(place=address, reason=os_error_text(error))
+        message = _("cannot connect to {address} ({reason})").format(address=address, reason=os_error_text(error))
     return Unreachable(node, message, hint=hint, details=str(error))
 
 
@@ -266,11 +266,11 @@ def handshake(transport: SshTransport, node: str, hop: Hop, keys: HostKeys, *, i
         if isinstance(cause.__context__, TimeoutError):  # paramiko's own timeout expired just before ours.
             raise _handshake_timeout_error(transport, node, hop, is_target and proxy is None) from error
         if isinstance(cause, IncompatiblePeer):
-            sentence = _("the SSH server at {place} offers no encryption that the application supports")
+            sentence = _("the SSH server at {address} offers no encryption that the application supports")
         elif "banner" in str(cause) and "EOF" not in repr(cause.__context__):
-            sentence = _("the service at {place} is not an SSH server")
+            sentence = _("the service at {address} is not an SSH server")
         else:
-            sentence = _("the SSH server at {place} closed the connection before login")
+            sentence = _("the SSH server at {address} closed the connection before login")
         raise _handshake_error(node, hop, sentence, str(cause)) from error
     keys.check(
         node,
@@ -287,13 +287,13 @@ def _blocked_error(node: str, hop: Hop, notice: str) -> Unreachable:
 
     Since OpenSSH 9.8, penalties and too many concurrent logins give the same notice.
     """
-    message = _("the SSH server at {place} is running, but is temporarily blocking this workstation")
+    message = _("the SSH server at {address} is running, but is temporarily blocking this workstation")
     hint = _(
         "OpenSSH does this after failed logins (PerSourcePenalties) and when there are too many at once "
         "(MaxStartups). Check the user and the key, then wait. "
         "The block expires automatically, by default within ten minutes."
     )
-    return Unreachable(node, message.format(place=f"{hop.host}:{hop.port}"), hint=hint, details=notice)
+    return Unreachable(node, message.format(address=f"{hop.host}:{hop.port}"), hint=hint, details=notice)
 
 
 def _handshake_timeout_error(transport: SshTransport, node: str, hop: Hop, is_direct_target: bool) -> Unreachable:
@@ -303,7 +303,7 @@ def _handshake_timeout_error(transport: SshTransport, node: str, hop: Hop, is_di
     """
     if is_direct_target and not transport.remote_version:
         return Unresponsive(node, f"{hop.host}:{hop.port}")
-    return _handshake_error(node, hop, _("no response from the SSH server at {place}"), details="")
+    return _handshake_error(node, hop, _("no response from the SSH server at {address}"), details="")
 
 
 def _proxy_exit_error(node: str, hop: Hop, code: int, output: str) -> NodeError:
@@ -328,4 +328,4 @@ def _handshake_error(node: str, hop: Hop, sentence: str, details: str) -> Unreac
         "The machine may be frozen, its SSH server may be overloaded (MaxStartups), or a firewall may be "
         "closing the connection."
     )
-    return Unreachable(node, sentence.format(place=f"{hop.host}:{hop.port}"), hint=hint, details=details)
+    return Unreachable(node, sentence.format(address=f"{hop.host}:{hop.port}"), hint=hint, details=details)

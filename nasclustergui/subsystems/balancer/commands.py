@@ -197,9 +197,9 @@ def rejection_error(node: str, command: Command, result: Result) -> CommandFaile
             _("Review the file, then plan the change again."),
         ),
         4: (_("The new configuration could not be written."), _("Check whether the disk is full.")),
-        5: (_("HAProxy rejected the new configuration: {why}"), _("The old configuration is still active.")),
+        5: (_("HAProxy rejected the new configuration: {reason}"), _("The old configuration is still active.")),
         6: (
-            _("HAProxy did not start with the new configuration: {why}"),
+            _("HAProxy did not start with the new configuration: {reason}"),
             _("The old configuration has been restored."),
         ),
         7: (_("No configuration is pending confirmation."), _("It has already been confirmed or rolled back.")),
@@ -212,14 +212,14 @@ def rejection_error(node: str, command: Command, result: Result) -> CommandFaile
             _("Confirm it, or restore an earlier version."),
         ),
         13: (
-            _("HAProxy loads different files on this node: {why}"),
+            _("HAProxy loads different files on this node: {reason}"),
             _("The “.file” lines must name every file except the first."),
         ),
         14: (
-            _("HAProxy would not be able to bind its addresses with the new configuration: {why}"),
+            _("HAProxy would not be able to bind its addresses with the new configuration: {reason}"),
             _("The old configuration is still active."),
         ),
-        15: (_("HAProxy did not start: {why}"), _("Its log may show the reason: journalctl -u haproxy")),
+        15: (_("HAProxy did not start: {reason}"), _("Its log may show the reason: journalctl -u haproxy")),
     }
     message, hint = messages.get(result.status, ("", ""))
     if "Address already in use" in result.stderr:
@@ -234,7 +234,7 @@ def rejection_error(node: str, command: Command, result: Result) -> CommandFaile
             "in /etc/sysctl.d, and try again."
         )
         hint = f"{cause} {hint}".strip()
-    message = message.format(why=first_alert(result.stderr))
+    message = message.format(reason=first_alert(result.stderr))
     return CommandFailed(node, str(command), result.status, result.stderr, message=message, hint=hint)
 
 

@@ -193,9 +193,11 @@ def _configuration_problems(state: BalancerState) -> Iterator[Problem]:
     elif differing := state.differing_hosts:
         title = _("The HAProxy nodes have different configurations")
         advice = (_("Copy the correct one to all HAProxy nodes."),)
-        text = _("{a} differs from {b}: clients are served differently depending on which node they reach.")
+        text = _(
+            "{nodes} differs from {other_nodes}: clients are served differently depending on which node they reach."
+        )
         rollback_reason = next((host.reverted for host in hosts if host.reverted), "")
-        text = join_sentences(text.format(a=differing[0].node, b=hosts[0].node), rollback_reason)
+        text = join_sentences(text.format(nodes=differing[0].node, other_nodes=hosts[0].node), rollback_reason)
         yield Problem(
             key="balancer/drift", severity=WARN, title=title, text=text, todo=advice, action=compare, subject="HAProxy"
         )

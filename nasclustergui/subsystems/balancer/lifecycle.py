@@ -60,7 +60,7 @@ def _remaining_duties(state: BalancerState, node: str, target_state: AdminState 
     duties = ["HAProxy"] if any(host.node == node and host.running for host in state.hosts) else []
     duties += held_ips
     if target_state is not AdminState.READY and duties:
-        title = _("{node} remains active for clients: {what}").format(node=node, what=", ".join(duties))
+        title = _("{node} remains active for clients: {duties}").format(node=node, duties=", ".join(duties))
         text = _(
             "Connections through this node are dropped when it is shut down. Move any virtual IP to another node first."
         )

@@ -348,7 +348,7 @@ def _end_pending_plan(state: BalancerState, cluster: str, title: str, steps: tup
     pending = {host.node: host.trial.title for host in state.usable_hosts if host.trial}
     if not pending:
         raise AlreadyInEffect(_("No configuration is pending confirmation."))
-    note = Consequence(INFO, _("Pending change: {what}").format(what=", ".join(dict.fromkeys(pending.values()))))
+    note = Consequence(INFO, _("Pending change: {change}").format(change=", ".join(dict.fromkeys(pending.values()))))
     return Plan(title, cluster, steps, (note,), touches=(CONFIG,), seconds=2.0, icon=ICON)
 
 
@@ -381,7 +381,9 @@ def plan_weight(state: BalancerState, balancer: str, server: str, weight: int, c
     """Plan a change of a server's weight, which is its relative share of new clients. Weight 0 means none."""
     parent, current = require_server(state, balancer, server)
     if not 0 <= weight <= MAX_WEIGHT:
-        raise InvalidInput(_("The weight must be a number from 0 to {most}.").format(most=MAX_WEIGHT), field="weight")
+        raise InvalidInput(
+            _("The weight must be a number from 0 to {maximum}.").format(maximum=MAX_WEIGHT), field="weight"
+        )
     title = _("Set the weight of {server} in {balancer} to {n}").format(server=server, balancer=balancer, n=weight)
     path = f"{balancer}/{server}"
     warnings = tuple(_last_server_warnings([(parent, current)])) if weight == 0 else ()

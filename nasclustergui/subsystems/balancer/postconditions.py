@@ -111,8 +111,8 @@ def _verify_configuration(state: BalancerState, args: Arguments) -> str:
             node=host.node, names=summarize_names(missing)
         )
     for name, server in overridden_servers(state, host.text):
-        text = _("HAProxy on {node} connects to {server} at {running} instead of {written}.")
-        text = text.format(node=host.node, server=name, running=server.resolved, written=server.address)
+        text = _("HAProxy on {node} connects to {server} at {running} instead of {configured}.")
+        text = text.format(node=host.node, server=name, running=server.resolved, configured=server.address)
         return join_sentences(text, state_file_advice())
     return ""
 

@@ -69,7 +69,7 @@ def _haproxy_at_boot(state: BalancerState, host: HaproxyNode, cluster: Cluster, 
     result = cluster.nodes[host.node].run(commands.check_boot(), job)
     if result.status == commands.EXIT_REFUSED:
         title = _("HAProxy would not start on {node} after the reboot").format(node=host.node)
-        text = _("It rejects the configuration on disk: {why}").format(why=commands.first_alert(result.stderr))
+        text = _("It rejects the configuration on disk: {reason}").format(reason=commands.first_alert(result.stderr))
         yield _bad_configuration(state, host, cluster, title, text=text)
     elif result.status == commands.EXIT_OTHER_FILES:
         title = _("HAProxy would start with a different configuration on {node}").format(node=host.node)
@@ -137,7 +137,9 @@ def _keepalived_at_boot(state: BalancerState, node: str, cluster: Cluster, job: 
     advice = _("Correct the configuration first.")
     if result.status == commands.EXIT_REFUSED:
         title = _("keepalived would not start properly on {node} after the reboot").format(node=node)
-        text = _("It rejects the configuration on disk: {why}").format(why=result.stderr.strip().partition("\n")[0])
+        text = _("It rejects the configuration on disk: {reason}").format(
+            reason=result.stderr.strip().partition("\n")[0]
+        )
         yield Effect(Harm.OUTAGE, title, text, advice)
     elif result.status:
         yield _unknown_effect("keepalived", node, result)

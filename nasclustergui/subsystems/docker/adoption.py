@@ -115,12 +115,14 @@ def spec_from_container(raw: InspectData, image: InspectData | None = None) -> t
     networks = {*(get_path(raw, "NetworkSettings.Networks") or ())} - {"bridge", "host", "none"}
     directories = [entry["Source"] for entry in raw["Mounts"] if entry["Type"] == "bind"]
     caveats: dict[str, Iterable[str]] = {
-        _("Services do not support these options: {what}."): options,
-        _("Its ports are published only on {what}; a service publishes them on all addresses of all nodes."): addresses,
-        _("It leaves these networks: {what}. Containers that reach it by name there must be migrated too."): networks,
-        _("These directories may be missing on other nodes: {what}."): directories,
+        _("Services do not support these options: {names}."): options,
+        _(
+            "Its ports are published only on {names}; a service publishes them on all addresses of all nodes."
+        ): addresses,
+        _("It leaves these networks: {names}. Containers that reach it by name there must be migrated too."): networks,
+        _("These directories may be missing on other nodes: {names}."): directories,
     }
-    notes = tuple(text.format(what=", ".join(sorted(items))) for text, items in caveats.items() if items)
+    notes = tuple(text.format(names=", ".join(sorted(items))) for text, items in caveats.items() if items)
     return ServiceSpec.from_settings(settings), notes
 
 

@@ -79,8 +79,8 @@ class _ServiceMonitor:
             raise NotFound(_("Service “{name}” no longer exists.").format(name=self._name))
         is_job = service.spec.is_job
         tasks_up = service.completed if is_job else service.running
-        progress = _("{running} of {wanted} tasks running").format(
-            running=count(len(tasks_up)), wanted=count(service.desired_tasks)
+        progress = _("{running} of {desired} tasks running").format(
+            running=count(len(tasks_up)), desired=count(service.desired_tasks)
         )
         if reason := self._failure_reason(state, service, is_job):
             text, hint = explain_error(reason)
@@ -97,7 +97,9 @@ class _ServiceMonitor:
             raise NasError(f"{names}: {text}", hint=hint, details=reason)
         # old tasks still run during an update
         if (updated := sum(task.spec_hash == service.spec_hash for task in tasks_up)) < len(tasks_up):
-            progress = _("{n} of {wanted} tasks replaced").format(n=count(updated), wanted=count(service.desired_tasks))
+            progress = _("{n} of {desired} tasks replaced").format(
+                n=count(updated), desired=count(service.desired_tasks)
+            )
         job.report(f"{self._name}: {progress}", updated / service.desired_tasks if service.desired_tasks else None)
         done = service.update.state in ("completed", "rollback_completed")
         active_tasks = [

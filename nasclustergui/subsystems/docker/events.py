@@ -77,8 +77,8 @@ def _service_changes(before: DockerState, state: DockerState) -> Iterator[EventF
         update_state = service.update.state
         changed = differences(previous.spec, service.spec) if previous.spec != service.spec else ()
         if changed and n != previous.spec.replicas and len(changed) == 1:
-            title = ngettext("{name}: {was} → {n} replica", "{name}: {was} → {n} replicas", n)
-            yield Severity.INFO, title.format(name=name, was=previous.spec.replicas, n=n), "", name
+            title = ngettext("{name}: {old} → {n} replica", "{name}: {old} → {n} replicas", n)
+            yield Severity.INFO, title.format(name=name, old=previous.spec.replicas, n=n), "", name
         elif changed:
             text = ", ".join(
                 f"{difference.setting}: {difference.old or DASH} → {difference.new or DASH}" for difference in changed

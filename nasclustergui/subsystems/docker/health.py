@@ -203,8 +203,8 @@ def _quorum_problems(state: DockerState) -> Iterator[Problem]:
             urgency=2,
         )
     elif state.is_leaderless:
-        title = _("The swarm has no leader, although {heard} of {n} managers are running")
-        title = title.format(heard=state.reachable_managers, n=state.manager_count)
+        title = _("The swarm has no leader, although {reachable} of {n} managers are running")
+        title = title.format(reachable=state.reachable_managers, n=state.manager_count)
         text = _(
             "Running tasks are unaffected, but failed tasks are not rescheduled and no changes are possible. "
             "The data shown may be stale."
@@ -223,7 +223,7 @@ def _quorum_problems(state: DockerState) -> Iterator[Problem]:
         unreachable = summarize_names(
             member.name for member in state.members if member.manager and not is_reachable(member)
         )
-        title = _("The swarm has lost quorum: {heard} of {n} managers reachable")
+        title = _("The swarm has lost quorum: {reachable} of {n} managers reachable")
         text = _(
             "Running tasks are unaffected, but failed tasks are not rescheduled and no changes are possible. "
             "The data shown may be stale."
@@ -243,7 +243,7 @@ def _quorum_problems(state: DockerState) -> Iterator[Problem]:
                 _("Autolock is enabled: have the unlock key ready. A new cluster cannot be forced for such a swarm."),
             )
             action = refresh
-        title = title.format(heard=state.reachable_managers, n=state.manager_count)
+        title = title.format(reachable=state.reachable_managers, n=state.manager_count)
         yield Problem(
             key=key, severity=CRITICAL, title=title, text=text, todo=todo, action=action, subject="Swarm", urgency=2
         )
@@ -319,11 +319,11 @@ def _service_problems(state: DockerState, service: SwarmService) -> Iterator[Pro
     name = service.name
     reason = task_failure_reason(service)
     running = len(service.running)
-    title = _("Service {service}: {runs} of {n} tasks running")
+    title = _("Service {service}: {running} of {n} tasks running")
     severity = WARN if running or _is_new(state, service) else CRITICAL
     started_at = max((task.since for task in service.current_tasks if not task.is_running), default=service.updated)
     if not reason and not paused and state.swarm_read_at - started_at < STARTUP_GRACE_SECONDS:
-        title = _("Service {service} is starting: {runs} of {n} tasks running")
+        title = _("Service {service} is starting: {running} of {n} tasks running")
         severity = BUSY
     elif service.spec.is_job:
         title = _("Job {service} has not completed")
@@ -335,7 +335,7 @@ def _service_problems(state: DockerState, service: SwarmService) -> Iterator[Pro
     advice, action = _remedy(service, reason)
     unreachable_nodes = [member.node for member in state.members if not is_reachable(member)]
     is_rescheduling = running and not paused and (not reason or reason.startswith(NO_SUITABLE_NODE))
-    title = title.format(service=name, runs=running, n=service.desired_tasks)
+    title = title.format(service=name, running=running, n=service.desired_tasks)
     explained_by = unreachable_nodes[0] if len(unreachable_nodes) == 1 and is_rescheduling else ""
     # `explained_by` names the one unreachable node whose tasks are being rescheduled
     key = f"docker/service/{name}"

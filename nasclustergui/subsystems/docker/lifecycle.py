@@ -33,7 +33,7 @@ def lifecycle_steps(state: DockerState, node: str, event: LifecycleEvent) -> Lif
     except InvalidInput as error:
         if event == LifecycleEvent.LEAVE:
             return LifecycleSteps(blockers=(Problem("docker/leave", Severity.CRITICAL, str(error), error.hint),))
-        title = _("The swarm steps are skipped: {why}").format(why=str(error).rstrip("."))
+        title = _("The swarm steps are skipped: {reason}").format(reason=str(error).rstrip("."))
         return LifecycleSteps(consequences=(Consequence(Severity.WARN, title, error.hint),))
     if event == LifecycleEvent.LEAVE and plan.risk is Risk.DESTRUCTIVE:
         title = _("Removing {node} would destroy the swarm")

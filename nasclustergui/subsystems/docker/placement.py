@@ -60,11 +60,11 @@ def ineligibility_reason_with_tasks(spec: ServiceSpec, member: SwarmNode, placed
     cpus = member.cpus - sum(item.reserved_resources.cpus for item in neighbours)
     memory = member.memory - sum(item.reserved_resources.memory for item in neighbours)
     if reserved.cpus > cpus + 1e-9:
-        text = _("{node} has {free} CPUs free, but {want} are needed.")
-        return text.format(node=name, free=decimal(max(cpus, 0), 2), want=decimal(reserved.cpus, 2))
+        text = _("{node} has {free} CPUs free, but {required} are needed.")
+        return text.format(node=name, free=decimal(max(cpus, 0), 2), required=decimal(reserved.cpus, 2))
     if reserved.memory > memory:
-        text = _("{node} has {free} of memory free, but {want} is needed.")
-        return text.format(node=name, free=size(max(memory, 0)), want=size(reserved.memory))
+        text = _("{node} has {free} of memory free, but {required} is needed.")
+        return text.format(node=name, free=size(max(memory, 0)), required=size(reserved.memory))
     for item in neighbours:
         for taken in item.host_ports:
             if taken in spec.host_ports:

@@ -144,8 +144,8 @@ def pending_recovery(
             if before is not None and intended < expected and service.spec.value("restart-condition") == "none":
                 title = _("A task of {service} is not replaced").format(service=service.name)
                 raise PlanOutdated(join_sentences(title), hint=_("Restart the service, then resume the maintenance."))
-            text = _("service {name} ({running} of {wanted} tasks)")
-            yield text.format(name=service.name, running=len(service.running), wanted=expected)
+            text = _("service {name} ({running} of {desired} tasks)")
+            yield text.format(name=service.name, running=len(service.running), desired=expected)
 
 
 def _expected_tasks(before: DockerState | None, state: DockerState, service: SwarmService, node: str) -> int:

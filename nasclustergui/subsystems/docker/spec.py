@@ -267,5 +267,5 @@ def _parse_line(flag: str, text: str, line: int) -> Sequence[str]:
         reason = error if isinstance(error, InvalidInput) else reason
         if flag == "env":  # the text may be a secret
             raise InvalidInput(_("Line {n}: {text}").format(n=line or 1, text=reason), field=flag) from None
-        template = _("Line {line}, “{text}”: {why}") if line else _("“{text}”: {why}")
-        raise InvalidInput(template.format(line=line, text=text, why=reason), field=flag) from None
+        template = _("Line {line}, “{text}”: {reason}") if line else _("“{text}”: {reason}")
+        raise InvalidInput(template.format(line=line, text=text, reason=reason), field=flag) from None

@@ -75,7 +75,7 @@ def _service_tasks(manager: DockerManager, condition: Postcondition, job: Job) -
         tasks = tuple(task for task in service.running if task.image == image or ":" not in task.image)
     if len(tasks) >= service.desired_tasks:
         return ""
-    progress = _("{running} of {wanted} tasks running").format(running=len(tasks), wanted=service.desired_tasks)
+    progress = _("{running} of {desired} tasks running").format(running=len(tasks), desired=service.desired_tasks)
     return join_sentences(progress, explain_error(task_failure_reason(service))[0])
 
 

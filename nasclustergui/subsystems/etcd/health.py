@@ -279,12 +279,12 @@ def _certificate_problems(state: EtcdState) -> Iterator[Problem]:
 
 def _expiry_title(where: str, seconds_left: float) -> str:
     if seconds_left <= 0:
-        return _("The certificate of {where} has expired").format(where=where)
+        return _("The certificate of {owner} has expired").format(owner=where)
     days = int(seconds_left / SECONDS_PER_DAY)
     text = ngettext(
-        "The certificate of {where} expires in {n} day", "The certificate of {where} expires in {n} days", days
+        "The certificate of {owner} expires in {n} day", "The certificate of {owner} expires in {n} days", days
     )
-    return text.format(where=where, n=days)
+    return text.format(owner=where, n=days)
 
 
 def _drain_problems(state: EtcdState) -> Iterator[Problem]:

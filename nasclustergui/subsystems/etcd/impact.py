@@ -45,15 +45,15 @@ def impact(state: EtcdState, scenario: FailureScenario) -> Iterator[Effect]:
         return
     text = ngettext(
         (
-            "{answering} of {voters} voting members would be online, but {majority} is required: "
+            "{online} of {voters} voting members would be online, but {majority} is required: "
             "the configuration cannot be changed."
         ),
         (
-            "{answering} of {voters} voting members would be online, but {majority} are required: "
+            "{online} of {voters} voting members would be online, but {majority} are required: "
             "the configuration cannot be changed."
         ),
         remaining.majority,
-    ).format(answering=remaining.online_voters, voters=remaining.voters, majority=remaining.majority)
+    ).format(online=remaining.online_voters, voters=remaining.voters, majority=remaining.majority)
     down = [
         m.label for m in voters if m.node not in scenario.nodes and (not m.healthy or m.node in scenario.unreachable)
     ]

@@ -87,7 +87,7 @@ class QuorumCounts:
             text = ngettext("{voters} tolerates no failure", "{voters} tolerate no failure", self.voters)
             return text.format(voters=voters)
         losses = ngettext("{n} failure", "{n} failures", self.tolerance).format(n=self.tolerance)
-        return _("{voters} tolerate {losses}").format(voters=voters, losses=losses)
+        return _("{voters} tolerate {failures}").format(voters=voters, failures=losses)
 
 
 def count_quorum(members: Iterable[Member]) -> QuorumCounts:

@@ -90,9 +90,9 @@ def _quorum_problem(volume: Volume, state: GlusterState) -> Problem:
     needed = peers_needed(peers, volume.options)
     title = _("Volume {volume}: server quorum lost, clients have no access")
     text = _(
-        "{seen} of {peers} peers are connected, but {needed} are required. "
+        "{connected} of {peers} peers are connected, but {needed} are required. "
         "GlusterFS has stopped the bricks to keep the replicas from diverging."
-    ).format(seen=peers - len(disconnected), peers=peers, needed=needed)
+    ).format(connected=peers - len(disconnected), peers=peers, needed=needed)
     todo = (
         _("Bring {nodes} back online, or start glusterd there (systemctl enable --now glusterd).").format(nodes=nodes),
         _("The bricks start automatically as soon as {needed} peers are connected.").format(needed=needed),
@@ -208,7 +208,7 @@ def _set_problem(
         todo=todo,
         action=action,
         up=str(online),
-        of=str(total),
+        total=str(total),
         number=str(number),
     )
     return replace(problem, nodes=tuple(sorted({brick.node for brick in offline_bricks})))
@@ -227,8 +227,8 @@ def _lost_access_text(number: int, up: list[bool], offline_bricks: list[Brick]) 
         return _("Brick {brick} is offline, and its files have no other replica.").format(
             brick=_brick_names(offline_bricks)
         )
-    return _("Only {up} of {all} bricks in set {number} are online, which is not enough. Offline: {bricks}.").format(
-        up=sum(up), all=len(up), number=number, bricks=_brick_names(offline_bricks)
+    return _("Only {up} of {total} bricks in set {number} are online, which is not enough. Offline: {bricks}.").format(
+        up=sum(up), total=len(up), number=number, bricks=_brick_names(offline_bricks)
     )
 
 
@@ -242,10 +242,10 @@ def _degraded_title(volume: Volume, all_replicas_online: bool) -> str:
     if all_replicas_online:
         return _("Volume {volume}: an arbiter is offline, all replicas are online")
     if volume.type is VolumeType.DISPERSE:
-        return _("Volume {volume}: {up} of {of} fragments online in set {number}")
+        return _("Volume {volume}: {up} of {total} fragments online in set {number}")
     if len(volume.sets) == 1:
-        return _("Volume {volume}: {up} of {of} replicas online")
-    return _("Volume {volume}: {up} of {of} replicas online in one set")
+        return _("Volume {volume}: {up} of {total} replicas online")
+    return _("Volume {volume}: {up} of {total} replicas online in one set")
 
 
 def worst_case_problem(volume: Volume, state: GlusterState) -> Problem | None:
@@ -296,7 +296,7 @@ def unknown_brick_problems(volume: Volume, state: GlusterState) -> list[Problem]
 
 
 def _worst_case_text(worst: Problem | None) -> str:
-    return _("If they are offline: {what}.").format(what=worst.title) if worst else ""
+    return _("If they are offline: {effects}.").format(effects=worst.title) if worst else ""
 
 
 def _unknown_status_advice(bricks: list[str]) -> str:

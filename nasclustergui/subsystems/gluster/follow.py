@@ -240,8 +240,8 @@ def _report_rebalance(volume: str, task: Task, estimate: ProgressEstimate, job: 
     moved = sum(n.bytes for n in task.nodes)
     lookups = sum(n.lookups for n in task.nodes)
     skipped = sum(n.skipped for n in task.nodes)
-    text = _("{files} files moved ({size}), {lookups} scanned").format(
-        files=count(files), size=size(moved), lookups=count(lookups)
+    text = _("{files} files moved ({size}), {scanned} scanned").format(
+        files=count(files), size=size(moved), scanned=count(lookups)
     )
     if estimate.rate:
         text += ", " + _("{rate} files per second").format(rate=decimal(estimate.rate, 0 if estimate.rate >= 10 else 1))

@@ -102,10 +102,13 @@ def _explain_half_accepted(peer: Peer, state: GlusterState) -> tuple[str, tuple[
     others = {version for node, version in state.versions.items() if version and node != peer.node}
     if peer_version and others - {peer_version}:
         text = _(
-            "It runs GlusterFS {mine} while other peers run {theirs}, so their volume configuration files may differ."
+            "It runs GlusterFS {version} while other peers run {other_version}, so their volume "
+            "configuration files may differ."
         )
         other_versions = ", ".join(sorted(others - {peer_version}))
-        return text.format(mine=peer_version, theirs=other_versions), (_("Run the same version on all nodes."),)
+        return text.format(version=peer_version, other_version=other_versions), (
+            _("Run the same version on all nodes."),
+        )
     text = _("This is normal for a few seconds after a node is added. If it persists, their configurations differ.")
     return text, (
         _("Open the Peers tab, which compares the stored configuration of the nodes and lists the differences."),
@@ -327,8 +330,8 @@ def _oversized_set_problems(volume: Volume) -> list[Problem]:
     if volume.data_brick_count <= MAX_DATA_BRICKS:
         return []
     title = _("Volume {volume} cannot be mounted")
-    text = _("Its sets have {n} data bricks, but clients support at most {most}.").format(
-        n=volume.data_brick_count, most=MAX_DATA_BRICKS
+    text = _("Its sets have {n} data bricks, but clients support at most {maximum}.").format(
+        n=volume.data_brick_count, maximum=MAX_DATA_BRICKS
     )
     todo = (_("Delete it and create it again with smaller sets."),)
     action = Action("gluster.show", volume.name, _("Show volume"))

@@ -128,7 +128,7 @@ def _unknown_state_effects(volume: Volume, state: GlusterState, scenario: Failur
         yield Effect(Harm.UNKNOWN, title.format(volume=volume.name), reason, temporary=not reason)
     if volume.thin_arbiter and volume.thin_arbiter_online is None and touched:
         title = _("The status of the thin arbiter of {volume} is unknown").format(volume=volume.name)
-        todo = _("Check whether glusterfsd is running on {place}.").format(place=volume.thin_arbiter.partition(":")[0])
+        todo = _("Check whether glusterfsd is running on {nodes}.").format(nodes=volume.thin_arbiter.partition(":")[0])
         yield Effect(Harm.UNKNOWN, title, _("Without it, both replicas are required."), todo)
 
 
@@ -234,11 +234,13 @@ def _explain_server_quorum_loss(volume: Volume, state: GlusterState, scenario: F
     ]
     connected = len({*names} - {*offline} - scenario.nodes)
     needed = peers_needed(len(names), volume.options)
-    text = _("Server quorum: {left} of {all} peers would be connected, but {needed} are required.")
+    text = _("Server quorum: {connected} of {total} peers would be connected, but {needed} are required.")
     todo = _("Bring {nodes} back online first.").format(
         nodes=summarize_names([n for n in offline if n not in scenario.nodes])
     )
-    return text.format(left=connected, all=len(names), needed=needed), todo if {*offline} - scenario.nodes else ""
+    return text.format(connected=connected, total=len(names), needed=needed), todo if {
+        *offline
+    } - scenario.nodes else ""
 
 
 def _explain_set_loss(
@@ -251,13 +253,13 @@ def _explain_set_loss(
             "stop backups and mirroring jobs first."
         )
         return text, _("Move its bricks to another node first.")
-    text = _("Only {up} of {all} bricks in set {number} would be online, which is not enough.")
-    text = text.format(number=set_impact.number, up=set_impact.up, all=set_impact.bricks)
+    text = _("Only {up} of {total} bricks in set {number} would be online, which is not enough.")
+    text = text.format(number=set_impact.number, up=set_impact.up, total=set_impact.bricks)
     if volume.thin_arbiter_online is False:
         host = volume.thin_arbiter.partition(":")[0]
         reason = _("The thin arbiter is not responding.")
-        todo = _("Check whether glusterfsd is running on {place}.")
-        return join_sentences(text, reason), todo.format(place=host)
+        todo = _("Check whether glusterfsd is running on {nodes}.")
+        return join_sentences(text, reason), todo.format(nodes=host)
     if hung := [brick.name for brick in group if brick.hung and not _is_lost(brick, scenario)]:
         reason = ngettext("{bricks} is not responding.", "{bricks} are not responding.", len(hung)).format(
             bricks=summarize_names(hung)

@@ -147,15 +147,15 @@ def check_shape(spec: VolumeSpec) -> None:
         )
         raise InvalidInput(text, field="type", hint=hint)
     if spec.type is VolumeType.DISPERSE and not 0 < 2 * spec.redundancy < spec.set_size:
-        text = _("A disperse set of {n} bricks cannot have a redundancy of {r}.").format(
-            n=spec.set_size, r=spec.redundancy
+        text = _("A disperse set of {n} bricks cannot have a redundancy of {redundancy}.").format(
+            n=spec.set_size, redundancy=spec.redundancy
         )
         hint = _("The redundancy must be at least 1 and less than half the number of bricks.")
         raise InvalidInput(text, field="type", hint=hint)
     if spec.type is VolumeType.DISPERSE and spec.set_size - spec.redundancy > MAX_DATA_BRICKS:
         text = _("A disperse set cannot have {n} data bricks.").format(n=spec.set_size - spec.redundancy)
-        hint = _("GlusterFS supports at most {most}, not counting redundancy. Use several smaller sets.").format(
-            most=MAX_DATA_BRICKS
+        hint = _("GlusterFS supports at most {maximum}, not counting redundancy. Use several smaller sets.").format(
+            maximum=MAX_DATA_BRICKS
         )
         raise InvalidInput(text, field="type", hint=hint)
     if spec.thin_arbiter:
@@ -168,7 +168,7 @@ def _check_thin_arbiter(spec: VolumeSpec) -> None:
         raise InvalidInput(_("Only volumes with two replicas can have a thin arbiter."), field="type")
     host, separator, path = spec.thin_arbiter.partition(":/")
     if not separator:
-        text = _("“{place}” is not a valid thin arbiter location.").format(place=spec.thin_arbiter)
+        text = _("“{location}” is not a valid thin arbiter location.").format(location=spec.thin_arbiter)
         raise InvalidInput(text, field="thin_arbiter", hint=_("Use the format HOST:/PATH."))
     check_host(host)
     check_brick_path(f"/{path}")

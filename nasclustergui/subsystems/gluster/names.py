@@ -47,7 +47,7 @@ def check_brick_path(path: str) -> None:
     if bad:
         text = _bad_character_message(bad)
         hint = _("Use only letters, digits and the characters - _ . + = @ , ~.")
-        raise _invalid("path", text.format(path=shown, sign=_for_display(bad)), hint)
+        raise _invalid("path", text.format(path=shown, character=_for_display(bad)), hint)
     if {"", ".", ".."} & set(path[1:].rstrip("/").split("/")) or path == "/":
         text = _("The brick path “{path}” must name a directory and must not contain “.”, “..” or empty components.")
         raise _invalid("path", text.format(path=shown))
@@ -74,7 +74,7 @@ def _bad_character_message(char: str) -> str:
         return _("The brick path “{path}” contains a space or control character. GlusterFS would truncate it there.")
     if char == ":":
         return _("The brick path “{path}” contains a colon, which GlusterFS does not accept.")
-    return _("The brick path “{path}” contains “{sign}”, which may prevent the brick from starting.")
+    return _("The brick path “{path}” contains “{character}”, which may prevent the brick from starting.")
 
 
 def _invalid(field: str, message: str, hint: str = "") -> InvalidInput:

@@ -32,8 +32,8 @@ def target_range_text(policy: ScalingPolicy) -> str:
     """Describe the target range, such as "CPU 25 % to 70 %"."""
     format_value: Callable[[float], str] = decimal if policy.metric == "query" else percent
     metric_name = {"cpu": _("CPU"), "memory": _("Memory"), "query": _("Query")}[policy.metric]
-    return _("{what} {low} to {high}").format(
-        what=metric_name, low=format_value(policy.low), high=format_value(policy.high)
+    return _("{metric} {low} to {high}").format(
+        metric=metric_name, low=format_value(policy.low), high=format_value(policy.high)
     )
 
 
@@ -142,8 +142,8 @@ def preview_text(preview: PolicyPreview) -> str:
     if not n:
         return _("In the last {time}, this policy would have changed nothing.").format(time=time)
     text = ngettext(
-        "In the last {time}, this policy would have scaled the service once (maximum replicas: {most}).",
-        "In the last {time}, this policy would have scaled the service {n} times (maximum replicas: {most}).",
+        "In the last {time}, this policy would have scaled the service once (maximum replicas: {maximum}).",
+        "In the last {time}, this policy would have scaled the service {n} times (maximum replicas: {maximum}).",
         n,
     )
-    return text.format(time=time, n=n, most=max(item.after for item in preview.decisions))
+    return text.format(time=time, n=n, maximum=max(item.after for item in preview.decisions))

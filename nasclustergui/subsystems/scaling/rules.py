@@ -18,17 +18,17 @@ from nasclustergui.subsystems.scaling.model import ScalingDecision, ScalingPolic
 
 METRIC_NAMES = {"cpu": N_("CPU"), "memory": N_("memory"), "query": N_("the query")}
 REASON_TEXTS = {
-    "high": N_("{what} was at {value} for {time}, above {limit}"),
-    "low": N_("{what} was at {value} for {time}, below {limit}"),
+    "high": N_("{metric} was at {value} for {time}, above {limit}"),
+    "low": N_("{metric} was at {value} for {time}, below {limit}"),
     "minimum": N_("the minimum at this time of day is {limit}"),
     "maximum": N_("the maximum at this time of day is {limit}"),
-    "fine": N_("{what} is at {value}"),
-    "soon": N_("{what} is at {value}; the service is scaled if this lasts another {time}"),
-    "cooldown": N_("{what} is at {value}; the cooldown after the last change lasts another {time}"),
-    "told": N_("{what} is at {value}; the recommended change is listed under Decisions"),
-    "flap": N_("with fewer replicas, {what} would be at {value}, above {limit}"),
-    "full": N_("{what} is at {value}, but the service is at its maximum number of replicas"),
-    "least": N_("{what} is at {value}, but the service is at its minimum number of replicas"),
+    "fine": N_("{metric} is at {value}"),
+    "soon": N_("{metric} is at {value}; the service is scaled if this lasts another {time}"),
+    "cooldown": N_("{metric} is at {value}; the cooldown after the last change lasts another {time}"),
+    "told": N_("{metric} is at {value}; the recommended change is listed under Decisions"),
+    "flap": N_("with fewer replicas, {metric} would be at {value}, above {limit}"),
+    "full": N_("{metric} is at {value}, but the service is at its maximum number of replicas"),
+    "least": N_("{metric} is at {value}, but the service is at its minimum number of replicas"),
     "off": N_("the service was scaled to zero; scaling resumes once it has a replica"),
     "blind": N_("no measurements yet"),
 }
@@ -59,7 +59,7 @@ def reason_text(record: Mapping[str, Any]) -> str:
     value = format_value(record["value"])
     limit = format_value(record["limit"])
     time = duration(round(record["seconds"]))
-    text = _(REASON_TEXTS[reason]).format(what=_(METRIC_NAMES[metric]), value=value, limit=limit, time=time)
+    text = _(REASON_TEXTS[reason]).format(metric=_(METRIC_NAMES[metric]), value=value, limit=limit, time=time)
     return f"{text[:1].upper()}{text[1:]}."
 
 

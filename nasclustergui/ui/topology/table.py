@@ -43,10 +43,10 @@ def _connections(topology: Topology) -> dict[str, str]:
     for edge in topology.edges:
         for key_a, key_b in ((edge.a, edge.b), (edge.b, edge.a)):
             neighbours[key_a][edge_name(edge.kind)].append(names[key_b])
-    template = _("{tie}: {nodes}")
+    template = _("{relation}: {nodes}")
     return {
         key: " · ".join(
-            template.format(tie=relation, nodes=", ".join(dict.fromkeys(nodes)))
+            template.format(relation=relation, nodes=", ".join(dict.fromkeys(nodes)))
             for relation, nodes in connections.items()
         )
         for key, connections in neighbours.items()

@@ -48,7 +48,7 @@ def _check_hostname(facts: JoinFacts, machine: MachineInspection) -> Iterator[Jo
     if hostname.partition(".")[0] == facts.name or hostname == facts.name:
         yield _ok(JoinCheck.HOSTNAME, _("The host name is {name}").format(name=hostname))
         return
-    text = _("The host name is {told}, but the profile has {name}").format(told=hostname, name=facts.name)
+    text = _("The host name is {hostname}, but the profile has {name}").format(hostname=hostname, name=facts.name)
     hint = _("Run “hostnamectl set-hostname {name}” on the machine, or use its host name as the node name.").format(
         name=facts.name
     )
@@ -108,14 +108,14 @@ def _clock_skew_text(*, relative_to_nodes: bool, ahead: bool) -> str:
 def _check_versions(facts: JoinFacts, machine: MachineInspection) -> Iterator[JoinFinding]:
     release = _most_common({name: other.release for name, other in facts.others.items()})
     if release and machine.release != release:
-        text = _("{mine} on this machine, release {theirs} on the other nodes").format(
-            mine=machine.system, theirs=release
+        text = _("{release} on this machine, release {other_release} on the other nodes").format(
+            release=machine.system, other_release=release
         )
         yield JoinFinding(JoinCheck.VERSIONS, Severity.WARN, text, _("Mix releases only during an upgrade."))
     kernel = _most_common({name: _version_prefix(other.kernel, 2) for name, other in facts.others.items()})
     if kernel and _version_prefix(machine.kernel, 2) != kernel:
-        text = _("Kernel {mine} on this machine, {theirs} on the other nodes").format(
-            mine=machine.kernel, theirs=kernel
+        text = _("Kernel {version} on this machine, {other_version} on the other nodes").format(
+            version=machine.kernel, other_version=kernel
         )
         yield JoinFinding(JoinCheck.VERSIONS, Severity.INFO, text)
     if facts.hosts_bricks:
@@ -139,12 +139,12 @@ def _check_gluster_version(facts: JoinFacts, version: str) -> Iterator[JoinFindi
     )
     pool_version = _most_common({name: other.versions.get("gluster", "") for name, other in facts.others.items()})
     if max_supported_op_version and op_versions and max(op_versions) > max_supported_op_version:
-        text = _("GlusterFS {mine} is too old for this pool").format(mine=version)
+        text = _("GlusterFS {version} is too old for this pool").format(version=version)
         hint = _("The pool runs at op-version {number}.").format(number=max(op_versions))
         yield JoinFinding(JoinCheck.VERSIONS, Severity.CRITICAL, text, hint)
     elif pool_version and version != pool_version:
-        text = _("GlusterFS {mine} on this machine, {theirs} on the other nodes").format(
-            mine=version, theirs=pool_version
+        text = _("GlusterFS {version} on this machine, {other_version} on the other nodes").format(
+            version=version, other_version=pool_version
         )
         yield JoinFinding(JoinCheck.VERSIONS, Severity.WARN, text, _("Mix versions only during an upgrade."))
 
@@ -163,7 +163,9 @@ def _check_etcd_version(facts: JoinFacts, version: str) -> Iterator[JoinFinding]
         and _version_prefix(version, 2) != _version_prefix(cluster_version, 2)
     ):
         major_differs = _version_prefix(version) != _version_prefix(cluster_version)
-        text = _("etcd {mine} on this machine, {theirs} on the members").format(mine=version, theirs=cluster_version)
+        text = _("etcd {version} on this machine, {other_version} on the members").format(
+            version=version, other_version=cluster_version
+        )
         hint = _("Mix etcd versions only during an upgrade.")
         yield JoinFinding(JoinCheck.VERSIONS, Severity.CRITICAL if major_differs else Severity.WARN, text, hint)
 
@@ -190,7 +192,7 @@ def _check_glusterd(facts: JoinFacts, machine: MachineInspection) -> Iterator[Jo
         text = _("glusterd is not enabled and would not start after a reboot")
         yield JoinFinding(JoinCheck.GLUSTERD, Severity.WARN, text, planned_fix=_("The join enables it."))
     if facts.gluster is None and facts.gluster_error:
-        text = _("The pool status is unavailable: {why}").format(why=facts.gluster_error)
+        text = _("The pool status is unavailable: {reason}").format(reason=facts.gluster_error)
         yield JoinFinding(
             JoinCheck.GLUSTERD, Severity.CRITICAL, text, _("Join the machine once the pool responds again.")
         )
@@ -201,7 +203,7 @@ def _check_etcd(facts: JoinFacts, machine: MachineInspection) -> Iterator[JoinFi
         yield JoinFinding(JoinCheck.ETCD, Severity.INFO, _("This cluster has no etcd, so the node is not registered"))
         return
     if facts.etcd is None or not facts.etcd.has_leader:
-        text = _("etcd is unavailable: {why}").format(why=facts.etcd_error or _("it has no leader"))
+        text = _("etcd is unavailable: {reason}").format(reason=facts.etcd_error or _("it has no leader"))
         yield JoinFinding(JoinCheck.ETCD, Severity.CRITICAL, text, _("Join the machine once etcd responds again."))
         return
     if not machine.versions.get("etcdctl"):
@@ -252,7 +254,7 @@ def _check_login(facts: JoinFacts) -> Iterator[JoinFinding]:
             JoinCheck.ETCD, Severity.INFO, text, planned_fix=_("You will be asked for a user name and password.")
         )
     else:
-        text = _("The machine cannot query etcd: {said}").format(said=login_error)
+        text = _("The machine cannot query etcd: {message}").format(message=login_error)
         hint = _(
             "Check the certificates and the connection to port 2379. "
             "You can specify other certificates during the join."
@@ -309,7 +311,7 @@ def _check_leftovers(facts: JoinFacts, machine: MachineInspection) -> Iterator[J
 def _check_machine_id(facts: JoinFacts, machine: MachineInspection) -> Iterator[JoinFinding]:
     clones = [name for name, other in facts.others.items() if other.machine_id == machine.machine_id]
     if clones and machine.machine_id:
-        text = _("Same machine-id as {twins}: one is a clone of the other").format(twins=", ".join(clones))
+        text = _("Same machine-id as {nodes}: one is a clone of the other").format(nodes=", ".join(clones))
         hint = _(
             "Delete /etc/machine-id on the machine, run systemd-machine-id-setup and reboot. "
             "The SSH host keys may be duplicates too."
@@ -348,7 +350,7 @@ def _check_old_pool(facts: JoinFacts) -> Iterator[JoinFinding]:
     fix = _("The join renames glusterd's state directory and restarts it with a new UUID. Nothing is deleted.")
     original = cloned_from(facts)
     if original:
-        text = _("glusterd has the same UUID as {twin}: the machine was cloned").format(twin=original)
+        text = _("glusterd has the same UUID as {node}: the machine was cloned").format(node=original)
         yield JoinFinding(JoinCheck.LEFTOVERS, Severity.WARN, text, planned_fix=fix)
     elif facts.connected:
         text = _("The machine belongs to another pool, with {peers}").format(peers=", ".join(facts.connected))

@@ -57,7 +57,9 @@ def check_names(facts: JoinFacts, machine: MachineInspection) -> Iterator[JoinFi
     yield from _wrong_addresses(facts)
     if facts.address not in machine.addresses:
         own = ", ".join(machine.addresses) or "—"
-        text = _("{address} is not one of the machine's own addresses ({own})").format(address=facts.address, own=own)
+        text = _("{address} is not one of the machine's own addresses ({addresses})").format(
+            address=facts.address, addresses=own
+        )
         hint = _("The other nodes must reach the machine directly. Enter the address that they use.")
         yield JoinFinding(JoinCheck.NAMES, Severity.WARN, text, hint)
     for node, reason in facts.node_errors.items():

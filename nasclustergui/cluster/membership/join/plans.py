@@ -320,14 +320,14 @@ def heartbeat_obstacle(facts: JoinFacts) -> str:
     if not facts.has_etcd:
         return _("This cluster has no etcd.")
     if facts.etcd is None or not facts.etcd.has_leader:
-        return _("etcd is unavailable: {why}").format(why=facts.etcd_error or _("it has no leader"))
+        return _("etcd is unavailable: {reason}").format(reason=facts.etcd_error or _("it has no leader"))
     if facts.machine is not None and not facts.machine.versions.get("etcdctl"):
         return _("etcdctl is not installed on {node}. Install the etcd-client package.").format(node=facts.name)
     if not facts.address:
         return _("The address of {node} is unknown.").format(node=facts.name)
     if facts.heartbeat is not None and facts.heartbeat.is_newer:
-        text = _("The heartbeat on {node} is newer ({theirs}) than the one in this application ({ours}).")
-        return text.format(node=facts.name, theirs=facts.heartbeat.version, ours=version())
+        text = _("The heartbeat on {node} is newer ({installed}) than the one in this application ({bundled}).")
+        return text.format(node=facts.name, installed=facts.heartbeat.version, bundled=version())
     return ""
 
 

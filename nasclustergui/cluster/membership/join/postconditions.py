@@ -36,12 +36,12 @@ def names_are_removed(node: str, names: Iterable[str]) -> Postcondition:
 
 
 def etcd_data_is_moved(data_dir: str, backup_path: str) -> Postcondition:
-    description = _("The old etcd is stopped, and its data is in {place}").format(place=backup_path)
+    description = _("The old etcd is stopped, and its data is in {path}").format(path=backup_path)
     return command_succeeds(description, shell(_ETCD_DATA_IS_MOVED, data_dir, backup_path))
 
 
 def glusterd_is_reset(backup_path: str) -> Postcondition:
-    description = _("glusterd has no peers or volumes, and its old state is in {place}").format(place=backup_path)
+    description = _("glusterd has no peers or volumes, and its old state is in {path}").format(path=backup_path)
     return command_succeeds(description, shell(_GLUSTERD_IS_RESET, backup_path))
 
 

@@ -165,7 +165,7 @@ def verify_login(
         return
     if not login_error:
         return
-    text = _("etcd rejected the heartbeat's login: {said}.").format(said=login_error.rstrip("."))
+    text = _("etcd rejected the heartbeat's login: {message}.").format(message=login_error.rstrip("."))
     hint = (
         _("Check the user name and password.")
         if requires_user(login_error)

@@ -108,7 +108,7 @@ def _obstacles(facts: NodeRemovalFacts, profile: Profile) -> Iterator[PreflightF
     if len(profile.nodes) < 2:
         yield critical_finding(_("This is the only node in the profile."))
     if facts.join_facts.machine is None and not facts.is_dead:
-        text = _("{node} is running, but login failed: {why}").format(node=facts.node, why=facts.login_error)
+        text = _("{node} is running, but login failed: {reason}").format(node=facts.node, reason=facts.login_error)
         yield critical_finding(text, _("Fix the login first. Removing a running node requires access to it."))
     if facts.peer is None and (possible_match := identity_caveat(facts.state, facts.node)):
         yield critical_finding(
@@ -123,7 +123,7 @@ def _obstacles(facts: NodeRemovalFacts, profile: Profile) -> Iterator[PreflightF
     yield from (critical_finding(problem.title, problem.text) for problem in facts.lifecycle_steps.blockers)
     unknown_bricks = [b.name for v in facts.state.volumes for b in v.bricks if b.online is None]
     if unknown_bricks and facts.state.status_error:
-        yield critical_finding(_("Brick status is unavailable: {why}").format(why=facts.state.status_error))
+        yield critical_finding(_("Brick status is unavailable: {reason}").format(reason=facts.state.status_error))
 
 
 def _drain_part(facts: NodeRemovalFacts) -> RemovalPart:
@@ -362,7 +362,7 @@ def _brick_consequences(facts: DrainFacts) -> Iterator[Consequence]:
     impaired = [v for v in impacts if v.availability is not Availability.FULL]
     for item in impaired:
         yield Consequence(
-            Severity.WARN, _("While {node} is down: {what}").format(node=facts.node, what=_access_text(item))
+            Severity.WARN, _("While {node} is down: {effects}").format(node=facts.node, effects=_access_text(item))
         )
     if impacts and not impaired:
         title = _("While the node is down, clients can access all files through the other nodes")

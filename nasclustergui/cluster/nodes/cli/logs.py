@@ -37,7 +37,7 @@ def logs(session: Session, options: Namespace) -> Exit:
     try:
         match = text_filter(options.grep, regex=True)
     except re.error as error:
-        raise InvalidInput(_("Invalid regular expression: {why}.").format(why=error), field="grep") from error
+        raise InvalidInput(_("Invalid regular expression: {reason}.").format(reason=error), field="grep") from error
     severity = LogSeverity(SEVERITIES.index(options.severity))
     since = parse_time(options.since, "since")
     until = parse_time(options.until, "until")

@@ -168,8 +168,8 @@ def _print_reading(reading: MachineDetails) -> None:
         print_table(_filesystem_rows(facts))
     for array in facts.arrays:
         lacks = DASH if array.lacks is None else str(array.lacks)
-        text = _("Array {name}: {level} {state}, disks missing: {lacks} {progress}").format(
-            name=array.name, level=array.level, state=array.state, lacks=lacks, progress=array.progress
+        text = _("Array {name}: {level} {state}, disks missing: {missing} {progress}").format(
+            name=array.name, level=array.level, state=array.state, missing=lacks, progress=array.progress
         )
         print_line(text.rstrip())
     if facts.interfaces:

@@ -89,5 +89,5 @@ def _sensor_fact(sensor: Sensor) -> Fact:
     text = decimal(sensor.celsius, 0) + NBSP + "°C"
     hot = sensor.critical is not None and sensor.celsius >= sensor.critical - TEMPERATURE_MARGIN
     if sensor.critical is not None:
-        text = _("{now} (limit {limit})").format(now=text, limit=decimal(sensor.critical, 0) + NBSP + "°C")
+        text = _("{current} (limit {limit})").format(current=text, limit=decimal(sensor.critical, 0) + NBSP + "°C")
     return Fact(" ".join(part for part in (sensor.chip, sensor.label) if part), text, "critical" if hot else "")

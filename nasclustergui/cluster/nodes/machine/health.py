@@ -146,10 +146,10 @@ def _clock_problems(state: ClusterState) -> Iterator[Problem]:
 def _clock_problem(skew: ClockSkew) -> Problem:
     offset = skew_description(skew)
     if skew.name == WORKSTATION:
-        title = _("The clock of this workstation is {how}").format(how=offset)
+        title = _("The clock of this workstation is {offset}").format(offset=offset)
         text = _("Node times and ages shown on this workstation are off by the same amount.")
     else:
-        title = _("The clock of {node} is {how}").format(node=skew.name, how=offset)
+        title = _("The clock of {node} is {offset}").format(node=skew.name, offset=offset)
         text = _("File and log timestamps are misleading, and leases and locks may expire too early or too late.")
     action = Action("nodes.software", skew.name, _("Show clock")) if skew.name else None
     todo = (_("Check that chrony or systemd-timesyncd is running and can reach its time server."),)

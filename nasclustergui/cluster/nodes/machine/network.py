@@ -40,8 +40,8 @@ def mtu_mismatch_text(mismatches: Mapping[str, Mapping[int, tuple[str, ...]]]) -
     messages = []
     for network, by_mtu in mismatches.items():
         sides = "; ".join(f"{mtu}: {', '.join(names)}" for mtu, names in sorted(by_mtu.items()))
-        text = _("MTU mismatch in {network} ({sides}): large packets may be dropped.")
-        messages.append(text.format(network=network, sides=sides))
+        text = _("MTU mismatch in {network} ({mtus}): large packets may be dropped.")
+        messages.append(text.format(network=network, mtus=sides))
     return " ".join(messages)
 
 

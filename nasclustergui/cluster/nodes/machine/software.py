@@ -142,7 +142,7 @@ def version_row(item: VersionComparison, node: str, node_count: int) -> Row:
         text = (
             _("Same on all {n}").format(n=node_count)
             if installed_count == node_count
-            else _("Same on {have} of {n}").format(have=installed_count, n=node_count)
+            else _("Same on {count} of {n}").format(count=installed_count, n=node_count)
         )
         agreement = Cell(text, role="text2")
     cells = (

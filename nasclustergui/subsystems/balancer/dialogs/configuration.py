@@ -68,8 +68,8 @@ class HaproxyConfigDialog(ValidatingDialog):
         try:
             return text.replace(_PARAGRAPH_SEPARATOR, self._original.eol).encode(self._original.encoding)
         except UnicodeEncodeError as error:
-            message = _("The file is not encoded in UTF-8 and cannot contain “{letter}”.")
-            raise InvalidInput(message.format(letter=error.object[error.start])) from None
+            message = _("The file is not encoded in UTF-8 and cannot contain “{character}”.")
+            raise InvalidInput(message.format(character=error.object[error.start])) from None
 
     def missing(self) -> str:
         return _("Nothing has been changed.") if self.editor.document().toRawText() == self._unedited else ""

@@ -36,7 +36,9 @@ class WeightDialog(FormDialog):
         self._target = (balancer, server)
         self.weight = weight_box(require_server(state, balancer, server)[1].weight)
         hint = _("With 0, the server keeps its clients but gets no new ones.")
-        self.build_layout(self.field("weight", _("Weight, 0 to {most}").format(most=MAX_WEIGHT), self.weight, hint))
+        self.build_layout(
+            self.field("weight", _("Weight, 0 to {maximum}").format(maximum=MAX_WEIGHT), self.weight, hint)
+        )
         self.weight.selectAll()
 
     def make_plan(self) -> Plan:

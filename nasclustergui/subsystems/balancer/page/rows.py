@@ -83,7 +83,10 @@ def balancer_badge(balancer: Balancer) -> ServerBadge:
         return ServerBadge("warn", text)
     if draining := n - serving - statuses.count(ServerStatus.MAINT):
         return ServerBadge(
-            "drain", ngettext("{k} of {n} is draining", "{k} of {n} are draining", draining).format(k=draining, n=n)
+            "drain",
+            ngettext("{draining} of {n} is draining", "{draining} of {n} are draining", draining).format(
+                draining=draining, n=n
+            ),
         )
     if in_maintenance := statuses.count(ServerStatus.MAINT):
         return ServerBadge("maint", text, _("{n} in maintenance").format(n=in_maintenance))

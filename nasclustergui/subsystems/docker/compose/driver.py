@@ -72,8 +72,8 @@ def verify_deployed(manager: SwarmReader, condition: Postcondition, job: Job) ->
 
 
 def _describe(name: str, differences: Iterable[SettingChange]) -> str:
-    text = _("{setting} is “{actual}” instead of “{wanted}”")
-    listed = "; ".join(text.format(setting=item.setting, actual=item.old, wanted=item.new) for item in differences)
+    text = _("{setting} is “{actual}” instead of “{expected}”")
+    listed = "; ".join(text.format(setting=item.setting, actual=item.old, expected=item.new) for item in differences)
     return f"{name}: {listed}."
 
 

@@ -61,8 +61,8 @@ def _expand_braces(template: str, start: int, lookup: Lookup, budget: ExpansionB
 
     argument = interpolate(template[head.end() : closing], lookup, budget, depth + 1)
     if operator.endswith("?"):
-        text = _("Required variable {name} has no value: {why}")
-        raise InterpolationError(text.format(name=name, why=argument or name))
+        text = _("Required variable {name} has no value: {reason}")
+        raise InterpolationError(text.format(name=name, reason=argument or name))
     return argument, closing + 1
 
 

@@ -162,8 +162,8 @@ def _service_consequences(
     if running.spec.stack != stack.name:
         raise NameTaken(_("A service “{name}” already exists outside the stack.").format(name=spec.name))
     if running.spec.mode != spec.mode:
-        text = _("Docker cannot change the mode of {name} from {was} to {now}.")
-        message = text.format(name=spec.name, was=running.spec.mode, now=spec.mode)
+        text = _("Docker cannot change the mode of {name} from {old} to {new}.")
+        message = text.format(name=spec.name, old=running.spec.mode, new=spec.mode)
         raise InvalidInput(message, field="text", hint=_("Remove the service and create it again."))
     yield from spec_warnings(future_state, spec, running.spec)
     if pull or spec.is_job or _replaces_tasks(running.spec, spec):
@@ -174,7 +174,7 @@ def _service_consequences(
         if source and old_source and source != old_source:
             title = _("{name} sees different data in {target}").format(name=spec.name, target=target)
             yield warning(
-                title, _("It mounts {now} instead of {was}. Nothing is copied.").format(now=source, was=old_source)
+                title, _("It mounts {new} instead of {old}. Nothing is copied.").format(new=source, old=old_source)
             )
     if change.kind == "same":
         text = _("If the registry has a newer image under this tag, the tasks are replaced.")

@@ -293,8 +293,8 @@ class _ComposeFile(ComposeText):
                 continue
             absolute = f"/root{source[1:]}" if source.startswith("~") else f"{self._context.folder}/{source}"
             mount_entry["source"] = posixpath.normpath(absolute).replace("//", "/")
-            text = _("“{path}” refers to {whole} on each node that runs the service, not on this workstation.")
-            self.report(self.warnings, location, text, path=source, whole=mount_entry["source"])
+            text = _("“{path}” refers to {absolute_path} on each node that runs the service, not on this workstation.")
+            self.report(self.warnings, location, text, path=source, absolute_path=mount_entry["source"])
 
     def _check_port_addresses(self, service: str) -> None:
         for index, port in enumerate(self.data["services"][service].get("ports", ())):

@@ -129,8 +129,8 @@ class ComposeText(YamlLines):
             self.budget.spend(len(value))
             return value
         if operator in ("?", ":?"):
-            text = _("Required variable {name} has no value: {why}")
-            raise yaml_error(self.message_at(path, text.format(name=name, why=argument or name)))
+            text = _("Required variable {name} has no value: {reason}")
+            raise yaml_error(self.message_at(path, text.format(name=name, reason=argument or name)))
         if not operator:
             self.variables.unset[name] = None
         return argument or ""
@@ -335,7 +335,7 @@ def normalize(text: ComposeText, value: Any, rule: Any = "file", path: Path = ()
             raise ValueError(re.sub(r"\(.*", "", rule).strip("|").replace("|", " | "))
     except ValueError as error:
         name = ".".join(map(str, path)) or _("the file")
-        text.report(text.errors, path, _("“{name}” must be {what}."), name=name, what=_(str(error)))
+        text.report(text.errors, path, _("“{name}” must be {expected}."), name=name, expected=_(str(error)))
 
 
 def _normalize_mapping(text: ComposeText, value: dict[str, Any], rule: dict[str, Any], path: Path) -> dict[str, Any]:

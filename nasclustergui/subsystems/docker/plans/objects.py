@@ -148,8 +148,8 @@ def plan_create_object(
         raise NameTaken(_("The name “{name}” is already in use.").format(name=name), field="name")
     stdin = content.encode() if isinstance(content, Secret) else content
     if kind in MAX_CONTENT_BYTES and not 0 < len(stdin) <= MAX_CONTENT_BYTES[kind]:
-        text = _("The content must be between 1 byte and {most}, but is {size}.")
-        raise InvalidInput(text.format(most=size(MAX_CONTENT_BYTES[kind]), size=size(len(stdin))), field="content")
+        text = _("The content must be between 1 byte and {maximum}, but is {size}.")
+        raise InvalidInput(text.format(maximum=size(MAX_CONTENT_BYTES[kind]), size=size(len(stdin))), field="content")
     title, text = {
         "network": (_("Create network {name}"), _("Services attached to it can reach each other by name")),
         "secret": (_("Create secret {name}"), _("Only services that are granted access can read it, in /run/secrets")),

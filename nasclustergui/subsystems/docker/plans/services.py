@@ -110,7 +110,7 @@ def plan_scale(state: DockerState, name: str, replicas: int, cluster: str) -> Pl
     if old_spec.replicas == replicas:
         text = ngettext("{name} already has {n} replica.", "{name} already has {n} replicas.", replicas)
         raise AlreadyInEffect(text.format(name=name, n=count(replicas)))
-    title = _("Scale {name} from {was} to {now}").format(name=name, was=count(old_spec.replicas), now=count(replicas))
+    title = _("Scale {name} from {old} to {new}").format(name=name, old=count(old_spec.replicas), new=count(replicas))
     command, undo = (docker("service", "scale", "--detach", f"{name}={n}") for n in (replicas, old_spec.replicas))
     scaled = old_spec.with_setting("replicas", str(replicas))
     task_consequences = _change_consequences(state, service, scaled)

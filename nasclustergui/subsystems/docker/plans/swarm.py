@@ -341,8 +341,8 @@ def plan_force_new_cluster(state: DockerState, node: str, cluster: str) -> Plan:
     consequences.append(warning(_("The swarm continues with the state stored on {node}").format(node=node), text))
     text = _("Standalone containers without a restart policy remain stopped.")
     consequences.append(warning(_("All containers on {node} are briefly stopped").format(node=node), text))
-    undo = _("To restore the previous state, stop Docker on {node}, move {copy} back to {place}, and start Docker.")
-    undo = undo.format(node=node, copy=backup_dir, place=swarm_dir)
+    undo = _("To restore the previous state, stop Docker on {node}, move {copy} back to {path}, and start Docker.")
+    undo = undo.format(node=node, copy=backup_dir, path=swarm_dir)
     title = _("Force a new cluster from {node}").format(node=node)
     return replace(
         docker_plan(title, cluster, _SWARM_RESOURCE, steps, consequences=consequences, undo=undo), confirm=node
@@ -428,9 +428,11 @@ def _role_change_step(state: DockerState, target: SwarmNode, manager: bool) -> S
     remaining = state.manager_count - 1
     reachable = state.reachable_managers - target.reachable
     if not manager and 2 * reachable <= remaining:
-        text = _("Without {node}, only {heard} of {n} managers would be reachable, and the swarm would lose quorum.")
+        text = _(
+            "Without {node}, only {reachable} of {n} managers would be reachable, and the swarm would lose quorum."
+        )
         hint = _("Promote another node first, or demote the managers that are down.")
-        raise InvalidInput(text.format(node=target.name, heard=count(reachable), n=count(remaining)), hint=hint)
+        raise InvalidInput(text.format(node=target.name, reachable=count(reachable), n=count(remaining)), hint=hint)
     promote_command, demote_command = (docker("node", verb, target.id) for verb in ("promote", "demote"))
     is_manager = postconditions.member_role(target, "manager")
     is_worker = postconditions.member_role(target, "worker")

@@ -120,7 +120,7 @@ def auth_status(session: Session, options: Namespace) -> Exit:
     print_line(_("Authentication is enabled.") if access.auth_enabled else disabled_text)
     method = _("by certificate") if access.by_certificate else _("by password")
     if access.profile_user:
-        print_line(_("The application logs in as {user} ({way}).").format(user=access.profile_user, way=method))
+        print_line(_("The application logs in as {user} ({method}).").format(user=access.profile_user, method=method))
     return Exit.OK
 
 

@@ -45,7 +45,9 @@ def plan_add_user(
     consequences.append(
         Consequence(
             Severity.INFO,
-            _("Permissions: {what}").format(what=model.effective_permissions_text(EtcdUser(user, roles), access)),
+            _("Permissions: {permissions}").format(
+                permissions=model.effective_permissions_text(EtcdUser(user, roles), access)
+            ),
         )
     )
     return _access_plan(cluster, steps, consequences, undo_text=_("Delete the user."), icon="user-plus", rollback=True)
@@ -100,8 +102,8 @@ def plan_delete_user(access: AccessState, cluster: str, user: str) -> Plan:
         check="access.safe",
         args=args,
     )
-    lost = _("Current permissions: {what}. Clients that log in as this user stop working.").format(
-        what=model.effective_permissions_text(known, access)
+    lost = _("Current permissions: {permissions}. Clients that log in as this user stop working.").format(
+        permissions=model.effective_permissions_text(known, access)
     )
     consequences = [Consequence(Severity.WARN, _("{user} can no longer log in").format(user=user), lost)]
     return _access_plan(
@@ -121,7 +123,9 @@ def plan_grant_role(access: AccessState, cluster: str, user: str, role: str) -> 
         raise AlreadyInEffect(_("{user} already has the role {role}.").format(user=user, role=role), field="role")
     after = model.effective_permissions_text(EtcdUser(user, (*known.roles, role)), access)
     severity = Severity.WARN if role == ROOT else Severity.INFO
-    consequences = [Consequence(severity, _("New permissions of {user}: {what}").format(user=user, what=after))]
+    consequences = [
+        Consequence(severity, _("New permissions of {user}: {permissions}").format(user=user, permissions=after))
+    ]
     return _access_plan(
         cluster,
         steps=_grant_role_step(user, role),
@@ -153,8 +157,8 @@ def plan_revoke_role(access: AccessState, cluster: str, user: str, role: str) ->
         check="access.safe",
         args=args,
     )
-    after = _("Remaining permissions: {what}").format(
-        what=model.effective_permissions_text(EtcdUser(user, remaining), access)
+    after = _("Remaining permissions: {permissions}").format(
+        permissions=model.effective_permissions_text(EtcdUser(user, remaining), access)
     )
     consequences = [
         Consequence(Severity.WARN, _("Clients that log in as {user} may stop working").format(user=user), after)
@@ -174,7 +178,9 @@ def plan_add_role(access: AccessState, cluster: str, role: str, permissions: tup
     steps = [etcd_step(title, commands.role_add(role), _("Undo: delete the role"), commands.role_delete(role))]
     steps += [_grant_permission_step(role, permission) for permission in permissions]
     description = "; ".join(model.permission_text(permission) for permission in permissions) or _("nothing yet")
-    consequences = [Consequence(Severity.INFO, _("Permissions of the role: {what}").format(what=description))]
+    consequences = [
+        Consequence(Severity.INFO, _("Permissions of the role: {permissions}").format(permissions=description))
+    ]
     if role == ROOT:
         consequences = [Consequence(Severity.WARN, _("Users with the root role have full access"))]
     return _access_plan(cluster, steps, consequences, undo_text=_("Delete the role."), icon="plus", rollback=True)
@@ -191,7 +197,7 @@ def plan_grant_permission(access: AccessState, cluster: str, role: str, permissi
     users = ", ".join(access.users_of(role)) or _("none yet")
     consequences = [Consequence(Severity.INFO, main_step.title, _("Affected users: {users}.").format(users=users))]
     if before is not None:
-        text = _("Previously: {what}.").format(what=model.permission_text(before))
+        text = _("Previously: {permissions}.").format(permissions=model.permission_text(before))
         consequences.append(
             Consequence(Severity.WARN, _("This replaces the role's permission for the same keys"), text)
         )
@@ -207,7 +213,7 @@ def plan_revoke_permission(access: AccessState, cluster: str, role: str, permiss
     existing = next((p for p in known if (p.key, p.end) == (permission.key, permission.end)), None)
     if existing is None:
         raise AlreadyInEffect(_("{role} has no permission for exactly these keys.").format(role=role), field="key")
-    title = _("Revoke from {role}: {what}").format(role=role, what=model.permission_text(existing))
+    title = _("Revoke from {role}: {permission}").format(role=role, permission=model.permission_text(existing))
     undo = commands.role_grant_permission(role, existing)
     main_step = etcd_step(
         title,
@@ -238,7 +244,7 @@ def plan_delete_role(access: AccessState, cluster: str, role: str) -> Plan:
     description = "; ".join(model.permission_text(permission) for permission in known) or _("nothing")
     consequences = [
         *_lost_permission_consequences(access, role),
-        Consequence(Severity.INFO, _("Current permissions of the role: {what}").format(what=description)),
+        Consequence(Severity.INFO, _("Current permissions of the role: {permissions}").format(permissions=description)),
     ]
     return _access_plan(
         cluster,
@@ -286,7 +292,7 @@ def _grant_role_step(user: str, role: str) -> Step:
 
 
 def _grant_permission_step(role: str, permission: Permission, undo: Command | None = None) -> Step:
-    title = _("Allow {role} to {what}").format(role=role, what=model.permission_text(permission))
+    title = _("Allow {role} to {permission}").format(role=role, permission=model.permission_text(permission))
     undo_command = undo or commands.role_revoke_permission(role, permission)
     return etcd_step(title, commands.role_grant_permission(role, permission), _("Undo: revoke it"), undo_command)
 
@@ -474,7 +480,9 @@ def _enable_consequences(access: AccessState, passwords: AuthPasswords) -> Itera
     method = _("by certificate") if access.by_certificate else _("by password")
     text = _("The login is tested right after the change. If it fails, authentication is disabled again immediately.")
     yield Consequence(
-        Severity.INFO, _("The application logs in as {user}, {way}").format(user=access.profile_user, way=method), text
+        Severity.INFO,
+        _("The application logs in as {user}, {method}").format(user=access.profile_user, method=method),
+        text,
     )
     yield Consequence(Severity.INFO, _("Keep the root password safe: users cannot be managed without it"))
     yield password_consequence(passwords.root_password)

@@ -193,11 +193,11 @@ def _parse_document(data: Mapping[str, Any]) -> KeyArchive:
 def _parse_entry(entry: Any, number: int) -> KeyValue:
     where = _("entry {n}").format(n=number)
     if not isinstance(entry, dict):
-        raise _invalid_file_error(_("There is no key in {where}.").format(where=where))
+        raise _invalid_file_error(_("There is no key in {entry}.").format(entry=where))
     try:
         lease = int(str(entry.get("lease", "0")), 16)
     except ValueError as error:
-        raise _invalid_file_error(_("“lease” in {where} is not a hexadecimal number.").format(where=where)) from error
+        raise _invalid_file_error(_("“lease” in {entry} is not a hexadecimal number.").format(entry=where)) from error
     return _with_revisions(
         entry,
         key=_decode_field(entry, "key", where),
@@ -226,12 +226,12 @@ def _decode_field(entry: Mapping[str, Any], name: str, where: str) -> bytes:
         return _utf8(text)
     encoded = entry.get(f"{name}_base64")
     if not isinstance(encoded, str):
-        raise _invalid_file_error(_("There is no “{name}” in {where}.").format(name=name, where=where))
+        raise _invalid_file_error(_("There is no “{name}” in {entry}.").format(name=name, entry=where))
     try:
         return base64.b64decode(encoded, validate=True)
     except (binascii.Error, ValueError) as error:
         raise _invalid_file_error(
-            _("“{name}_base64” in {where} is not valid base64.").format(name=name, where=where)
+            _("“{name}_base64” in {entry} is not valid base64.").format(name=name, entry=where)
         ) from error
 
 
@@ -268,7 +268,7 @@ def _from_etcdctl(data: Mapping[str, Any]) -> KeyArchive:
     for number, entry in enumerate(_require_list(data["kvs"]), 1):
         where = _("entry {n}").format(n=number)
         if not isinstance(entry, dict):
-            raise _invalid_file_error(_("There is no key in {where}.").format(where=where))
+            raise _invalid_file_error(_("There is no key in {entry}.").format(entry=where))
         plain = {"key_base64": entry.get("key"), "value_base64": entry.get("value", "")}
         key, value = (_decode_field(plain, name, where) for name in ("key", "value"))
         entries.append(_with_revisions(entry, key, value, version_field="version", lease=_int_field(entry, "lease")))
@@ -330,8 +330,8 @@ def load_archive(path: Path) -> KeyArchive:
     """Read and validate an export file. Raises InvalidInput."""
     try:
         if (file_size := path.stat().st_size) > MAX_FILE_BYTES:
-            text = _("{file} is {size}; the limit for key export files is {most}.")
-            raise InvalidInput(text.format(file=path, size=size(file_size), most=size(MAX_FILE_BYTES)), field="file")
+            text = _("{file} is {size}; the limit for key export files is {maximum}.")
+            raise InvalidInput(text.format(file=path, size=size(file_size), maximum=size(MAX_FILE_BYTES)), field="file")
         text = read_limited(path, MAX_FILE_BYTES, allow_pipes=True).decode("utf-8-sig")
     except OSError as error:
         text = _("{file} cannot be read: {reason}.").format(file=path, reason=os_error_text(error))

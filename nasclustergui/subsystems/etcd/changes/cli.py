@@ -97,8 +97,8 @@ def _print_watch_state(state: WatchState) -> None:
     if state.kind is WatchKind.CONNECTED:
         print_note(_("Watching from revision {n} at {endpoint}.").format(n=state.revision, endpoint=state.endpoint))
     elif state.kind is WatchKind.LOST:
-        text = _("Connection lost at {time}: {why}. The watch will resume without a gap.")
-        print_note(text.format(time=short_time(wall_time()), why=state.error.rstrip(".")))
+        text = _("Connection lost at {time}: {reason}. The watch will resume without a gap.")
+        print_note(text.format(time=short_time(wall_time()), reason=state.error.rstrip(".")))
 
 
 def _print_change(change: KeyChange, as_json: bool) -> None:
@@ -206,11 +206,11 @@ def compare(session: Session, options: Namespace) -> Exit:
         rows.append((labels[entry.kind], entry.name, before, after))
     if comparison.differences:
         print_table(rows)
-    text = _("Between revisions {first} and {last}: {n} different, {same} unchanged.")
+    text = _("Between revisions {first} and {last}: {n} different, {unchanged} unchanged.")
     print_line(
         text.format(
             n=len(comparison.differences),
-            same=comparison.unchanged_count,
+            unchanged=comparison.unchanged_count,
             first=comparison.from_revision,
             last=comparison.to_revision,
         )
@@ -228,8 +228,8 @@ def restore(session: Session, options: Namespace) -> Exit:
     key_history = read_etcd(session, _("Read the history"), read_history, options.key, limit=DEFAULT_VERSION_LIMIT * 10)
     version = key_history.version_at(options.revision)
     if options.revision > key_history.revision:
-        text = _("etcd is at revision {now} and has not reached {n} yet.")
-        raise InvalidInput(text.format(now=key_history.revision, n=options.revision), field="revision")
+        text = _("etcd is at revision {current} and has not reached {n} yet.")
+        raise InvalidInput(text.format(current=key_history.revision, n=options.revision), field="revision")
     if version is None:
         hint = _("See: nasclustergui etcd history {key}").format(key=printable(key_history.key))
         if key_history.compact_revision:

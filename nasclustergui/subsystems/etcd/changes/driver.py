@@ -122,8 +122,8 @@ class PrefixDeletion:
 
     def summary(self) -> str:
         n = len(self._keys)
-        text = ngettext("{gone} of {n} key deleted.", "{gone} of {n} keys deleted.", n)
-        return text.format(gone=count(self.deleted), n=count(n))
+        text = ngettext("{deleted} of {n} key deleted.", "{deleted} of {n} keys deleted.", n)
+        return text.format(deleted=count(self.deleted), n=count(n))
 
     def _report_progress(self, started: float) -> None:
         done = self.deleted + len(self.skipped)

@@ -135,7 +135,7 @@ def plan_import(preview: ImportPreview, name: str, cluster: str, *, delete_extra
         key, reason = preview.invalid_values[0]
         n = len(preview.invalid_values)
         text = ngettext("{n} value in the file is invalid.", "{n} values in the file are invalid.", n)
-        hint = _("{key}: {why} Correct the file.").format(key=printable(key), why=reason)
+        hint = _("{key}: {reason} Correct the file.").format(key=printable(key), reason=reason)
         raise InvalidInput(text.format(n=count(n)), field="file", hint=hint)
     edits = tuple(preview.edits(delete_extra))
     if not edits:
@@ -261,8 +261,8 @@ def _restore_consequences(history: KeyHistory, version: model.KeyVersion, value:
             text = _("It used to have a lease but is restored without one, so it remains until it is deleted.")
             yield Consequence(Severity.WARN, _("The key no longer expires"), text)
     else:
-        text = _("It changes from {now} to {old}.").format(
-            now=summarize_value(current.value), old=summarize_value(value)
+        text = _("It changes from {current} to {old}.").format(
+            current=summarize_value(current.value), old=summarize_value(value)
         )
         yield Consequence(Severity.WARN, _("Clients see the old value immediately"), text)
     text = _("If the key changes before this plan runs, nothing is written.")

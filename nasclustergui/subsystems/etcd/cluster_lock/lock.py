@@ -187,7 +187,7 @@ class ClusterLockHold:
 def _report_waiting(job: Job, reason: str) -> None:
     if job.waits_for != reason:
         job.waits_for = reason
-        message = _("Waiting: {why}").format(why=reason)
+        message = _("Waiting: {reason}").format(reason=reason)
         job.report(message)
         job.write("", message)
 

@@ -86,9 +86,9 @@ def find(session: Session, options: Namespace) -> Exit:
         for hit in result.hits:
             print_line(printable(hit.kv.key) + (f"  {hit.excerpt}" if hit.excerpt else ""))
         if result.limit == "bytes":
-            text = _("Stopped after {size} of values: {looked} of {total} keys were searched.")
+            text = _("Stopped after {size} of values: {searched} of {total} keys were searched.")
             print_note(
-                text.format(size=size(read.MAX_SEARCH_BYTES), looked=count(result.scanned), total=count(result.total))
+                text.format(size=size(read.MAX_SEARCH_BYTES), searched=count(result.scanned), total=count(result.total))
             )
         elif result.limit:
             print_note(_("Stopped after {n} matches.").format(n=count(len(result.hits))))
@@ -139,7 +139,7 @@ def _list_prefix(store: Store, prefix: bytes, values: bool, limit: int, job: Job
 
 def _search(store: Store, text: str, values: bool, job: Job) -> read.SearchProgress:
     def report(progress: read.SearchProgress) -> None:
-        text = _("{looked} of {total} keys").format(looked=count(progress.scanned), total=count(progress.total))
+        text = _("{searched} of {total} keys").format(searched=count(progress.scanned), total=count(progress.total))
         job.report(text, progress.scanned / progress.total if progress.total else None)
 
     return read.search_keys(

@@ -196,8 +196,10 @@ class MergeDialog(DialogFrame):
         if not total:
             self._status.set_text(_("No conflicts: both changes were merged"))
         elif unresolved:
-            text = ngettext("{left} of {n} conflict unresolved", "{left} of {n} conflicts unresolved", unresolved)
-            self._status.set_text(text.format(left=unresolved, n=total))
+            text = ngettext(
+                "{remaining} of {n} conflict unresolved", "{remaining} of {n} conflicts unresolved", unresolved
+            )
+            self._status.set_text(text.format(remaining=unresolved, n=total))
         else:
             self._status.set_text(_("All conflicts are resolved; you can still edit the text"))
         self._conflict_tools.setVisible(bool(total))

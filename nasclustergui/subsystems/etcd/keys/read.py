@@ -218,7 +218,7 @@ def write_value_file(path: Path, content: bytes) -> None:
     try:
         path.write_bytes(content)
     except OSError as error:
-        text = _("{file} could not be written: {why}.").format(file=path, why=os_error_text(error))
+        text = _("{file} could not be written: {reason}.").format(file=path, reason=os_error_text(error))
         raise InvalidInput(text, field="file") from error
 
 

@@ -145,13 +145,13 @@ def require_valid_value(key: bytes, value: bytes) -> None:
 
 def _check_netbios_rules(text: str, what: str) -> str:
     if len(text) > _MAX_NETBIOS_LENGTH:
-        return _("{what} has {n} characters; NetBIOS allows {most}.").format(
-            what=what, n=len(text), most=_MAX_NETBIOS_LENGTH
+        return _("{field} has {n} characters; NetBIOS allows {maximum}.").format(
+            field=what, n=len(text), maximum=_MAX_NETBIOS_LENGTH
         )
     forbidden = " ".join(
         _("space") if c == " " else c for c in sorted(set(text)) if not _NETBIOS_CHARACTERS.fullmatch(c)
     )
-    return _("{what} must not contain: {characters}").format(what=what, characters=forbidden) if forbidden else ""
+    return _("{field} must not contain: {characters}").format(field=what, characters=forbidden) if forbidden else ""
 
 
 def _check_workgroup(text: str) -> str:
@@ -177,7 +177,7 @@ def _check_timezone(text: str) -> str:
     if not known or text in known:  # cannot be validated without the tz database
         return ""
     if close := difflib.get_close_matches(text, known, 1):
-        return _("Unknown time zone {name}. Did you mean {close}?").format(name=text, close=close[0])
+        return _("Unknown time zone {name}. Did you mean {suggestion}?").format(name=text, suggestion=close[0])
     return _("Unknown time zone {name}. Use an IANA name such as Europe/Berlin.").format(name=text)
 
 

@@ -133,9 +133,11 @@ def json_error(text: str) -> str:
     except LimitExceeded as error:
         return str(error)
     except json.JSONDecodeError as error:
-        return _("Line {line}, column {column}: {what}.").format(line=error.lineno, column=error.colno, what=error.msg)
+        return _("Line {line}, column {column}: {reason}.").format(
+            line=error.lineno, column=error.colno, reason=error.msg
+        )
     except (ValueError, RecursionError) as error:
-        return _("Invalid JSON: {what}.").format(what=error)
+        return _("Invalid JSON: {reason}.").format(reason=error)
     return ""
 
 
@@ -188,13 +190,13 @@ def yaml_error(text: str) -> str:
         mark = error.problem_mark or error.context_mark
         problem = error.problem or error.context or ""
         if mark is None:
-            return _("Invalid YAML: {what}.").format(what=problem)
-        return _("Line {line}, column {column}: {what}.").format(
-            line=mark.line + 1, column=mark.column + 1, what=problem
+            return _("Invalid YAML: {reason}.").format(reason=problem)
+        return _("Line {line}, column {column}: {reason}.").format(
+            line=mark.line + 1, column=mark.column + 1, reason=problem
         )
     except (yaml.YAMLError, ValueError, LookupError, AttributeError, OverflowError) as error:
         # raised by input such as "!!bool x"
-        return _("Invalid YAML: {what}.").format(what=str(error).splitlines()[0])
+        return _("Invalid YAML: {reason}.").format(reason=str(error).splitlines()[0])
     return ""
 
 

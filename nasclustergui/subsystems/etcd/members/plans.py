@@ -233,13 +233,13 @@ def fault_tolerance_text(state: EtcdState) -> str:
     if quorum.online_voters == quorum.voters:
         return quorum.describe_tolerance()
     if not quorum.spare_voters:
-        text = _("{answering} of {voters} voting members online; none may fail")
-        return text.format(answering=quorum.online_voters, voters=quorum.voters)
+        text = _("{online} of {voters} voting members online; none may fail")
+        return text.format(online=quorum.online_voters, voters=quorum.voters)
     return ngettext(
-        "{answering} of {voters} voting members online; {n} more may fail",
-        "{answering} of {voters} voting members online; {n} more may fail",
+        "{online} of {voters} voting members online; {n} more may fail",
+        "{online} of {voters} voting members online; {n} more may fail",
         quorum.spare_voters,
-    ).format(answering=quorum.online_voters, voters=quorum.voters, n=quorum.spare_voters)
+    ).format(online=quorum.online_voters, voters=quorum.voters, n=quorum.spare_voters)
 
 
 DEFAULT_KEPT_REVISIONS = 1000  # revisions that a compaction keeps by default
@@ -339,7 +339,9 @@ def plan_defragment(state: EtcdState, cluster: str, selected: tuple[Member, ...]
 def _blocking_text(state: EtcdState) -> str:
     quorum = state.quorum
     if not quorum.tolerance:
-        return _("{tells}: etcd has no quorum in the meantime.").format(tells=quorum.describe_tolerance())
+        return _("{quorum_summary}: etcd has no quorum in the meantime.").format(
+            quorum_summary=quorum.describe_tolerance()
+        )
     return _("Followers go first and the leader last. Each member starts only when all are online again.")
 
 

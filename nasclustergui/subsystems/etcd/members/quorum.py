@@ -80,8 +80,8 @@ def assess_remove(members: Iterable[Member], member: Member) -> QuorumAssessment
         reason += " " + _("Bring the failed member back online first.")
         return QuorumAssessment(before, after, Severity.CRITICAL, reason, refused=True)
     if after.spare_voters < before.spare_voters and after.spare_voters == 0:
-        text = _("Afterwards, {tells}: the next failure blocks all changes.").format(
-            tells=_actual_tolerance_text(after)
+        text = _("Afterwards, {quorum_summary}: the next failure blocks all changes.").format(
+            quorum_summary=_actual_tolerance_text(after)
         )
         return QuorumAssessment(before, after, Severity.WARN, text, needs_confirmation=True)
     text = _("Now: {before}; afterwards: {after}.").format(
@@ -102,10 +102,10 @@ def _refusal(members: tuple[Member, ...], before: QuorumCounts) -> QuorumAssessm
 
 def _no_quorum_refusal(before: QuorumCounts) -> QuorumAssessment:
     text = ngettext(
-        "{answering} of {voters} voting members are online, but {majority} is required: etcd has no quorum.",
-        "{answering} of {voters} voting members are online, but {majority} are required: etcd has no quorum.",
+        "{online} of {voters} voting members are online, but {majority} is required: etcd has no quorum.",
+        "{online} of {voters} voting members are online, but {majority} are required: etcd has no quorum.",
         before.majority,
-    ).format(answering=before.online_voters, voters=before.voters, majority=before.majority)
+    ).format(online=before.online_voters, voters=before.voters, majority=before.majority)
     return QuorumAssessment(before, before, Severity.CRITICAL, text, refused=True)
 
 
@@ -125,8 +125,8 @@ def _actual_tolerance_text(after: QuorumCounts) -> str:
     """Describe the actual fault tolerance, counting members that are already offline."""
     if after.online_voters == after.voters:
         return after.describe_tolerance()
-    text = _("{answering} of {voters} members are online and none may fail")
-    return text.format(answering=after.online_voters, voters=after.voters)
+    text = _("{online} of {voters} members are online and none may fail")
+    return text.format(online=after.online_voters, voters=after.voters)
 
 
 def initial_cluster(members: Iterable[Member | MemberInfo], name: str, peer_urls: Sequence[str]) -> str:

@@ -149,8 +149,8 @@ def _recovery_quorum_consequence(quorum: QuorumCounts, others: Sequence[Member])
     title = _("Voting members online: {before} of {voters} now, {after} of {total} afterwards").format(
         before=quorum.online_voters, voters=quorum.voters, after=after.online_voters, total=after.voters
     )
-    text = _("During recovery, {between}; afterwards, {tells}.").format(
-        between=during.describe_tolerance(), tells=after.describe_tolerance()
+    text = _("During recovery, {interim_quorum}; afterwards, {quorum_summary}.").format(
+        interim_quorum=during.describe_tolerance(), quorum_summary=after.describe_tolerance()
     )
     return Consequence(Severity.WARN if during.spare_voters < 1 else Severity.INFO, title, text)
 

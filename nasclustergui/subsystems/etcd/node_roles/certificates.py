@@ -187,7 +187,7 @@ def format_time(timestamp: float) -> str:
 def read_local_file(path: str, field: str, what: str) -> bytes:
     """Read a small file on this workstation. Raises InvalidInput for the given field."""
     if not path:
-        raise InvalidInput(_("{what} is missing.").format(what=what), field=field)
+        raise InvalidInput(_("{item} is missing.").format(item=what), field=field)
     return files.read_file(path, _MAX_FILE_BYTES, field)
 
 

@@ -139,7 +139,7 @@ def quorum_change_consequence(assessment: QuorumAssessment) -> Consequence:
     before = assessment.before
     after = assessment.after
     title = _("{before} → {after}").format(before=before.describe_tolerance(), after=after.describe_tolerance())
-    text = _("Quorum {majority} → {then}.").format(majority=before.majority, then=after.majority)
+    text = _("Quorum {majority} → {new_majority}.").format(majority=before.majority, new_majority=after.majority)
     is_even = after.voters % 2 == 0
     return Consequence(
         max(assessment.severity, Severity.WARN if is_even else Severity.OK), title, f"{text} {assessment.reason}"

@@ -108,9 +108,9 @@ def _check_template(candidate: PromotionCandidate) -> Iterator[PreflightFinding]
         yield PreflightFinding(Severity.CRITICAL, text, details, "host")
     else:
         tls_text = _("with TLS") if ca_files(candidate.settings) else _("without TLS")
-        text = _("Settings are copied from {example}, {secured}; etcd will listen on {url}")
+        text = _("Settings are copied from {example}, {encryption}; etcd will listen on {url}")
         yield PreflightFinding(
-            Severity.OK, text.format(example=candidate.template_node, secured=tls_text, url=candidate.peer_url)
+            Severity.OK, text.format(example=candidate.template_node, encryption=tls_text, url=candidate.peer_url)
         )
     for path in candidate.missing:
         text = _("{node} lacks the file {path}, which etcd's settings refer to.").format(node=candidate.node, path=path)

@@ -51,7 +51,7 @@ def _build_plan(session: Session, volume: Volume, state: GlusterState, words: Se
             return plans.plan_settings(volume, {option: value}, current, state, cluster)
         case ["heal", *paths]:
             return _plan_heal(session, volume, state, paths)
-    text = _("“{words}” is not a bitrot subcommand.").format(words=" ".join(words))
+    text = _("“{arguments}” is not a bitrot subcommand.").format(arguments=" ".join(words))
     raise InvalidInput(text, hint="gluster volume bitrot NAME scrub status")
 
 
@@ -76,7 +76,11 @@ def _print_status(scrub: ScrubStatus | None, volume: Volume, options: Namespace)
     state = _("running") if scrub.running else _("idle")
     if scrub.paused:
         state = _("paused")
-    print_line(_("Scrubber: {state}, {often}, {hard}").format(state=state, often=scrub.frequency, hard=scrub.throttle))
+    print_line(
+        _("Scrubber: {state}, {frequency}, {throttle}").format(
+            state=state, frequency=scrub.frequency, throttle=scrub.throttle
+        )
+    )
     headers = (_("Node"), _("Scrubbed"), _("Skipped"), _("Corrupted"), _("Last run ended"))
     rows = [
         (n.node, count(n.scrubbed), count(n.skipped), count(n.errors), short_time(n.last_run_at)) for n in scrub.nodes

@@ -212,7 +212,7 @@ def _repair_steps(volume: Volume, file: CorruptedFile, copies: Sequence[FileCopy
         text = _("The path of {file} on {brick} is unknown.").format(**placeholders)
         raise InvalidInput(text, hint=_("Without the path, the heal cannot be verified."))
     if reason := heal_blocker(volume, file.brick, copies):
-        text = _("Cannot remove {file} from {brick}. {why}").format(why=reason, **placeholders)
+        text = _("Cannot remove {file} from {brick}. {reason}").format(reason=reason, **placeholders)
         raise InvalidInput(text, hint=_("Nothing has been changed."))
     title = _("Remove the corrupted copy of {file} from {brick}").format(**placeholders)
     risk = Risk.DESTRUCTIVE

@@ -68,7 +68,7 @@ def _parse_node(answer: GlusterResponse, part: str) -> NodeScrubStatus:
         duration = fields.get("Duration of last scrub (D:M:H:M:S)", "")
     except (KeyError, ValueError) as error:
         raise unexpected_output_error(
-            answer, _("a node's section is incomplete ({what})").format(what=error)
+            answer, _("a node's section is incomplete ({reason})").format(reason=error)
         ) from error
     # Ignore the paths that gluster 10 prints below: it joins the hard links of a file with a colon, which is ambiguous.
     corrupted = tuple(CorruptedFile(gfid, brick) for gfid, brick in _CORRUPTED_OBJECT.findall(listed))

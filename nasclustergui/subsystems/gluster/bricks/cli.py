@@ -121,10 +121,10 @@ def _plan_reduce_replicas(
     remaining = volume.replica - len(arguments.bricks) // len(volume.sets)
     if remaining != arguments.replica:
         text = ngettext(
-            "Removing these bricks would leave {n} replica, not {wanted}.",
-            "Removing these bricks would leave {n} replicas, not {wanted}.",
+            "Removing these bricks would leave {n} replica, not {requested}.",
+            "Removing these bricks would leave {n} replicas, not {requested}.",
             remaining,
-        ).format(n=remaining, wanted=arguments.replica)
+        ).format(n=remaining, requested=arguments.replica)
         hint = _("The number after “replica” is the number of bricks that remain in each set.")
         raise InvalidInput(text, field="replica", hint=hint)
     return plan

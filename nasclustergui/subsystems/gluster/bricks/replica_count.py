@@ -64,10 +64,11 @@ def with_reduced_replicas(volume: Volume, bricks: Sequence[str]) -> Volume:
     most = max(map(len, leaving))
     if least != most or not most or len(set(bricks)) < len(bricks):
         text = _(
-            "The same number of bricks must be removed from every set; the selection has {least} to {most} per set."
+            "The same number of bricks must be removed from every set; "
+            "the selection has {minimum} to {maximum} per set."
         )
         hint = _("Specify the same number of bricks for each set. To remove whole sets, omit the replica count.")
-        raise InvalidInput(text.format(least=least, most=most), field="bricks", hint=hint)
+        raise InvalidInput(text.format(minimum=least, maximum=most), field="bricks", hint=hint)
     if most >= volume.set_size:
         hint = _("To remove whole sets, select that option instead.")
         raise InvalidInput(_("At least one replica must remain."), field="bricks", hint=hint)
@@ -109,12 +110,12 @@ def validate_increase(volume: Volume, target: ReplicaSpec, brick_count: int) -> 
     needed = per_set * len(volume.sets)
     if brick_count != needed:
         text = ngettext(
-            "{n} brick is required ({per} per set); specified: {given}.",
-            "{n} bricks are required ({per} per set); specified: {given}.",
+            "{n} brick is required ({per_set} per set); specified: {given}.",
+            "{n} bricks are required ({per_set} per set); specified: {given}.",
             needed,
         )
         hint = _("List the new bricks of the first set, then those of the second, and so on.")
-        raise InvalidInput(text.format(n=needed, per=per_set, given=brick_count), field="bricks", hint=hint)
+        raise InvalidInput(text.format(n=needed, per_set=per_set, given=brick_count), field="bricks", hint=hint)
 
 
 def requires_force(volume: Volume, bricks: Sequence[BrickSpec]) -> bool:

@@ -25,7 +25,7 @@ def clients(session: Session, options: Namespace) -> Exit:
     listing = run_query(session, read_clients, volume)
     shown = [client for client in listing.clients if options.daemons or client.kind is not ClientKind.DAEMON]
     for node, error in {} if options.json else listing.node_errors.items():
-        print_note(_("Could not inspect the processes on {node}: {why}").format(node=node, why=error))
+        print_note(_("Could not inspect the processes on {node}: {reason}").format(node=node, reason=error))
     if listing.unreported_bricks and not options.json:
         print_note(
             _("These bricks did not report their clients: {bricks}.").format(

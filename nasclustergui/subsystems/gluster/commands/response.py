@@ -141,7 +141,8 @@ def rejection_error(response: GlusterResponse, reason: str = "", errno: int = 0,
 def unexpected_output_error(response: GlusterResponse, reason: str) -> UnexpectedOutput:
     """Return the error for a response that cannot be parsed. `reason` is a clause, not a full sentence."""
     text = _with_node_prefix(
-        response, _("cannot parse the output of “{command}”: {why}").format(command=short_command(response), why=reason)
+        response,
+        _("cannot parse the output of “{command}”: {reason}").format(command=short_command(response), reason=reason),
     )
     hint = _(
         "The output was ignored and is shown in the details. A newer GlusterFS version may use a different format."

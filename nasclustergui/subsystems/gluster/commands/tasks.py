@@ -28,7 +28,7 @@ def task_state(code: int, status_text: str = "") -> tuple[TaskState, bool]:
         return STATES[code], False
     if 5 <= code < 9:
         return FIX_LAYOUT_STATES[code - 5], True
-    raise ValueError(_("unknown task status {code} “{said}”").format(code=code, said=status_text))
+    raise ValueError(_("unknown task status {code} “{status}”").format(code=code, status=status_text))
 
 
 def parse_rebalance(response: GlusterResponse) -> Task:

@@ -40,7 +40,7 @@ def parse_volumes(response: GlusterResponse) -> tuple[Volume, ...]:
         volumes = tuple(_parse_volume(element) for element in find_all(root, "volInfo/volumes/volume"))
         reported = required_integer(root, "volInfo/volumes/count")
         if reported != len(volumes):
-            raise ValueError(_("it reports {said} volumes but lists {n}").format(said=reported, n=len(volumes)))
+            raise ValueError(_("it reports {reported} volumes but lists {n}").format(reported=reported, n=len(volumes)))
     return volumes
 
 
@@ -122,7 +122,7 @@ def _check_type(element: Element) -> None:
 def _check_counts(listed: int, reported: int, replica: int, disperse: int, redundancy: int) -> None:
     """Validate the brick counts. Sets are derived from the brick order, so a wrong count would group them wrongly."""
     if listed != reported:
-        raise ValueError(_("it reports {said} bricks but lists {n}").format(said=reported, n=listed))
+        raise ValueError(_("it reports {reported} bricks but lists {n}").format(reported=reported, n=listed))
     size = disperse or max(replica, 1)
     if not listed or listed % size or redundancy < 0 or (disperse and not 0 < redundancy < disperse):
         raise ValueError(_("{n} bricks do not form complete sets of {size}").format(n=listed, size=size))
@@ -164,7 +164,7 @@ def _parse_plain_volume(block: str) -> Volume:
     replica, arbiter, disperse, redundancy = _parse_counts(kind, counts)
     bricks = tuple(_parse_plain_brick(line) for line in lines if re.match(r"Brick\d+: ", line))
     if len(bricks) != int(counts[5]) or not bricks:
-        raise ValueError(_("it reports {said} bricks but lists {n}").format(said=counts[5], n=len(bricks)))
+        raise ValueError(_("it reports {reported} bricks but lists {n}").format(reported=counts[5], n=len(bricks)))
     return Volume(
         name=lines[0].strip(),
         uuid=values["Volume ID"],

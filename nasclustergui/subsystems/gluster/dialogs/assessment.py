@@ -102,7 +102,7 @@ def set_badge(draft: LayoutDraft, number: int) -> LayoutNote:
         return LayoutNote("warn", _("2 replicas: risk of split-brain"))
     tolerated = shape.tolerated_failures(nodes)
     tolerance = ngettext("tolerates {n} failure", "tolerates {n} failures", tolerated).format(n=tolerated)
-    return LayoutNote("ok", _("{where}, {survives}").format(where=_describe_spread(members), survives=tolerance))
+    return LayoutNote("ok", _("{where}, {tolerance}").format(where=_describe_spread(members), tolerance=tolerance))
 
 
 def _describe_spread(members: list[Disk]) -> str:
@@ -221,13 +221,13 @@ def explain_shape(shape: SetShape) -> str:
             return ngettext(
                 (
                     "Each file is stored on {copies} nodes. Each set tolerates {n} failure; "
-                    "after {more}, the data is intact but inaccessible. "
+                    "after {failures}, the data is intact but inaccessible. "
                     "Uses {copies} TiB of disk per 1 TiB of files."
                 ),
                 (
                     "Each file is stored on {copies} nodes. Each set tolerates {n} failures; "
-                    "after {more}, the data is intact but inaccessible. "
+                    "after {failures}, the data is intact but inaccessible. "
                     "Uses {copies} TiB of disk per 1 TiB of files."
                 ),
                 tolerated,
-            ).format(copies=shape.size, n=tolerated, more=tolerated + 1)
+            ).format(copies=shape.size, n=tolerated, failures=tolerated + 1)

@@ -71,7 +71,9 @@ class DirectoryInspector(QObject):
     def notes(self, set_aside: bool) -> list[LayoutNote]:
         """Return the notes about the directories. `set_aside` means that old directories will be renamed."""
         notes = [
-            LayoutNote("info", _("Could not inspect the directories on {node}: {why}").format(node=node, why=error))
+            LayoutNote(
+                "info", _("Could not inspect the directories on {node}: {reason}").format(node=node, reason=error)
+            )
             for node, error in self._node_errors.items()
         ]
         for brick_path in self.inspected_paths():

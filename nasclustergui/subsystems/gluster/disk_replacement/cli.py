@@ -100,7 +100,7 @@ def _run_remedy(
 
 
 def _unexpected_arguments(options: Namespace, hint: str) -> InvalidInput:
-    return InvalidInput(_("Unexpected arguments: “{words}”.").format(words=" ".join(options.rest)), hint=hint)
+    return InvalidInput(_("Unexpected arguments: “{arguments}”.").format(arguments=" ".join(options.rest)), hint=hint)
 
 
 def _diagnose(
@@ -154,8 +154,8 @@ def _print_diagnosis(findings: VolumeDiagnosis, options: Namespace) -> Exit:
             print_line(f"  {diagnosis.advice}")
         print_line(
             "  "
-            + _("Recommended: {way} (--brick {brick})").format(
-                way=remedy_label(recommend_remedy(findings, diagnosis)), brick=diagnosis.brick
+            + _("Recommended: {remedy} (--brick {brick})").format(
+                remedy=remedy_label(recommend_remedy(findings, diagnosis)), brick=diagnosis.brick
             )
         )
     if not findings.failed_bricks:

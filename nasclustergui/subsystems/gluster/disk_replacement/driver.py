@@ -272,7 +272,7 @@ def _incomplete_error(name: str, counts: Mapping[str, int | None], unhealed: str
         "volume; verify again when it is idle."
     )
     details = "\n".join(f"{brick}: {count(n)}" for brick, n in counts.items())
-    return NasError(_("{brick} is incomplete: {why}.").format(brick=name, why=reason), hint=hint, details=details)
+    return NasError(_("{brick} is incomplete: {reason}.").format(brick=name, reason=reason), hint=hint, details=details)
 
 
 def disk_as_seen(pool: Pool, step: Step, job: Job) -> str:

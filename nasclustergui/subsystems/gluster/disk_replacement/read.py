@@ -159,7 +159,7 @@ def _describe_fault(fault: BrickFault, brick: Brick, storage: BrickStorage) -> t
         "mount": storage.fstab_mount or brick.path.rsplit("/", 1)[0] or "/",
         "device": storage.mount.device if storage.mount else "",
         "error": storage.error,
-        "why": storage.unknown_reason,
+        "reason": storage.unknown_reason,
     }
     description, advice = _fault_texts()[fault]
     if fault is BrickFault.FULL and brick.online is False:
@@ -205,7 +205,7 @@ def _fault_texts() -> dict[BrickFault, tuple[str, str]]:
             ),
         ),
         BrickFault.UNKNOWN: (
-            _("The cause on {node} is unknown: {why}"),
+            _("The cause on {node} is unknown: {reason}"),
             _("Check again once {node} is responding. A hung disk can make the whole node unresponsive."),
         ),
     }

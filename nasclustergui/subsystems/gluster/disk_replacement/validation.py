@@ -88,8 +88,8 @@ def check_separate_nodes(target: BrickSpec, others: Sequence[Brick], set_number:
 def check_size(volume: Volume, brick: Brick, storage: BrickStorage, accepted: AcceptedRisks) -> None:
     need = required_bytes(volume, brick)
     if not accepted.risky_placement and need is not None and storage.free is not None and storage.free < need:
-        text = _("The disk at {path} on {node} has {free} free, but the other bricks of the set use {need}.")
-        text = text.format(path=storage.path, node=storage.node, free=size(storage.free), need=size(need))
+        text = _("The disk at {path} on {node} has {free} free, but the other bricks of the set use {required}.")
+        text = text.format(path=storage.path, node=storage.node, free=size(storage.free), required=size(need))
         hint = _("Use a larger disk. If that usage is due to other volumes on those disks, explicitly accept the risk.")
         raise InvalidInput(text, hint=hint)
 

@@ -70,7 +70,7 @@ def _build_plan(session: Session, geo_session: GeoSession, state: GlusterState, 
             current_value = run_query(session, read_config, geo_session).get(option.replace("-", "_"), "")
             return plans.plan_config(geo_session, option, value, current_value, state, name)
     raise InvalidInput(
-        _("“{words}” is not a geo-replication subcommand.").format(words=" ".join(words)),
+        _("“{arguments}” is not a geo-replication subcommand.").format(arguments=" ".join(words)),
         hint="gluster volume geo-replication NAME HOST::VOLUME status",
     )
 

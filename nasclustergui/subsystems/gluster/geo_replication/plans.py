@@ -113,11 +113,11 @@ def _node_with_login(prerequisites: Sequence[GeoPrerequisites], target: Secondar
         hint = _("Install the package glusterfs-geo-replication (on Debian it is part of glusterfs-server).")
         raise InvalidInput(text, hint=hint)
     text = _("No node can log in to {host} as {user} without a password.")
-    hint = _("Run this on one node: ssh-copy-id {user}@{host}. {said}")
+    hint = _("Run this on one node: ssh-copy-id {user}@{host}. {message}")
     placeholders = {
         "user": target.user,
         "host": target.host,
-        "said": next((check_result.login_error for check_result in prerequisites if check_result.login_error), ""),
+        "message": next((check_result.login_error for check_result in prerequisites if check_result.login_error), ""),
     }
     raise InvalidInput(text.format(**placeholders), field="host", hint=hint.format(**placeholders).strip())
 

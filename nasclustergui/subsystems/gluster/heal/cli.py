@@ -62,8 +62,8 @@ def _print_entries(session: Session, volume: Volume, options: Namespace) -> Exit
     for brick, n in listed.counts.items():
         if n is None:
             print_note(
-                _("No information from {brick}: {why}").format(
-                    brick=brick, why=listed.brick_errors.get(brick, "") or DASH
+                _("No information from {brick}: {reason}").format(
+                    brick=brick, reason=listed.brick_errors.get(brick, "") or DASH
                 )
             )
     text = ngettext("{n} entry, listed in {time}", "{n} entries, listed in {time}", len(listed.entries))
@@ -168,4 +168,4 @@ def _print_findings(volume: Volume, findings: tuple[HealFinding, ...], probe: He
         ]
         print_table([(_("Brick"), _("Role"), _("Listed entries"), _("Free")), *rows])
     for node, reason in (probe.node_errors if probe else {}).items():
-        print_note(_("Could not query {node}: {why}").format(node=node, why=reason))
+        print_note(_("Could not query {node}: {reason}").format(node=node, reason=reason))

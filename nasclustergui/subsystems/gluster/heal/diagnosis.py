@@ -200,11 +200,11 @@ def _stall_finding(context: HealContext) -> HealFinding | None:
     interval = crawl_interval(context.volume)
     if stalled_for < STALL_TIMEOUT:
         return None
-    values = {"still": duration(round(stalled_for)), "every": duration(round(interval))}
+    values = {"duration": duration(round(stalled_for)), "interval": duration(round(interval))}
     if stalled_for < interval:
         title = _("Waiting for the next self-heal crawl")
         todo = (_("Start a heal now instead of waiting."),)
-        text = _("Nothing has been healed for {still}. The self-heal daemons crawl every {every}.")
+        text = _("Nothing has been healed for {duration}. The self-heal daemons crawl every {interval}.")
         return HealFinding(
             cause=HealCause.WAITING_FOR_CRAWL,
             severity=Severity.INFO,
@@ -214,7 +214,8 @@ def _stall_finding(context: HealContext) -> HealFinding | None:
             offers=(HealAction.HEAL,),
         )
     text = _(
-        "Nothing has been healed for {still}, and no cause was found: bricks, daemons and connections appear healthy."
+        "Nothing has been healed for {duration}, and no cause was found: "
+        "bricks, daemons and connections appear healthy."
     )
     checks = (
         _("List the pending files to see which are in split-brain or locked."),

@@ -118,8 +118,8 @@ def validate_mount_point(path: str) -> str:
     if invalid_char.isspace():
         raise _invalid(_("GlusterFS cannot mount on a directory with a space in its name."))
     if invalid_char:
-        text = _("GlusterFS cannot mount on a directory with “{sign}” in its name.")
-        raise _invalid(text.format(sign=printable(invalid_char)))
+        text = _("GlusterFS cannot mount on a directory with “{character}” in its name.")
+        raise _invalid(text.format(character=printable(invalid_char)))
     return "/" + "/".join(parts)
 
 

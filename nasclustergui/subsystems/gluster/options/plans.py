@@ -135,10 +135,10 @@ def plan_op_version(wanted: str, options: OptionSet, state: GlusterState, cluste
     if not wanted.isdigit():
         raise InvalidInput(_("An op-version is a number such as {n}.").format(n=maximum or 100000), field="value")
     if current is not None and int(wanted) <= current:
-        text = _("The pool is already at op-version {now}; only a higher one can be set.").format(now=current)
+        text = _("The pool is already at op-version {current}; only a higher one can be set.").format(current=current)
         raise (AlreadyInEffect if int(wanted) == current else InvalidInput)(text, field="value")
     if maximum is not None and int(wanted) > maximum:
-        text = _("The oldest GlusterFS version in the pool only supports op-version {most}.").format(most=maximum)
+        text = _("The oldest GlusterFS version in the pool only supports op-version {maximum}.").format(maximum=maximum)
         raise InvalidInput(text, field="value", hint=_("Upgrade the packages on all nodes first."))
     title = _("Raise the pool to op-version {version}").format(version=wanted)
     command = set_option(POOL, OP_VERSION, wanted)

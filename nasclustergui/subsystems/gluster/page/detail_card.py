@@ -158,7 +158,7 @@ class VolumeDetailCard(Panel):
         self._name.set_text(volume.name)
         self._badge.set_state(badge.state, badge.label, badge.state not in ("ok", "stopped"))
         self._facts.set_text(" · ".join(_summary_parts(volume, stale)))
-        self._note.set_text(_("The heal backlog is unknown: {why}").format(why=reason) if reason else "")
+        self._note.set_text(_("The heal backlog is unknown: {reason}").format(reason=reason) if reason else "")
         self._note.setVisible(bool(reason))
         self.diagram.show_volume(volume, stale, state.peers)
         plain = {VolumeAction.START: self.start, VolumeAction.STOP: self.stop, VolumeAction.DELETE: self.delete}

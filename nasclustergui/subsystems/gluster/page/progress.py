@@ -84,10 +84,10 @@ def node_bar(node: NodeProgress, estimate: ProgressEstimate) -> ProgressValue:
 
 def describe_node_progress(node: NodeProgress) -> str:
     """Summarize a node's counters for the tooltip."""
-    text = _("{files} files moved, {looked} scanned, {failed} failed, {skipped} skipped in {time}")
+    text = _("{files} files moved, {scanned} scanned, {failed} failed, {skipped} skipped in {time}")
     return text.format(
         files=count(node.files),
-        looked=count(node.lookups),
+        scanned=count(node.lookups),
         failed=count(node.failures),
         skipped=count(node.skipped),
         time=duration(node.seconds),

@@ -53,7 +53,7 @@ def diagnose(session: Session, options: Namespace) -> Exit:
         print_json(_diagnosis_json(diagnosis))
         return code
     for node, reason in diagnosis.node_errors.items():
-        print_line(_("Could not inspect {node}: {why}").format(node=node, why=reason))
+        print_line(_("Could not inspect {node}: {reason}").format(node=node, reason=reason))
     if diagnosis.has_mixed_versions:
         print_line(
             _("The nodes run different versions of GlusterFS: {versions}").format(

@@ -47,7 +47,7 @@ def plan_probe(preflight: PeerPreflight, state: GlusterState, cluster: str) -> P
     """Plan adding the host to the pool, or adding the name as an alias if the host is already a member."""
     if preflight.blockers:
         first = preflight.blockers[0]
-        raise InvalidInput(_("{why}.").format(why=first.text), field="host", hint=first.detail)
+        raise InvalidInput(_("{reason}.").format(reason=first.text), field="host", hint=first.detail)
     if preflight.member is not None:
         return _plan_add_host_name(preflight.member, preflight.host, state, cluster)
     _require_server_quorum(state)
@@ -366,8 +366,8 @@ def _require_server_quorum(state: GlusterState) -> None:
     up = sum(peer.connected for peer in state.peers)
     need = peers_needed(len(state.peers), volume.options)
     if up < need:
-        text = _("Server quorum is lost: {up} of {all} peers are connected, and {need} are required.")
-        text = text.format(up=up, all=len(state.peers), need=need)
+        text = _("Server quorum is lost: {up} of {total} peers are connected, and {required} are required.")
+        text = text.format(up=up, total=len(state.peers), required=need)
         raise InvalidInput(text, hint=_("Bring nodes back online before changing peers."))
 
 
@@ -417,11 +417,11 @@ def _quorum_consequences(state: GlusterState, change: int) -> Iterator[Consequen
     after = len(state.peers) + change
     old = peers_needed(before, volume.options)
     need = peers_needed(after, volume.options)
-    title = _("Server quorum will require {need} of {n} peers (currently {old} of {before})")
+    title = _("Server quorum will require {required} of {n} peers (currently {old} of {before})")
     text = ngettext(
         "The pool then tolerates the loss of {n} peer.", "The pool then tolerates the loss of {n} peers.", after - need
     )
-    title = title.format(need=need, n=after, old=old, before=before)
+    title = title.format(required=need, n=after, old=old, before=before)
     text = text.format(n=count(after - need))
     yield Consequence(Severity.INFO if after > need else Severity.WARN, title, text)
 

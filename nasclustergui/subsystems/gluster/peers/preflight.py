@@ -124,7 +124,7 @@ def _host_findings(observed: HostObservations, uuid: str, state: GlusterState) -
     twin = next((peer for peer in state.peers if uuid and peer.uuid == uuid), None)
     if twin is not None:
         name = twin.node or next(iter(twin.hostnames), uuid[:8])
-        text = _("{host} has the same GlusterFS UUID as {twin}: it was cloned").format(host=observed.host, twin=name)
+        text = _("{host} has the same GlusterFS UUID as {node}: it was cloned").format(host=observed.host, node=name)
         detail = _("Stop glusterd there, delete /var/lib/glusterd/glusterd.info and start glusterd again.")
         yield PreflightFinding(Severity.CRITICAL, text, detail)
     elif set(config.peers) & {name for peer in state.peers for name in (*peer.hostnames, peer.node)}:
@@ -156,17 +156,17 @@ def _version_findings(
     major = host_version.split(".")[0]  # highest possible operating version (GlusterFS 4.0 and later): 10.3 → 109999
     highest = int(major) * 10_000 + 9_999 if major.isdigit() and int(major) >= 4 else 0
     if highest and observed.op_version.isdigit() and int(observed.op_version) > highest:
-        text = _("GlusterFS {mine} on {host} is too old for this pool").format(mine=host_version, host=host)
+        text = _("GlusterFS {version} on {host} is too old for this pool").format(version=host_version, host=host)
         detail = _("The pool runs at op-version {number}.").format(number=observed.op_version)
         yield PreflightFinding(Severity.CRITICAL, text, detail)
     elif state.version and host_version != state.version:
-        text = _("{host} runs GlusterFS {mine}, but the pool runs {theirs}").format(
-            host=host, mine=host_version, theirs=state.version
+        text = _("{host} runs GlusterFS {version}, but the pool runs {pool_version}").format(
+            host=host, version=host_version, pool_version=state.version
         )
         yield PreflightFinding(Severity.WARN, text, _("Mix versions only during an upgrade."))
     else:
         yield PreflightFinding(
-            Severity.OK, _("GlusterFS {mine}, the same version as the pool").format(mine=host_version)
+            Severity.OK, _("GlusterFS {version}, the same version as the pool").format(version=host_version)
         )
 
 

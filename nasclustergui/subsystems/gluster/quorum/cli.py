@@ -50,7 +50,7 @@ def _build_plan(arguments: list[str], volume: Volume, state: GlusterState, clust
         case ["ratio", ratio]:
             return plan_ratio("" if ratio == "default" else ratio, state, cluster)
     raise InvalidInput(
-        _("“{words}” is not a quorum rule.").format(words=" ".join(arguments)),
+        _("“{arguments}” is not a quorum rule.").format(arguments=" ".join(arguments)),
         field="words",
         hint=_("Use one of: {forms}.").format(forms=QUORUM_RULES.replace("|", " | ")),
     )
@@ -59,18 +59,18 @@ def _build_plan(arguments: list[str], volume: Volume, state: GlusterState, clust
 def _print_status(volume: Volume, status: QuorumStatus) -> None:
     for set_quorum in status.sets:
         print_line(
-            _("Set {n}: {word}. {count}.").format(
+            _("Set {n}: {status}. {count}.").format(
                 n=set_quorum.number,
-                word=quorum_text.set_label(set_quorum),
+                status=quorum_text.set_label(set_quorum),
                 count=quorum_text.set_count_text(set_quorum),
             )
         )
         print_line("  " + describe_rule(volume, set_quorum.bricks))
     server = status.server
-    text = _("Server quorum: {word}. {text} {spare}")
+    text = _("Server quorum: {status}. {text} {spare}")
     print_line(
         text.format(
-            word=quorum_text.server_label(server),
+            status=quorum_text.server_label(server),
             text=quorum_text.server_rule_text(server),
             spare=quorum_text.server_margin_text(server),
         )

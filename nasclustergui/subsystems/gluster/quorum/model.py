@@ -129,22 +129,25 @@ def describe_rule(volume: Volume, group: tuple[Brick, ...]) -> str:
     kind = effective_quorum_type(volume)
     if volume.thin_arbiter and kind == "none":
         text = _(
-            "One of the two bricks is enough while the thin arbiter {place} is reachable, because it records "
+            "One of the two bricks is enough while the thin arbiter {location} is reachable, because it records "
             "which replica is up to date. GlusterFS does not report whether it is running."
         )
-        return text.format(place=volume.thin_arbiter)
+        return text.format(location=volume.thin_arbiter)
     text = _("Any one brick is enough, so both sides of a network partition keep accepting writes.")
     if kind == "fixed":
-        text = _("{k} of {n} bricks must be online.").format(k=fixed_count(volume), n=n)
+        text = _("{required} of {n} bricks must be online.").format(required=fixed_count(volume), n=n)
     elif kind == "auto" and n % 2 == 0:
         text = ngettext(
-            "{half} of {n} bricks is enough if it is the first one ({first}); otherwise {more} are needed.",
-            "{half} of {n} bricks are enough if the first one ({first}) is among them; otherwise {more} are needed.",
+            "{half} of {n} bricks is enough if it is the first one ({first}); otherwise {majority} are needed.",
+            (
+                "{half} of {n} bricks are enough if the first one ({first}) is among them; "
+                "otherwise {majority} are needed."
+            ),
             n // 2,
         )
-        text = text.format(half=n // 2, n=n, first=first, more=n // 2 + 1)
+        text = text.format(half=n // 2, n=n, first=first, majority=n // 2 + 1)
     elif kind == "auto":
-        text = _("A majority, {k} of {n} bricks, must be online.").format(k=n // 2 + 1, n=n)
+        text = _("A majority, {required} of {n} bricks, must be online.").format(required=n // 2 + 1, n=n)
     if volume.arbiter:
         text += " " + _("One of them must be a data brick: the arbiter alone is not enough.")
     return text
@@ -152,11 +155,11 @@ def describe_rule(volume: Volume, group: tuple[Brick, ...]) -> str:
 
 def _describe_disperse_rule(volume: Volume) -> str:
     need = volume.disperse - volume.redundancy
-    text = _("{k} of {n} bricks must be online.").format(k=need, n=volume.disperse)
+    text = _("{required} of {n} bricks must be online.").format(required=need, n=volume.disperse)
     writes = _bricks_needed(volume, [True] * volume.disperse)
     if writes > need:
-        text += " " + _("Writes need {k}. With fewer, writes fail but may have been partially applied.").format(
-            k=writes
+        text += " " + _("Writes need {required}. With fewer, writes fail but may have been partially applied.").format(
+            required=writes
         )
     return text
 
@@ -229,7 +232,7 @@ def _simulate_losses(volume: Volume, state: GlusterState) -> tuple[SimulatedLoss
             losses.append(SimulatedLoss(lost.name, _volume_impact(without), lost.online is False, name))
     if volume.thin_arbiter:  # without the thin arbiter's vote, both replicas are needed
         without_arbiter = replace(volume, thin_arbiter_online=False)
-        name = _("{place} (thin arbiter)").format(place=volume.thin_arbiter)
+        name = _("{location} (thin arbiter)").format(location=volume.thin_arbiter)
         losses.append(SimulatedLoss(name, _volume_impact(replace(state, volumes=(without_arbiter,)))))
     return tuple(losses)
 

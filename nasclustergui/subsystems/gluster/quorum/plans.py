@@ -80,9 +80,9 @@ def plan_server_quorum(volume: Volume, on: bool, state: GlusterState, cluster: s
     status = server_quorum_status(volume, state)
     if on and status.spare_peers < 0:
         text = _(
-            "Connected peers: {up} of {n}, but {need} are required. All bricks of {volume} would stop immediately."
+            "Connected peers: {up} of {n}, but {required} are required. All bricks of {volume} would stop immediately."
         )
-        text = text.format(up=status.connected, n=status.peers, need=status.needed, volume=volume.name)
+        text = text.format(up=status.connected, n=status.peers, required=status.needed, volume=volume.name)
         raise InvalidInput(text, field="type", hint=_("Bring the missing nodes back online first."))
     values: dict[str, str | None] = {SERVER_QUORUM_OPTION: "server" if on else None}
     title = _("Enable server quorum for {volume}") if on else _("Disable server quorum for {volume}")
@@ -112,10 +112,10 @@ def plan_ratio(percent: str, state: GlusterState, cluster: str) -> Plan:
     up = sum(peer.connected for peer in state.peers)
     affected = [volume for volume in state.volumes if has_server_quorum_enabled(volume)]
     if affected and up < need:
-        text = _("Connected peers: {up}, but {need} would be required. The bricks of {volumes} would stop.")
+        text = _("Connected peers: {up}, but {required} would be required. The bricks of {volumes} would stop.")
         names = ", ".join(volume.name for volume in affected)
-        raise InvalidInput(text.format(up=up, need=need, volumes=names), field="ratio")
-    title = _("Set server quorum to {need} of {n} peers").format(need=need, n=len(state.peers))
+        raise InvalidInput(text.format(up=up, required=need, volumes=names), field="ratio")
+    title = _("Set server quorum to {required} of {n} peers").format(required=need, n=len(state.peers))
     command = set_option("all", QUORUM_RATIO_OPTION, value)
     undo = set_option("all", QUORUM_RATIO_OPTION, before)
     text = _("Undo: previous ratio")
@@ -235,8 +235,8 @@ def _failure_consequences(before: Volume, after: Volume, state: GlusterState) ->
     new = quorum_status(after, state)
     consequences: list[Consequence] = []
     if old.current.availability is not new.current.availability:
-        title = _("Immediate effect on {volume}: {word}").format(
-            volume=new.volume, word=availability_label(new.current).lower()
+        title = _("Immediate effect on {volume}: {status}").format(
+            volume=new.volume, status=availability_label(new.current).lower()
         )
         consequences.append(Consequence(availability_severity(new.current), title, availability_text(new.current)))
     old_results = {loss.name: loss.impact for loss in old.losses}
@@ -245,10 +245,10 @@ def _failure_consequences(before: Volume, after: Volume, state: GlusterState) ->
         result = loss.impact
         if loss.parent_node or loss.already_down or result.availability is (old_result or new.current).availability:
             continue
-        title = _("If {node} fails: {word} (currently: {before})")
+        title = _("If {node} fails: {status} (currently: {before})")
         label = availability_label(result).lower()
         old_label = availability_label(old_result or old.current).lower()
-        title = title.format(node=loss.name, word=label, before=old_label)
+        title = title.format(node=loss.name, status=label, before=old_label)
         consequences.append(Consequence(availability_severity(result), title, availability_text(result)))
     consequences = consequences or [
         Consequence(Severity.INFO, _("The effect of any single node failure stays the same"))

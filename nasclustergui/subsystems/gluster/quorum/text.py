@@ -79,8 +79,8 @@ def set_severity(status: SetQuorum) -> Severity:
 def set_count_text(status: SetQuorum) -> str:
     text = _("{up} of {n} online, {needed} required")
     if status.needed != status.needed_with_first:
-        text = _("{up} of {n} online, {needed} required, or {fewer} with the first brick")
-    text = text.format(up=status.up, n=len(status.bricks), needed=status.needed, fewer=status.needed_with_first)
+        text = _("{up} of {n} online, {needed} required, or {with_first} with the first brick")
+    text = text.format(up=status.up, n=len(status.bricks), needed=status.needed, with_first=status.needed_with_first)
     if status.unknown_count:
         text += " " + _("({n} unknown)").format(n=status.unknown_count)
     return text
@@ -88,10 +88,10 @@ def set_count_text(status: SetQuorum) -> str:
 
 def server_rule_text(status: ServerQuorum) -> str:
     rule = _(
-        "{need} of {n} peers must be connected ({ratio} %). "
+        "{required} of {n} peers must be connected ({ratio} %). "
         "All peers in the pool count, including those without bricks."
     )
-    return rule.format(need=status.needed, n=status.peers, ratio=status.ratio or "51")
+    return rule.format(required=status.needed, n=status.peers, ratio=status.ratio or "51")
 
 
 def server_label(status: ServerQuorum) -> str:
@@ -112,8 +112,8 @@ def server_margin_text(status: ServerQuorum) -> str:
     if not status.spare_peers:
         text = _("Connected peers: {n}. If one more fails, the volume stops.")
         return text.format(n=count(status.connected))
-    text = _("Connected peers: {c}, of which {n} can fail without losing quorum.")
-    return text.format(c=count(status.connected), n=count(status.spare_peers))
+    text = _("Connected peers: {connected}, of which {n} can fail without losing quorum.")
+    return text.format(connected=count(status.connected), n=count(status.spare_peers))
 
 
 def loss_title(loss: SimulatedLoss) -> str:

@@ -248,7 +248,7 @@ def _loss_row(loss: SimulatedLoss, status: QuorumStatus, stale: bool) -> Row:
         if entry.parent_node and entry.parent_node == loss.name
     )
     changed = [s for s, current in zip(loss.impact.sets, status.current.sets, strict=True) if s.up != current.up]
-    up = ", ".join(_("set {n}: {up} of {all}").format(n=s.number, up=s.up, all=s.bricks) for s in changed[:3])
+    up = ", ".join(_("set {n}: {up} of {total}").format(n=s.number, up=s.up, total=s.bricks) for s in changed[:3])
     icon = "hard-drive" if loss.parent_node else "server"
     if loss.already_down:
         icon = "unplug"

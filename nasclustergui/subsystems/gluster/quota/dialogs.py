@@ -161,7 +161,7 @@ class QuotaSettingDialog(CompactPlanDialog):
         labels = setting_labels()
         for number, setting in enumerate(SETTINGS):
             value = duration(int(current[setting])) if current[setting].isdigit() else current[setting]
-            choice = QRadioButton(_("{what}: {value}").format(what=labels[setting], value=value))
+            choice = QRadioButton(_("{setting}: {value}").format(setting=labels[setting], value=value))
             self.choices.addButton(choice, number)
         self.value = QLineEdit()
         self.fields = {

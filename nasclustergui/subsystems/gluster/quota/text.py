@@ -114,7 +114,9 @@ def summary_line(quota: VolumeQuota, options: Mapping[str, str]) -> str:
     parts = [
         _("as of {time}, not refreshed automatically").format(time=short_time(quota.read_at)),
         _("default soft limit {percent}").format(percent=values["default-soft-limit"]),
-        _("usage checked every {soft}, or every {hard} above the soft limit").format(soft=soft, hard=hard),
+        _("usage checked every {soft_timeout}, or every {hard_timeout} above the soft limit").format(
+            soft_timeout=soft, hard_timeout=hard
+        ),
     ]
     if any(directory.size is not None and directory.size.rounded for directory in quota.limits):
         parts.append(_("numbers are rounded because a path is not UTF-8"))

@@ -107,7 +107,7 @@ class RestoreSnapshotDialog(CompactPlanDialog):
         lost = _("The volume is stopped during the restore. Everything written to it since the snapshot is lost.")
         items: list[QWidget] = [Label(lost, wrap=True), self.snapshot_first, field]
         if keep_blocker:
-            text = _("The current state cannot be saved: {why}").format(why=keep_blocker)
+            text = _("The current state cannot be saved: {reason}").format(reason=keep_blocker)
             items.append(Label(text, "body", "warn", wrap=True))
         self.set_form(items, lambda: plan(self.name.text().strip() if self.snapshot_first.isChecked() else ""))
 

@@ -416,7 +416,7 @@ def plan_restore(
     title = _("Restore {volume} from snapshot {snapshot}").format(volume=volume.name, snapshot=snapshot.name)
     undo_description = _("The current contents of the volume cannot be recovered.")
     if keep:
-        undo_description = _("Restore snapshot {keep}, which is created first.").format(keep=keep)
+        undo_description = _("Restore snapshot {snapshot_name}, which is created first.").format(snapshot_name=keep)
     cancel_effect = _(
         "If cancelled before the restore step, the volume is started again. After that step, it stays stopped."
     )
@@ -455,7 +455,9 @@ def _restore_consequences(snapshot: Snapshot, volume: Volume, keep: str) -> tupl
     if snapshot.created is not None:
         lost = _("Everything written to {volume} since {time} is lost")
     lost = lost.format(volume=volume.name, time=short_time(snapshot.created))
-    kept = _("Data written before this plan runs remains readable in snapshot {keep}.").format(keep=keep)
+    kept = _("Data written before this plan runs remains readable in snapshot {snapshot_name}.").format(
+        snapshot_name=keep
+    )
     consequences = [
         Consequence(Severity.CRITICAL, lost, kept if keep else _("No snapshot of the current state is taken first."))
     ]
@@ -532,7 +534,7 @@ def _check_limits(volume: str, spec: SnapshotConfigSpec) -> None:
         raise InvalidInput(_("Only the hard limit can be set per volume; the other settings apply to the entire pool."))
     if spec.hard_limit is not None and not 1 <= spec.hard_limit <= MAX_SNAPSHOTS:
         raise InvalidInput(
-            _("The hard limit must be between 1 and {most}.").format(most=MAX_SNAPSHOTS), field="hard_limit"
+            _("The hard limit must be between 1 and {maximum}.").format(maximum=MAX_SNAPSHOTS), field="hard_limit"
         )
     if spec.soft_percent is not None and not 1 <= spec.soft_percent <= 100:
         raise InvalidInput(_("The soft limit must be between 1 and 100 %."), field="soft_percent")

@@ -78,7 +78,7 @@ class SnapshotSchedule:
         """Raise InvalidInput if a value is out of range."""
         if not 1 <= self.keep < MAX_SNAPSHOTS:
             raise InvalidInput(
-                _("The number of snapshots to keep must be between 1 and {most}.").format(most=MAX_SNAPSHOTS - 1),
+                _("The number of snapshots to keep must be between 1 and {maximum}.").format(maximum=MAX_SNAPSHOTS - 1),
                 field="keep",
             )
         if not (0 <= self.minute <= 59 and 0 <= self.hour <= 23 and 0 <= self.weekday <= 6):

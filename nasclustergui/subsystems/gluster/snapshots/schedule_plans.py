@@ -49,7 +49,9 @@ def plan_schedule(
     steps = tuple(
         _install_step(schedule, peer, peer_uuids, is_new=status is None, keeps_fewer=keeps_fewer) for peer in peers
     )
-    title = _("Schedule snapshots of {volume}: {when}").format(volume=volume.name, when=describe_schedule(schedule))
+    title = _("Schedule snapshots of {volume}: {schedule}").format(
+        volume=volume.name, schedule=describe_schedule(schedule)
+    )
     consequences = _consequences(schedule, peers, inventory, state, keeps_fewer=keeps_fewer)
     undo_description = _("Remove the schedule, or restore the previous one.")
     cancel_effect = _("Nodes on which the schedule is already installed keep running it.")

@@ -35,7 +35,7 @@ def run(session: Session, options: Namespace) -> Exit:
         raise InvalidInput(text.format(name=volume.name), hint=_("Start the volume first."))
     split_brains = run_query(session, read_split_brains, volume)
     for brick, reason in split_brains.unreadable_bricks.items():
-        print_note(_("Could not read {brick}: {why}").format(brick=brick, why=reason))
+        print_note(_("Could not read {brick}: {reason}").format(brick=brick, reason=reason))
     if split_brains.total > len(split_brains.entries):
         print_note(_("Details are read only for the first {n} entries.").format(n=len(split_brains.entries)))
     if options.what == "list":

@@ -108,7 +108,7 @@ def blames_text(copy: BrickCopy) -> str:
     """Describe which bricks a copy blames, e.g. "node2: data 2, metadata 1"."""
     parts = [f"{brick.partition(':')[0]}: {changelog_text(pending)}" for brick, pending in copy.blames.items()]
     if copy.dirty:
-        parts.append(_("unfinished: {what}").format(what=changelog_text(copy.dirty)))
+        parts.append(_("unfinished: {operations}").format(operations=changelog_text(copy.dirty)))
     return "; ".join(parts) or _("none")
 
 

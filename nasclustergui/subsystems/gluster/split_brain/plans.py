@@ -221,11 +221,11 @@ def _overwrite_consequence(overwritten: Sequence[tuple[Resolution, BrickCopy]], 
 def _metadata_changes(decisions: Sequence[Resolution]) -> str:
     """List the owners and permissions that will be overwritten, so that they can be restored."""
     lines = [
-        _("{path}: {lost} on {node} becomes {won}").format(
+        _("{path}: {old} on {node} becomes {new}").format(
             path=d.entry.display_path,
             node=copy.node or copy.brick,
-            lost=format_permissions(copy),
-            won=format_permissions(d.winner),
+            old=format_permissions(copy),
+            new=format_permissions(d.winner),
         )
         for d in decisions
         for copy in d.losers

@@ -194,7 +194,7 @@ def _check_directories(
     must_be_empty = any("dirs_empty" in step.check.split() for step in plan.steps)
     for node, brick_paths in paths_by_node.items():
         if isinstance(brick_paths, NasError):
-            print_note(_("Could not inspect the directories on {node}: {why}").format(node=node, why=brick_paths))
+            print_note(_("Could not inspect the directories on {node}: {reason}").format(node=node, reason=brick_paths))
             continue
         for brick_path in brick_paths:
             if set_aside_occupied and brick_path.occupied:

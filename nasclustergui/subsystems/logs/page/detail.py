@@ -77,5 +77,7 @@ class EntryDetail(QWidget):
     def _on_failed(self, entry: LogEntry, error: Exception) -> None:
         if self.entry is entry:
             self._show(
-                entry, self._basic_fields(entry), _("The remaining fields could not be read. {why}").format(why=error)
+                entry,
+                self._basic_fields(entry),
+                _("The remaining fields could not be read. {reason}").format(reason=error),
             )

@@ -226,7 +226,7 @@ class LogFilterBar(QWidget):
         try:
             match = text_filter("" if self.loki_node else self.search_field.text().strip(), self.regex.isChecked())
         except re.error as error:
-            self._show_error(_("Invalid regular expression: {why}.").format(why=error.msg))
+            self._show_error(_("Invalid regular expression: {reason}.").format(reason=error.msg))
             set_invalid(self.search_field, invalid=True)
             return None
         set_invalid(self.search_field, invalid=False)

@@ -265,7 +265,7 @@ class LogsPage(ServicePage):
         if n == total:
             self.count.set_text(ngettext("{n} entry", "{n} entries", n).format(n=count(n)))
         else:
-            self.count.set_text(_("{n} of {all} entries").format(n=count(n), all=count(total)))
+            self.count.set_text(_("{n} of {total} entries").format(n=count(n), total=count(total)))
         has_older = timeline.has_older()
         self.older_button.set_enabled(has_older and not timeline.is_full() and not self._rounds_left)
         self.older_label.set_text(

@@ -54,7 +54,9 @@ def build_status_line(
     if dropped:
         parts.append(ngettext("{n} line skipped", "{n} lines skipped", dropped).format(n=count(dropped)))
     available = len(statuses) - len(lost) - len(reading)
-    nodes = ngettext("{good} of {n} node", "{good} of {n} nodes", len(statuses)).format(good=available, n=len(statuses))
+    nodes = ngettext("{online} of {n} node", "{online} of {n} nodes", len(statuses)).format(
+        online=available, n=len(statuses)
+    )
     if loki_node:
         nodes = _("Loki on {node}").format(node=loki_node)
     state = "warn" if lost else "ok"

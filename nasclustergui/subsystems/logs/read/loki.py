@@ -231,7 +231,7 @@ def _explain_error(error: CommandFailed) -> NasError:
         text = _("Loki requires at least one label with a value.")
         hint = _("To select all lines that have a label, use {example}.").format(example='{host=~".+"}')
     elif message.startswith("parse error"):
-        text = _("Invalid LogQL: {why}").format(why=message)
+        text = _("Invalid LogQL: {reason}").format(reason=message)
     elif limit := re.search(r"range exceeds the limit .*limit: (\w+)", message):
         text = _("Loki limits the time range of a query to {time}.").format(time=limit[1])
         hint = _("Choose a shorter time range.")

@@ -141,9 +141,9 @@ def plan_silence(state: MonitoringState, silence: Silence, cluster: str, problem
         raise InvalidInput(_("A silence must end in the future and after its start."), field="until")
     if not silence.reason.strip():
         raise InvalidInput(_("Enter a reason. Other administrators will want to know."), field="reason")
-    title = _("Silence {what} until {time}")
+    title = _("Silence {alerts} until {time}")
     scope = _("“{prompt}”").format(prompt=problem_title) if problem_title else silence_scope(silence)
-    title = title.format(what=scope, time=short_time(silence.ends_at, plan_time()))
+    title = title.format(alerts=scope, time=short_time(silence.ends_at, plan_time()))
     consequence = Consequence(
         INFO, _("Silenced alerts stay listed, but are not counted and send no notifications"), silence.reason
     )
@@ -339,7 +339,7 @@ def plan_receivers(state: MonitoringState, receivers: Receivers, password: Secre
     removed = {*map(webhooks.file_name, before.webhooks)} - {*map(webhooks.file_name, receivers.webhooks), ""}
     steps += [step for node_state in node_states for step in delete_urls_steps(node_state.node, removed)]
     receiver_names = ", ".join((*receivers.email_addresses, *receivers.webhooks)) or _("nobody")
-    consequence = Consequence(INFO, _("Alertmanager notifies {people}").format(people=receiver_names))
+    consequence = Consequence(INFO, _("Alertmanager notifies {receivers}").format(receivers=receiver_names))
     plan = _build_alert_plan(
         title, cluster, steps=tuple(steps), consequence=consequence, state=state, warnings=warnings
     )

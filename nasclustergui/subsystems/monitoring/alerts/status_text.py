@@ -44,11 +44,13 @@ def condition_text(rule: AlertRule) -> str:
     if metric is None and rule.note:
         return rule.note
     if rule.for_seconds:
-        template = _("{what} above {limit} for {time}") if rule.fires_above else _("{what} below {limit} for {time}")
+        template = (
+            _("{metric} above {limit} for {time}") if rule.fires_above else _("{metric} below {limit} for {time}")
+        )
     else:
-        template = _("{what} above {limit}") if rule.fires_above else _("{what} below {limit}")
+        template = _("{metric} above {limit}") if rule.fires_above else _("{metric} below {limit}")
     what = metric.title if metric is not None else rule.name
-    return template.format(what=what, limit=format_value(rule, rule.threshold), time=duration(rule.for_seconds))
+    return template.format(metric=what, limit=format_value(rule, rule.threshold), time=duration(rule.for_seconds))
 
 
 def alert_problems(state: MonitoringState, unreachable: Collection[str]) -> Iterator[Problem]:
@@ -69,8 +71,8 @@ def alert_problems(state: MonitoringState, unreachable: Collection[str]) -> Iter
         names = {"rule": rule.name, "subject": subject, "value": format_value(rule, alert.value)}
         title = _("{rule}: {subject} is at {value}") if subject else _("{rule}: the value is {value}")
         if metric := node_metrics().get(rule.metric):
-            title = _("{subject}: {what} is at {value}")
-            names["what"] = metric.title
+            title = _("{subject}: {metric} is at {value}")
+            names["metric"] = metric.title
         elif rule == builtin.get(rule.name):
             title = "{rule}: {subject}"  # a built-in rule's note is more informative than its value
         is_node = any(node_state.node == alert.subject for node_state in state.nodes)
@@ -129,6 +131,6 @@ def _periods_text(periods: Sequence[FiringPeriod], days: int) -> str:
     ending = " …" if len(periods) > MAX_LISTED_PERIODS else "."
     times = ngettext("{n} time", "{n} times", len(periods)).format(n=len(periods))
     span = ngettext("the last {n} day", "the last {n} days", days).format(n=days)
-    return _("This rule would have fired {times} in {span}: {which}").format(
-        times=times, span=span, which=listed + ending
+    return _("This rule would have fired {times} in {span}: {occurrences}").format(
+        times=times, span=span, occurrences=listed + ending
     )

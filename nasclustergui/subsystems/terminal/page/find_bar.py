@@ -121,9 +121,9 @@ class FindBar(QWidget):
         elif not n:
             text = _("Not found")
         elif n >= MAX_MATCHES:
-            text = _("{at} of more than {n}").format(at=f"{self.index + 1:,}", n=f"{MAX_MATCHES:,}")
+            text = _("{position} of more than {n}").format(position=f"{self.index + 1:,}", n=f"{MAX_MATCHES:,}")
         else:
-            text = _("{at} of {n}").format(at=f"{self.index + 1:,}", n=f"{n:,}")
+            text = _("{position} of {n}").format(position=f"{self.index + 1:,}", n=f"{n:,}")
         self.count_label.set_text(text)
         for step_button in (self.previous_button, self.next_button):
             step_button.setEnabled(n > 0)

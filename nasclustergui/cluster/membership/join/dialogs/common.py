@@ -422,7 +422,7 @@ class HeartbeatLoginForm(QWidget):
         elif facts.send_ca:
             self.status_label.set_text(_("etcd's CA certificate is copied from this workstation."))
         elif facts.login_error is not None:
-            self.status_label.set_text(_("etcd reports: {said}").format(said=facts.login_error))
+            self.status_label.set_text(_("etcd reports: {message}").format(message=facts.login_error))
         else:
             self.status_label.set_text("")
 

@@ -226,9 +226,9 @@ class HeartbeatDialog(JoinPlanningDialog):
         self.badge.set_state(*heartbeat_status(join_facts))
         version_text = DASH if heartbeat.version is None else str(heartbeat.version)
         if heartbeat.is_outdated and not heartbeat.is_newer:
-            version_text = _("{theirs} ({ours} available)").format(theirs=version_text, ours=version())
+            version_text = _("{installed} ({bundled} available)").format(installed=version_text, bundled=version())
             if heartbeat.version == version():
-                version_text = _("{theirs}, modified manually").format(theirs=heartbeat.version)
+                version_text = _("{installed}, modified manually").format(installed=heartbeat.version)
         registration = join_facts.registration
         facts = (
             Fact(_("Version"), version_text),

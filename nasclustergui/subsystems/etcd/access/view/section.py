@@ -376,10 +376,10 @@ def login_text(access: AccessState) -> str:
     if access.admin_user:
         text = _(
             "Signed in as {admin} for administration, until you sign out or leave the cluster. "
-            "Keys are accessed as {own} ({way})."
+            "Keys are accessed as {user} ({method})."
         )
-        return text.format(admin=access.admin_user, own=own, way=method)
-    return _("The application logs in as {own} ({way}).").format(own=own, way=method)
+        return text.format(admin=access.admin_user, user=own, method=method)
+    return _("The application logs in as {user} ({method}).").format(user=own, method=method)
 
 
 def denied_text(access: AccessState) -> str:

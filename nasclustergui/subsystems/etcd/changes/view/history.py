@@ -138,7 +138,7 @@ class KeyHistoryView(EtcdSection):
             self.diff.clear()
             return
         state = widgets.change_kind_label(widgets.change_kind_of(newer))
-        self.diff.title.set_text(_("{what} at revision {n}").format(what=state, n=newer.revision))
+        self.diff.title.set_text(_("{change} at revision {n}").format(change=state, n=newer.revision))
         before = _("Revision {n}").format(n=older.revision) if older else _("Before")
         headings = (before, _("Revision {n}").format(n=newer.revision))
         absent_text = _("The key did not exist.")

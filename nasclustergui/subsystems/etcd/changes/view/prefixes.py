@@ -347,7 +347,7 @@ class ImportPreviewView(EtcdSection):
         n = len(preview.invalid_values)
         key, reason = preview.invalid_values[0]
         title = ngettext("{n} value is invalid for its key", "{n} values are invalid for their keys", n)
-        text = _("{key}: {why} Correct the file, then refresh.").format(key=printable(key), why=reason)
+        text = _("{key}: {reason} Correct the file, then refresh.").format(key=printable(key), reason=reason)
         self.banner.set_message(DisplayState.CRITICAL, title.format(n=count(n)), text)
 
     def _show_detail(self) -> None:

@@ -161,9 +161,9 @@ def feed_status_texts(status: FeedStatus) -> tuple[str, str, str]:
         return DisplayState.BUSY, _("Connecting"), _("Waiting for etcd.")
     if status.kind is WatchKind.LOST:
         if status.first_connected_at is None:
-            return DisplayState.WARNING, _("No connection"), _("{why}. Retrying.").format(why=error)
-        text = _("{time}: {why}. The feed will resume at revision {n} without a gap.")
-        return DisplayState.WARNING, _("Connection lost"), text.format(time=since, why=error, n=status.next_revision)
+            return DisplayState.WARNING, _("No connection"), _("{reason}. Retrying.").format(reason=error)
+        text = _("{time}: {reason}. The feed will resume at revision {n} without a gap.")
+        return DisplayState.WARNING, _("Connection lost"), text.format(time=since, reason=error, n=status.next_revision)
     text = _("Watching since {time} at {endpoint}")
     parts = [text.format(time=short_time(status.first_connected_at), endpoint=without_scheme(status.endpoint))]
     if status.reconnections:

@@ -326,8 +326,8 @@ def _always(_item: object) -> bool:
 def _ttl_cell(entry: LeaseInfo | model.Contender | model.NodeHeartbeat) -> Cell:
     if entry.remaining_ttl is None or entry.granted_ttl is None:
         return _dash_cell(CellKind.NUMBER)
-    text = _("{left} of {granted}").format(
-        left=duration(max(0, entry.remaining_ttl)), granted=duration(entry.granted_ttl)
+    text = _("{remaining} of {granted}").format(
+        remaining=duration(max(0, entry.remaining_ttl)), granted=duration(entry.granted_ttl)
     )
     return Cell(text, CellKind.NUMBER)
 

@@ -101,7 +101,7 @@ class KeySearchView(EtcdSection):
             self.cancel_query()
             self._show_progress()
             self._end()
-            self.status_label.set_text(_("Stopped: {what}").format(what=self.status_label.text()))
+            self.status_label.set_text(_("Stopped: {reason}").format(reason=self.status_label.text()))
 
     def _end(self) -> None:
         self._progress_timer.stop()
@@ -150,11 +150,11 @@ def _progress_text(progress: SearchProgress) -> str:
     if progress.limit == "hits":
         return _("Showing the first {n} keys; refine the search").format(n=count(MAX_SEARCH_HITS))
     if progress.limit == "bytes":
-        text = _("{hits}; stopped after {size} of values, {looked} of {total} keys")
+        text = _("{hits}; stopped after {size} of values, {searched} of {total} keys")
         return text.format(
-            hits=hits, size=size(MAX_SEARCH_BYTES), looked=count(progress.scanned), total=count(progress.total)
+            hits=hits, size=size(MAX_SEARCH_BYTES), searched=count(progress.scanned), total=count(progress.total)
         )
     if progress.done:
         return hits
-    text = _("{hits}, {looked} of {total} searched")
-    return text.format(hits=hits, looked=count(progress.scanned), total=count(progress.total))
+    text = _("{hits}, {searched} of {total} searched")
+    return text.format(hits=hits, searched=count(progress.scanned), total=count(progress.total))

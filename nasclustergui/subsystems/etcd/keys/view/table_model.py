@@ -142,7 +142,7 @@ def _name_cell(entry: TreeItem, unsaved: bool = False) -> Cell:
 
 def _placeholder_cell(entry: TreeItem) -> Cell:
     if (folder := entry.parent) is not None and folder.error is not None:
-        text = join_sentences(_("Failed to load: {why}").format(why=folder.error), _("Press Enter to retry."))
+        text = join_sentences(_("Failed to load: {reason}").format(reason=folder.error), _("Press Enter to retry."))
         return Cell(text, CellKind.NAME, "octagon-x", state=DisplayState.CRITICAL)
     return Cell(_("Reading…"), CellKind.NAME, "loader", role="text3")
 

@@ -167,10 +167,10 @@ def problem_banner(state: EtcdState, survivor: Member | None) -> ProblemBanner |
 def _no_leader_banner(state: EtcdState, survivor: Member | None) -> ProblemBanner:
     quorum = state.quorum
     title = ngettext(
-        "etcd has no leader: {answering} of {voters} voting members is online, {majority} are required",
-        "etcd has no leader: {answering} of {voters} voting members are online, {majority} are required",
+        "etcd has no leader: {online} of {voters} voting members is online, {majority} are required",
+        "etcd has no leader: {online} of {voters} voting members are online, {majority} are required",
         quorum.online_voters,
-    ).format(answering=quorum.online_voters, voters=quorum.voters, majority=quorum.majority)
+    ).format(online=quorum.online_voters, voters=quorum.voters, majority=quorum.majority)
     offline = ", ".join(m.label for m in state.members if not m.healthy and not m.learner)
     if quorum.has_quorum:
         text = _("Enough members are running, but they cannot reach each other. Check port 2380 between the managers.")

@@ -176,8 +176,8 @@ class BitrotSection(StorageSection):
         frequency = frequency_labels().get(scrub.frequency, scrub.frequency)
         throttle = throttle_labels().get(scrub.throttle, scrub.throttle).partition(":")[0]
         facts = [
-            _("Scrubs {often}").format(often=frequency.lower()),
-            _("throttle: {hard}").format(hard=throttle.lower()),
+            _("Scrubs {frequency}").format(frequency=frequency.lower()),
+            _("throttle: {throttle}").format(throttle=throttle.lower()),
         ]
         facts.append(_("files are signed {n} s after a write").format(n=current_settings(volume)["signing-time"]))
         if scrub.running:

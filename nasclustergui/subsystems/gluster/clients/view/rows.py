@@ -77,7 +77,7 @@ def _host_row(host: str, host_clients: list[VolumeClient], listing: ClientList) 
 def _client_row(client: VolumeClient, number: int, listing: ClientList) -> Row:
     missing = missing_bricks(client, listing)
     real = client.kind is not ClientKind.DAEMON
-    bricks = _("{n} of {all}").format(n=len(client.bricks), all=len(listing.bricks))
+    bricks = _("{n} of {total}").format(n=len(client.bricks), total=len(listing.bricks))
     tip = _("Not connected to {bricks}").format(bricks=", ".join(missing)) if missing else ", ".join(client.bricks)
     pid = _("PID {pid}").format(pid=client.pid) if client.pid is not None else ""
     cells = (
@@ -103,4 +103,4 @@ def warnings(listing: ClientList) -> Iterator[str]:
             bricks=", ".join(listing.unreported_bricks)
         )
     for node, error in listing.node_errors.items():
-        yield _("Could not inspect the processes on {node}: {why}").format(node=node, why=error)
+        yield _("Could not inspect the processes on {node}: {reason}").format(node=node, reason=error)

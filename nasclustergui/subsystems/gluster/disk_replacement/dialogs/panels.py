@@ -192,8 +192,8 @@ def destination_warnings(
     need = required_bytes(volume, brick)
     if need is not None and storage is not None and storage.free is not None and storage.free < need:
         risky = True
-        text = _("The disk has {free} free, but {need} may be needed")
-        notes.append(LayoutNote("warn", text.format(free=size(storage.free), need=size(need))))
+        text = _("The disk has {free} free, but {required} may be needed")
+        notes.append(LayoutNote("warn", text.format(free=size(storage.free), required=size(need))))
     needs_rename = storage is not None and storage.occupied
     if storage is not None and needs_rename:
         notes.append(LayoutNote("warn", _("{path} is not empty").format(path=storage.path)))
@@ -304,6 +304,6 @@ def _mount_text(storage: BrickStorage) -> str:
     mount = storage.mount
     if mount is None:
         return DASH
-    text = _("{device} at {point}, {filesystem}")
-    text = text.format(device=mount.device, point=mount.point, filesystem=mount.filesystem)
+    text = _("{device} at {mount_point}, {filesystem}")
+    text = text.format(device=mount.device, mount_point=mount.point, filesystem=mount.filesystem)
     return _("{text}, read-only").format(text=text) if storage.read_only else text

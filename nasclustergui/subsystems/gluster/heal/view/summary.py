@@ -95,7 +95,7 @@ class BacklogChart(StripChart):
         names = _legend_names(group)
         bricks = _bricks_to_chart(group, history, self._max_legend_entries(title, names))
         if len(bricks) < len(group):
-            title = _("{title} ({n} of {all})").format(title=title, n=len(bricks), all=len(group))
+            title = _("{title} ({n} of {total})").format(title=title, n=len(bricks), total=len(group))
         shown = (volume.uuid, title, *(brick.name for brick in bricks))
         if shown != self._shown:
             self._shown = shown

@@ -289,8 +289,8 @@ def _unreported_bricks_text(listed: HealEntryList) -> str:
     if not unreported:
         return ""
     reason = listed.brick_errors.get(unreported[0], "")
-    text = _("No information from {bricks} ({why})") if reason else _("No information from {bricks}")
-    return text.format(bricks=", ".join(unreported), why=reason)
+    text = _("No information from {bricks} ({reason})") if reason else _("No information from {bricks}")
+    return text.format(bricks=", ".join(unreported), reason=reason)
 
 
 def crawls_view(context: StorageContext) -> OnDemandList[Crawls]:

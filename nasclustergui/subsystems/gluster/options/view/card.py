@@ -154,7 +154,7 @@ class OptionCard(Panel):
             return None
         reason = value_warning(infer_value_type(option), self.text())
         if reason:
-            return Severity.WARN, _("Gluster may reject this value. {why}").format(why=reason)
+            return Severity.WARN, _("Gluster may reject this value. {reason}").format(reason=reason)
         warnings = option_warnings(
             OptionChange(name=option.name, old=option.value, new=self.text(), volume=self._volume, state=self._state)
         )

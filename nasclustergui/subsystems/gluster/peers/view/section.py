@@ -91,8 +91,8 @@ class PeersSection(StorageSection):
 
     def _on_survey(self) -> None:
         error = self.reading.error
-        text = _("Could not query the nodes: {why}") if error else _("Each node queried directly at {time}")
-        self._status_label.set_text(text.format(why=error, time=short_time(self.reading.at)))
+        text = _("Could not query the nodes: {reason}") if error else _("Each node queried directly at {time}")
+        self._status_label.set_text(text.format(reason=error, time=short_time(self.reading.at)))
         self._show()
         diagnosis = self.diagnosis
         if diagnosis.node_errors or diagnosis.rejected or diagnosis.differing_nodes or diagnosis.unseen_peers:
@@ -133,18 +133,18 @@ class PeersSection(StorageSection):
             )
         elif diagnosis.rejected:
             title = ngettext("{nodes} is rejected by the pool", "{nodes} are rejected by the pool", len(affected))
-            text = _("{agree} have the same configuration. Repairing copies it to the rejected peer.")
+            text = _("{nodes} have the same configuration. Repairing copies it to the rejected peer.")
         else:
             title = ngettext(
                 "{nodes} has a different configuration", "{nodes} have a different configuration", len(affected)
             )
-            text = _("{agree} have the same configuration.")
+            text = _("{nodes} have the same configuration.")
         if diagnosis.has_mixed_versions:
             text = _(
                 "The nodes run different versions of GlusterFS: {versions}. Bring them all to the same version first."
             )
         state = "critical" if diagnosis.rejected or not diagnosis.has_majority else "warn"
-        text = text.format(agree=", ".join(diagnosis.agreeing_nodes), versions=format_versions(diagnosis.versions))
+        text = text.format(nodes=", ".join(diagnosis.agreeing_nodes), versions=format_versions(diagnosis.versions))
         self.banner.set_message(state, title.format(nodes=", ".join(affected)), text)
 
     def _show_card(self) -> None:

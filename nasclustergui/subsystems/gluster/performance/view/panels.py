@@ -273,7 +273,7 @@ def _top_row(brick: TopBrick, metric: TopMetric) -> Row:
         value = _("{n} MB/s measured").format(n=decimal(brick.throughput))
     elif brick.open_now is not None:
         value = _("{n} currently open").format(n=count(brick.open_now))
-        when = _("max. {n}, {at}").format(n=count(brick.open_most), at=brick.open_most_at.split(".")[0])
+        when = _("max. {n}, {time}").format(n=count(brick.open_most), time=brick.open_most_at.split(".")[0])
     amount = _("{n} MB/s") if metric.is_throughput else "{n}"
     files = []
     for file in brick.files:

@@ -315,7 +315,9 @@ class SnapshotCard(SelectionCard):
             facts.append(_("keeps the latest {n}").format(n=status.schedule.keep))
         lines = [_node_line(node) for node in status.installed_on]
         lines += [_("{node}: schedule not installed").format(node=node) for node in status.missing_on]
-        lines += [_("{node}: unknown ({why})").format(node=node, why=reason) for node, reason in status.node_errors]
+        lines += [
+            _("{node}: unknown ({reason})").format(node=node, reason=reason) for node, reason in status.node_errors
+        ]
         if not status.is_consistent:
             lines.append(_("The schedule differs between nodes. Save it here to make it consistent."))
         elif status.missing_on:

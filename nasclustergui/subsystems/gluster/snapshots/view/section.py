@@ -126,7 +126,7 @@ class SnapshotsSection(StorageSection):
     def _on_node_info(self) -> None:
         error = self.nodes.error
         self._node_error_label.set_text(
-            _("Could not query the nodes: {why}").format(why=error) if error is not None else ""
+            _("Could not query the nodes: {reason}").format(reason=error) if error is not None else ""
         )
         self._show()
 

@@ -163,7 +163,7 @@ class DifferenceDialog(DialogFrame):
         self.diff_view = OutputView(_("Difference"))
         self.diff_view.set_text("\n".join(printable(line) for line in diff.lines))
         self.diff_view.setVisible(bool(diff.lines))
-        legend = label(_("− {one}   + {two}").format(one=left, two=right), "caption", "text3")
+        legend = label(_("− {first}   + {second}").format(first=left, second=right), "caption", "text3")
         legend.setVisible(bool(diff.lines))
         body = col(self.summary, legend, (self.diff_view, 1), gap=8, margins=(24, 16, 24, 16))
         if not diff.lines:

@@ -110,7 +110,9 @@ def _create_consequences(spec: layout.VolumeSpec) -> tuple[Consequence, ...]:
         consequences.append(Consequence(Severity.WARN, _("“force” is used"), text))
     consequences.append(fault_tolerance_consequence(volume))
     if spec.thin_arbiter:
-        title = _("The thin arbiter {place} must be running before a replica fails").format(place=spec.thin_arbiter)
+        title = _("The thin arbiter {location} must be running before a replica fails").format(
+            location=spec.thin_arbiter
+        )
         text = _("The pool does not start it. Set it up on its host with setup-thin-arbiter.sh from GlusterFS.")
         consequences.append(Consequence(Severity.INFO, title, text))
     if (capacity := volume.available) is not None:
