@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Container
-from typing import NamedTuple
 
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import DASH, count, duration
@@ -19,6 +18,7 @@ from nasclustergui.ui.tables.cell import EMPTY_CELL, Cell, CellKind, Row
 from nasclustergui.ui.tables.drop_tree import DropTree
 from nasclustergui.ui.tables.tree import state_column_width
 from nasclustergui.ui.theme.states import DisplayState
+from nasclustergui.ui.theme.status_badge import StatusBadge
 
 STATUS_COLUMN = 3  # index of the status column
 # load balancers in these states are expanded when they first appear
@@ -26,84 +26,76 @@ _EXPANDED_STATES = ("critical", "warn", "drain", "maint")
 _UNKNOWN = Cell(DASH, CellKind.NUMBER, role="text3")
 
 
-class ServerBadge(NamedTuple):
-    """A status badge: its color state, its text, and a grey remark."""
-
-    state: str
-    text: str
-    remark: str = ""
-
-
 _BADGES = {
-    ServerStatus.UP: ServerBadge("ok", "UP"),
-    ServerStatus.DOWN: ServerBadge("critical", "DOWN"),
-    ServerStatus.DRAIN: ServerBadge("drain", "DRAIN"),
-    ServerStatus.NOLB: ServerBadge("drain", "NOLB"),
-    ServerStatus.MAINT: ServerBadge("maint", "MAINT"),
+    ServerStatus.UP: StatusBadge("ok", "UP"),
+    ServerStatus.DOWN: StatusBadge("critical", "DOWN"),
+    ServerStatus.DRAIN: StatusBadge("drain", "DRAIN"),
+    ServerStatus.NOLB: StatusBadge("drain", "NOLB"),
+    ServerStatus.MAINT: StatusBadge("maint", "MAINT"),
 }
 
 
-def status_badge(status: ServerStatus) -> ServerBadge:
+def status_badge(status: ServerStatus) -> StatusBadge:
     """Return the badge for a server status, using HAProxy's own term where there is one."""
     unknown = _("Not checked") if status is ServerStatus.UNCHECKED else _("Not running")
-    return _BADGES.get(status) or ServerBadge("unknown", unknown)
+    return _BADGES.get(status) or StatusBadge("unknown", unknown)
 
 
-def server_badge(server: BackendServer) -> ServerBadge:
-    state, text, _remark = status_badge(server.status)
+def server_badge(server: BackendServer) -> StatusBadge:
+    state, text, _detail = status_badge(server.status)
     since = duration(round(server.since)) if server.since is not None else ""
     if server.differing_statuses:
-        others = (f"{status_badge(other).text} · {host}" for host, other in server.differing_statuses.items())
-        return ServerBadge("warn" if server.status in SERVING_STATUSES else state, text, ", ".join(others))
+        others = (f"{status_badge(other).label} · {host}" for host, other in server.differing_statuses.items())
+        return StatusBadge("warn" if server.status in SERVING_STATUSES else state, text, ", ".join(others))
     if server.status is ServerStatus.DOWN:
-        return ServerBadge(state, text, ", ".join(filter(None, (describe_check(server.check), since))))
+        return StatusBadge(state, text, ", ".join(filter(None, (describe_check(server.check), since))))
     if server.status is ServerStatus.DRAIN:
         sessions_left = ngettext("{n} session left", "{n} sessions left", server.sessions).format(
             n=count(server.sessions)
         )
-        return ServerBadge(state, text, sessions_left)
+        return StatusBadge(state, text, sessions_left)
     if server.status in SERVING_STATUSES and not server.is_serving:
-        return ServerBadge("drain", text, _("weight 0: no new clients"))
-    return ServerBadge(state, text, since)
+        return StatusBadge("drain", text, _("weight 0: no new clients"))
+    return StatusBadge(state, text, since)
 
 
-def balancer_badge(balancer: Balancer) -> ServerBadge:
+def balancer_badge(balancer: Balancer) -> StatusBadge:
     """Return a badge with the worst status of the servers, and how many of them are serving."""
     n = len(balancer.servers)
     statuses = [server.status for server in balancer.servers]
     if not n:
-        return ServerBadge("warn", _("No servers"))
+        return StatusBadge("warn", _("No servers"))
     if not balancer.is_loaded:
-        return ServerBadge("unknown", _("Not running"))
+        return StatusBadge("unknown", _("Not running"))
     serving = len(balancer.serving_servers)
     text = ngettext("{up} of {n} server", "{up} of {n} servers", n).format(up=serving, n=n)
     if not serving:
-        return ServerBadge("critical", text)
+        return StatusBadge("critical", text)
     if ServerStatus.DOWN in statuses or ServerStatus.NOT_LOADED in statuses:
-        return ServerBadge("warn", text)
+        return StatusBadge("warn", text)
     if draining := n - serving - statuses.count(ServerStatus.MAINT):
-        return ServerBadge(
+        return StatusBadge(
             "drain",
             ngettext("{draining} of {n} is draining", "{draining} of {n} are draining", draining).format(
                 draining=draining, n=n
             ),
         )
     if in_maintenance := statuses.count(ServerStatus.MAINT):
-        return ServerBadge("maint", text, _("{n} in maintenance").format(n=in_maintenance))
-    return ServerBadge("warn" if any(server.differing_statuses for server in balancer.servers) else "ok", text)
+        return StatusBadge("maint", text, _("{n} in maintenance").format(n=in_maintenance))
+    return StatusBadge("warn" if any(server.differing_statuses for server in balancer.servers) else "ok", text)
 
 
 def _cells(
-    name: Cell, item: Balancer | BackendServer, mode: str, badge: ServerBadge, is_loaded: bool, stale: bool
+    name: Cell, item: Balancer | BackendServer, mode: str, badge: StatusBadge, is_loaded: bool, stale: bool
 ) -> tuple[Cell, ...]:
     """Return all cells except the weight."""
-    alarm = item.errors and badge.text == _BADGES[ServerStatus.DOWN].text
+    alarm = item.errors and badge.label == _BADGES[ServerStatus.DOWN].label
     numbers = (
         Cell(count(item.sessions), CellKind.NUMBER, stale=stale),
         Cell(f"{count(item.rate)}/s", CellKind.NUMBER, stale=stale),
         Cell(count(item.errors), CellKind.NUMBER, role="critical" if alarm else "", stale=stale),
     )
-    state = Cell(badge.text, CellKind.STATE, state=DisplayState.STALE if stale else badge.state, sub=badge.remark)
+    state = Cell(badge.label, CellKind.STATE, state=DisplayState.STALE if stale else badge.state, sub=badge.detail)
     return (
         name,
         Cell(item.address, CellKind.MONO, stale=stale),
@@ -129,7 +121,7 @@ def _server_row(key: str, server: BackendServer, stale: bool) -> Row:
     )
     numbers = (server.sessions, server.rate, server.errors, server.weight) if is_loaded else (None,) * 4
     return Row(
-        key=key, cells=(*cells, weight), children=(), sort=(server.name, None, None, badge.text, *numbers), data=server
+        key=key, cells=(*cells, weight), children=(), sort=(server.name, None, None, badge.label, *numbers), data=server
     )
 
 
@@ -145,7 +137,7 @@ def _balancer_row(balancer: Balancer, servers: tuple[Row, ...], stale: bool) -> 
         stale=stale,
     )
     numbers = (balancer.sessions, balancer.rate, balancer.errors) if is_loaded else (None,) * 3
-    sort = (balancer.name, balancer.address, balancer.mode, badge.text, *numbers)
+    sort = (balancer.name, balancer.address, balancer.mode, badge.label, *numbers)
     return Row(balancer.name, (*cells, EMPTY_CELL), servers, sort, open=badge.state in _EXPANDED_STATES)
 
 
@@ -187,7 +179,7 @@ def balancer_tree() -> DropTree:
         "MAINT",
         _("Not checked"),
         _("Not running"),
-        balancer_badge(Balancer("", servers=(BackendServer(""),) * 10)).text,
+        balancer_badge(Balancer("", servers=(BackendServer(""),) * 10)).label,
     )
     state = state_column_width(badge_texts, _("status {status}").format(status="503, 2 h 58 min"))
     headers = [(_("Load balancer / server"), -1), (_("Address"), 196), (_("Mode"), 64), (_("Status"), state)]

@@ -59,7 +59,7 @@ class BalancersSection(Section):
         self.nodes = DragStrip(NODE_MIME_TYPE, names, description)
         self.filter = SearchField(_("Filter load balancers"), 220)
         states = (ServerStatus.UP, ServerStatus.DOWN, ServerStatus.DRAIN, ServerStatus.MAINT)
-        choices = [(_("State: {state}").format(state=badge.text), badge.state) for badge in map(status_badge, states)]
+        choices = [(_("State: {state}").format(state=badge.label), badge.state) for badge in map(status_badge, states)]
         self.status_filter = combo([(_("State: all"), ""), *choices], _("Show servers in this state"))
         self._make_buttons()
         tools = row(self.filter, self.status_filter, (self.buttons, 1), gap=8, margins=(12, 8, 12, 8))

@@ -12,12 +12,12 @@ from PySide6.QtWidgets import QMenu
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.balancer.dialogs.virtual_ip import VirtualIpDialog
 from nasclustergui.subsystems.balancer.model import VirtualIp, VrrpRouter
-from nasclustergui.subsystems.balancer.page.rows import ServerBadge
 from nasclustergui.subsystems.balancer.page.table import BalancersSection
 from nasclustergui.subsystems.balancer.vrrp_failover import plan_failover_test
 from nasclustergui.subsystems.balancer.vrrp_plans import plan_delete_vip, plan_move_vip
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
+from nasclustergui.ui.theme.status_badge import StatusBadge
 from nasclustergui.ui.widgets.parts import (
     Badge,
     Button,
@@ -34,20 +34,20 @@ from nasclustergui.ui.widgets.parts import (
 from nasclustergui.ui.widgets.wrap_layout import WrapLayout
 
 
-def router_badge(router: VrrpRouter, is_duplicate: bool) -> ServerBadge:
+def router_badge(router: VrrpRouter, is_duplicate: bool) -> StatusBadge:
     """Return the badge of a router. `is_duplicate` means that more than one node holds the virtual IP."""
     is_check_failing = router.priority < router.base
     if router.holds and is_duplicate:
-        return ServerBadge("critical", _("Duplicate master"))
+        return StatusBadge("critical", _("Duplicate master"))
     if router.state == "master":
-        return ServerBadge(
+        return StatusBadge(
             "warn" if is_check_failing else "ok", _("Master (check failing)") if is_check_failing else _("Master")
         )
     if router.state == "backup":
-        return ServerBadge(
+        return StatusBadge(
             "warn" if is_check_failing else "stopped", _("Backup (check failing)") if is_check_failing else _("Backup")
         )
-    return ServerBadge("critical", _("Fault")) if router.state == "fault" else ServerBadge("warn", _("Not running"))
+    return StatusBadge("critical", _("Fault")) if router.state == "fault" else StatusBadge("warn", _("Not running"))
 
 
 class VirtualIpCard(Panel):
@@ -97,7 +97,7 @@ class VirtualIpCard(Panel):
             status = router_badge(router, is_duplicate)
             badge = Badge(
                 DisplayState.STALE if disabled_reason else status.state,
-                status.text,
+                status.label,
                 bool(disabled_reason) or status.state != "ok",
             )
             head = row(ElidedLabel(router.node, "medium"), badge, None, gap=6)

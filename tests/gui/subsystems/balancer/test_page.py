@@ -79,8 +79,8 @@ def test_badge_shows_worst_status_and_serving_count() -> None:
     servers = (scenes.server(1, 80), scenes.server(2, 80, ServerStatus.DOWN, check="L4CON"))
     assert balancer_badge(Balancer("b", servers=servers)) == ("warn", "1 of 2 servers", "")
     assert balancer_badge(Balancer("b", servers=servers[1:])).state == "critical"
-    assert balancer_badge(Balancer("b")).text == "No servers"
-    assert server_badge(servers[1]).remark == f"connection refused, 2{NBSP}h 27{NBSP}min"
+    assert balancer_badge(Balancer("b")).label == "No servers"
+    assert server_badge(servers[1]).detail == f"connection refused, 2{NBSP}h 27{NBSP}min"
     split = replace(servers[0], differing_statuses={"node2": ServerStatus.DOWN})
     assert server_badge(split) == ("warn", "UP", "DOWN · node2")
 
