@@ -181,8 +181,7 @@ def _permission_denied_texts(context: CallContext) -> tuple[str, str]:
     if context.subject:
         return _("This etcd user does not have permission to read {key}.").format(key=context.subject), hint
     hint = _(
-        "This requires the etcd user root. Sign in as root under etcd, Access, or use --as "
-        "root on the command line."
+        "This requires the etcd user root. Sign in as root under etcd, Access, or use --as root on the command line."
     )
     if context.user:
         return _("The etcd user {user} does not have permission for this operation.").format(user=context.user), hint

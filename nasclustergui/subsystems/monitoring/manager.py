@@ -23,6 +23,7 @@ from nasclustergui.remote.node import run_query
 from nasclustergui.session import shared_settings
 from nasclustergui.subsystem import Cluster, Manager
 from nasclustergui.subsystems.monitoring import parse as api
+from nasclustergui.subsystems.monitoring import query_results
 from nasclustergui.subsystems.monitoring.alerts import webhooks
 from nasclustergui.subsystems.monitoring.alerts.config_files import digests_of_file
 from nasclustergui.subsystems.monitoring.alerts.notifications import NotificationWatch
@@ -371,6 +372,25 @@ class MonitoringManager(Manager[MonitoringState]):
             node=self._query_server(job), query=query, since=since, until=until, step=max(step, 1.0), job=job
         )
 
+    def run_query(self, query: str, seconds: float, job: Job) -> query_results.PromqlResult:
+        """Run a user's query over the last `seconds` and record its result. During playback, return the recorded one.
+
+        Raises the same errors as `query_instant`.
+        """
+        if self._cluster.playback is not None:
+            return query_results.replay_result(self._cluster.playback, query)
+        now = wall_time()
+        series = self.query_range(query, now - seconds, now, query_results.POINTS, job)
+        result = query_results.PromqlResult(now, seconds, len(series), series[: query_results.MAX_SERIES])
+        if self._cluster.recorder is not None:
+            query_results.record_result(self._cluster.recorder, query, result)
+        return result
+
+    def recorded_queries(self) -> tuple[str, ...]:
+        """During playback, return the queries that had been run by then, the most recent first."""
+        playback = self._cluster.playback
+        return () if playback is None else query_results.recorded_queries(playback)
+
     def _query_range_on(
         self, node: str, query: str, since: float, until: float, step: float, job: Job
     ) -> tuple[QuerySeries, ...]:
@@ -378,7 +398,9 @@ class MonitoringManager(Manager[MonitoringState]):
         return self._get(node, "/api/v1/query_range", job, api.parse_series, timeout=QUERY_TIMEOUT, query=params)
 
     def metric_names(self, job: Job) -> tuple[str, ...]:
-        """Return all metric names, for autocompletion."""
+        """Return all metric names, for autocompletion. A recording has none."""
+        if self._cluster.playback is not None:
+            return ()
         return self._get(self._query_server(job), "/api/v1/label/__name__/values", job, tuple)
 
 

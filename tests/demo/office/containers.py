@@ -54,6 +54,7 @@ def deploy(lab: Lab, session: Session) -> None:
     stack = read_compose(INTRANET.encode(), "intranet", {}, lambda _name: b"not-in-the-recording")
     plan = plan_deploy(session.of(DOCKER).read(Job("read", quiet=True)), stack, session.profile.name)
     session.executor.run(plan, Job("run"), confirmed=plan.confirm)
-    docker(lab, "service", "create", "--detach", f"--name={THUMBNAILS}", "--replicas=3", "thumbnails:3.0")
+    limits = ("--limit-cpu=0.05", "--limit-memory=64M")
+    docker(lab, "service", "create", "--detach", f"--name={THUMBNAILS}", "--replicas=2", *limits, "thumbnails:3.0")
     docker(lab, "service", "create", "--detach", "--name=indexer", "--env=FOLDERS=/mnt/archive", "indexer:1.8.0")
     docker(lab, "run", "--detach", "--name=label-printer", "--restart=always", "--publish=9100:80", "labels:1.4", n=4)

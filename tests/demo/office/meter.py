@@ -12,6 +12,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from nasclustergui.recording.file import RecordingFile, StreamEntry
+from tests.demo.office.hardware import rename_system_disk
 from tests.lab import cgroups
 from tests.lab.cluster import Lab
 from tests.lab.paths import node_name
@@ -100,6 +101,7 @@ class MetricsRewriter:
         ]
         _rest, mark, df = entry.data.partition(b"\n@df\n")
         df = re.sub(rb"\bloop\d+\b", lambda found: self._disks.get(found[0].decode(), "sdx").encode(), df)
+        df = rename_system_disk(df.decode()).encode()
         return b"\n".join(lines) + mark + re.sub(rb"\n[^\n]*/\.lab(?=\n|$)", b"", df)
 
     def _monotonic_cpu_seconds(self, seconds: float) -> float:

@@ -8,6 +8,7 @@ from tests.lab.paths import node_address, node_name
 
 CLUSTER = "Office"
 NODES = 4
+RACKS = ("Rack A", "Rack B", "Rack C", "Rack C")
 KERNEL = "6.1.0-28-amd64"  # Debian 12's
 _NET = "192.168.20"
 

@@ -6,6 +6,7 @@ import os
 import re
 from collections.abc import Iterator
 from contextlib import closing
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -15,12 +16,12 @@ from nasclustergui.recording.file import RecordedAnswer, RecordingFile, StreamEn
 from nasclustergui.recording.recorder import FACTS, METRICS
 from nasclustergui.recording.text_transform import transform_body
 from nasclustergui.remote.procfs import parse_facts
-from tests.demo.office import names
+from tests.demo.office import hardware, names
 from tests.demo.office.meter import METER, MetricsRewriter
 from tests.lab.paths import node_name
 
 FIRST_CHAPTER = "lost_brick"  # the recording starts shortly before this chapter
-LEAD_IN = 120.0  # seconds recorded before that chapter
+LEAD_IN = 300.0  # seconds recorded before that chapter
 OPEN_OFFSET = 45.0  # seconds into that chapter at which playback opens
 
 _LAB = re.compile(r"/var/tmp/nasclustergui-lab/[\w-]+(?:/n\d)?")
@@ -50,8 +51,14 @@ class RewrittenSource:
 
     def answers_between(self, since: float, until: float) -> Iterator[RecordedAnswer]:
         for answer in self._source.answers_between(since, until):
-            own = self._disks.get(answer.source, {})
-            yield answer._replace(body=transform_body(answer.body, lambda text, own=own: self._scrub(text, own)))
+            yield answer._replace(body=transform_body(answer.body, partial(self._rewrite, answer.source)))
+
+    def _rewrite(self, source: str, text: str) -> str:
+        own_disks = self._disks.get(source, {})
+        text = hardware.rename_system_disk(self._scrub(text, own_disks))
+        if source not in self._disks:
+            return text
+        return hardware.with_hardware(text, int(source.removeprefix("node")), sorted(own_disks.values()))
 
     def _scrub(self, text: str, own: dict[str, str]) -> str:
         """Remove the details of the host machine and of other labs on it."""

@@ -6,10 +6,13 @@ import time
 import traceback
 from collections.abc import Callable
 
+from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.docker.subsystem import DOCKER
 from nasclustergui.subsystems.gluster.model import TaskState, Volume
 from nasclustergui.subsystems.gluster.page.actions import VolumeAction
+from nasclustergui.subsystems.scaling.subsystem import SCALING
 from tests.demo.office.containers import THUMBNAILS, WIKI, docker
+from tests.demo.office.monitoring import plan_scaling_policy, run_queries
 from tests.demo.office.setup import ARCHIVE, PROJECTS, gluster, put, write
 from tests.demo.office.visits import visit_dialogs, visit_pages
 from tests.demo.office.workload import run_workload
@@ -37,6 +40,7 @@ class DemoScenario:
         with run_workload(self.lab):
             for chapter in (
                 self.morning,
+                self.busy_thumbnails,
                 self.lost_brick,
                 self.settings,
                 self.new_wiki,
@@ -56,6 +60,7 @@ class DemoScenario:
         print(f"{time.strftime('%X')} {name}", flush=True)
         try:
             chapter()
+            run_queries(self.app.session)
         except Exception:
             traceback.print_exc()
             self.failed.append(name)
@@ -64,13 +69,17 @@ class DemoScenario:
         self.app.page("overview")
         pause(int(seconds * 1000))
 
-    def _lose_container(self, service: str) -> None:
-        """Kill one of the service's containers, which the swarm then replaces."""
+    def _containers(self, service: str) -> list[tuple[int, str]]:
+        """Return the node number and the ID of each running container of the service."""
         state = self.app.controller.state.of(DOCKER)
         assert state is not None
-        task = state.services_by_name[service].running[0]
-        node = next(n for n in self.lab.spec.numbers if node_name(n) == state.members_by_id[task.member].node)
-        docker(self.lab, "kill", task.container, n=node)
+        numbers = {node_name(n): n for n in self.lab.spec.numbers}
+        tasks = state.services_by_name[service].running
+        return [(numbers[state.members_by_id[task.member].node], task.container) for task in tasks]
+
+    def _run_plan(self, plan: Plan) -> None:
+        self.app.workspace.propose(plan)
+        self.app.finish(self.app.agree(self.app.plan()))
 
     # ---- Chapters
 
@@ -78,8 +87,17 @@ class DemoScenario:
         visit_pages(self.app)
         visit_dialogs(self.app)
         self.app.page("docker")
-        self._lose_container(THUMBNAILS)
-        self.idle(30)
+        node, container = self._containers(THUMBNAILS)[0]
+        docker(self.lab, "kill", container, n=node)
+        self.idle(20)
+
+    def busy_thumbnails(self) -> None:
+        """Add a scaling policy, and keep the service busy until it is scaled up."""
+        self._run_plan(plan_scaling_policy(self.app.session))
+        for node, container in self._containers(THUMBNAILS):
+            docker(self.lab, "exec", "--detach", container, "timeout", "70", "sha256sum", "/dev/zero", n=node)
+        self.app.wait(lambda: self.app.controller.state.of(SCALING).decisions, "a scaling decision", 120)
+        self.idle(60)
 
     def lost_brick(self) -> None:
         """Kill a brick during writes, then restart it and let it heal."""

@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 from contextlib import closing
+from dataclasses import replace
 from pathlib import Path
 
 from nasclustergui.local import profiles
+from nasclustergui.local.profile_toml import format_profile
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.balancer.plans import plan_confirm, plan_create
 from nasclustergui.subsystems.balancer.specs import BalancerSpec, ServerSpec, VirtualIpSpec
 from nasclustergui.subsystems.balancer.vrrp_plans import plan_set_vip
-from tests.demo.office import containers
+from tests.demo.office import containers, monitoring, names
 from tests.lab.balancer_helpers import run_plan
 from tests.lab.cluster import Lab
 from tests.lab.paths import node_address, node_name
@@ -55,6 +57,7 @@ def put(lab: Lab, key: str, value: str) -> None:
 
 
 def set_up_cluster(lab: Lab, profile: Path) -> None:
+    _assign_racks(profile)
     _create_volumes(lab)
     _create_files(lab)
     for key, value in SETTINGS.items():
@@ -67,6 +70,14 @@ def set_up_cluster(lab: Lab, profile: Path) -> None:
         run_plan(session, plan_confirm)
         run_plan(session, plan_set_vip, VirtualIpSpec("office", f"{ADDRESS}/24", 51, (node_name(1), node_name(2))))
         containers.deploy(lab, session)
+        monitoring.set_up_monitoring(lab, session)
+        monitoring.set_up_scaling(session)
+
+
+def _assign_racks(path: Path) -> None:
+    profile = profiles.load_profile(path)
+    nodes = tuple(replace(node, rack=rack) for node, rack in zip(profile.nodes, names.RACKS, strict=True))
+    path.write_text(format_profile(replace(profile, nodes=nodes)))
 
 
 def _create_volumes(lab: Lab) -> None:

@@ -16,9 +16,7 @@ class MessageExplanation(NamedTuple):
 
 def explain_message_id(message_id: str) -> MessageExplanation | None:
     """Return the explanation of a message ID, or None if there is none."""
-    check_brick = _(
-        "Check on the GlusterFS page whether the brick is online. Its own log shows why it exited."
-    )
+    check_brick = _("Check on the GlusterFS page whether the brick is online. Its own log shows why it exited.")
     restore_quorum = _("Bring the missing nodes back online, or repair the network between the nodes.")
     check_peers = _("Check the peers on the GlusterFS page. A rejected peer can be repaired there.")
     add_space = _("Delete files, or add bricks and rebalance.")

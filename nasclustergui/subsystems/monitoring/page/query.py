@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Mapping, Sequence
-from typing import NamedTuple
+from collections.abc import Sequence
 
 from PySide6.QtCore import QStringListModel, Qt
 from PySide6.QtGui import QKeyEvent
 from PySide6.QtWidgets import QCompleter, QLineEdit
 
-from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.job import Job
@@ -20,6 +18,7 @@ from nasclustergui.subsystems.monitoring.history import to_grid
 from nasclustergui.subsystems.monitoring.manager import MonitoringManager
 from nasclustergui.subsystems.monitoring.model import PROMETHEUS_SERVER, MonitoringState
 from nasclustergui.subsystems.monitoring.parse import QuerySeries
+from nasclustergui.subsystems.monitoring.query_results import POINTS, PromqlResult
 from nasclustergui.ui.charts.axis import Quantity
 from nasclustergui.ui.charts.time_axis import TimeAxis
 from nasclustergui.ui.charts.time_chart import ChartRenderer, TimeChart
@@ -33,8 +32,6 @@ from nasclustergui.ui.widgets.parts import ContentStack, ElidedLabel, Panel, Sep
 from nasclustergui.ui.widgets.scrolling import PlainScrollArea
 
 TIME_RANGES = (900, 3600, 6 * 3600, 86400, 7 * 86400, 30 * 86400)
-POINTS = 500
-MAX_SERIES = 500
 _METRIC_NAME = re.compile(r"[A-Za-z_:][\w:]*$")
 
 
@@ -87,6 +84,10 @@ class QuerySection(Section):
     def __init__(self, reader: BackgroundReader[MonitoringManager], jobs: Jobs) -> None:
         super().__init__(reader)
         self.query_field = QueryField()
+        self.recorded_combo = combo(())
+        self.recorded_combo.setAccessibleName(_("Recorded queries"))
+        self.recorded_combo.hide()
+        self.recorded_combo.activated.connect(lambda _index: self._run_recorded())
         self.range_combo = combo((duration(item), item) for item in TIME_RANGES)
         self.range_combo.setCurrentIndex(1)
         self.range_combo.setAccessibleName(_("Time range"))
@@ -118,13 +119,21 @@ class QuerySection(Section):
         self._has_prometheus: bool | None = None
         self.setLayout(
             col(
-                row((self.query_field, 1), self.range_combo, self.run_button, self.rule_button, gap=8),
+                row(
+                    (self.query_field, 1),
+                    (self.recorded_combo, 1),
+                    self.range_combo,
+                    self.run_button,
+                    self.rule_button,
+                    gap=8,
+                ),
                 (self._stack, 1),
                 gap=12,
             )
         )
         self.setFocusProxy(self.query_field)
         self._metric_names_query = self.add_query(lambda manager, job: manager.metric_names(job), self._on_names)
+        self._recorded_queries = self.add_query(lambda manager, _job: manager.recorded_queries(), self._on_recorded)
         self.show_state(MonitoringState(), None)
 
     def show_state(self, state: MonitoringState | None, _error: NasError | None) -> None:
@@ -149,6 +158,25 @@ class QuerySection(Section):
     def _on_names(self) -> None:
         self.query_field.metric_names.setStringList(self._metric_names_query.value or ())
 
+    def _on_recorded(self) -> None:
+        """During playback, offer the recorded queries instead of the field, and show the result of one of them."""
+        queries = self._recorded_queries.value or ()
+        self.recorded_combo.setVisible(bool(queries))
+        for widget in (self.query_field, self.range_combo, self.run_button):
+            widget.setVisible(not queries)
+        selected = self.recorded_combo.currentText()
+        self.recorded_combo.clear()
+        self.recorded_combo.addItems(queries)
+        self.recorded_combo.setCurrentText(selected)
+        if queries:
+            self._run_recorded()
+        elif selected:  # Playback has moved to a time before the first query.
+            self.run()
+
+    def _run_recorded(self) -> None:
+        self.query_field.setText(self.recorded_combo.currentText())
+        self.run()
+
     def run(self) -> None:
         """Run the query in the field."""
         if not (query := self.query_field.text().strip()):
@@ -157,15 +185,9 @@ class QuerySection(Section):
         self._stack.show_loading()
         self._status_label.set_text(_("Querying Prometheus…"))
         seconds = self.range_combo.currentData()
-        now = wall_time()
-
-        def run_query(manager: MonitoringManager, job: Job) -> PromqlResult:
-            curves = manager.query_range(query, now - seconds, now, POINTS, job)
-            return PromqlResult(
-                now, seconds, len(curves), dict(zip(series_names(curves), curves[:MAX_SERIES], strict=False))
-            )
-
-        self._job = self.reader.read(self, run_query, self._show_result, self._show_error)
+        self._job = self.reader.read(
+            self, lambda manager, job: manager.run_query(query, seconds, job), self._show_result, self._show_error
+        )
 
     def _on_rule(self) -> None:
         self.command.emit(f"monitoring.rule:{self.query_field.text().strip()}")
@@ -177,24 +199,17 @@ class QuerySection(Section):
 
     def _show_result(self, result: PromqlResult) -> None:
         summary = ngettext("{n} series", "{n} series", result.series_count).format(n=count(result.series_count))
-        more = _("Showing the first {n}.").format(n=count(MAX_SERIES)) if result.series_count > MAX_SERIES else ""
+        series = dict(zip(series_names(result.series), result.series, strict=True))
+        is_truncated = result.series_count > len(result.series)
+        more = _("Showing the first {n}.").format(n=count(len(result.series))) if is_truncated else ""
         self._status_label.set_text(join_sentences(summary, more))
-        self.tree.update_rows(build_rows(_columns(), tuple(result.series.items()), lambda entry: entry[0]))
+        self.tree.update_rows(build_rows(_columns(), tuple(series.items()), lambda entry: entry[0]))
         self.time_view.set_newest(result.queried_at)
         self.time_view.show_newest(result.seconds)
         self.rule_button.show()
         step = result.seconds / POINTS
-        self.chart.set_series({name: to_grid(item, step) for name, item in result.series.items()})
+        self.chart.set_series({name: to_grid(item, step) for name, item in series.items()})
         self._stack.show_content()
-
-
-class PromqlResult(NamedTuple):
-    """A query result. `series_count` counts all series; `series` holds only those that are shown."""
-
-    queried_at: float
-    seconds: float
-    series_count: int
-    series: Mapping[str, QuerySeries]
 
 
 def series_names(curves: Sequence[QuerySeries]) -> list[str]:

@@ -22,6 +22,7 @@ from nasclustergui.subsystems.monitoring.model import MonitoringState, ScrapeTar
 from nasclustergui.subsystems.monitoring.page import MonitoringPage
 from nasclustergui.subsystems.monitoring.page.query import series_names
 from nasclustergui.subsystems.monitoring.parse import QuerySeries
+from nasclustergui.subsystems.monitoring.query_results import POINTS, PromqlResult
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.jobs.runner import Jobs
 from tests.support.cluster_scenes import PROFILE
@@ -36,13 +37,20 @@ class FakeQueryManager:
     def metric_names(self, _job: Job) -> tuple[str, ...]:
         return "node_load1", "node_load15", "up"
 
-    def query_range(self, query: str, since: float, until: float, points: int, _job: Job) -> tuple[QuerySeries, ...]:
+    recorded: tuple[str, ...] = ()
+
+    def recorded_queries(self) -> tuple[str, ...]:
+        return self.recorded
+
+    def run_query(self, query: str, seconds: float, _job: Job) -> PromqlResult:
         self.asked = query
         if query == "up{":
             raise ServiceDown("node1: parse error: unexpected end of input")
-        times = np.linspace(since, until, points + 1, dtype=np.float64)[1:]
+        now = time.time()
+        times = np.linspace(now - seconds, now, POINTS + 1, dtype=np.float64)[1:]
         labels = [{"__name__": query, "job": "node", "node": f"node{n}"} for n in (1, 2, 3)]
-        return tuple(QuerySeries(each, times, np.full(points, n, np.float32)) for n, each in enumerate(labels))
+        series = tuple(QuerySeries(each, times, np.full(POINTS, n, np.float32)) for n, each in enumerate(labels))
+        return PromqlResult(now, seconds, len(series), series)
 
 
 @pytest.fixture
@@ -78,6 +86,21 @@ def test_missing_prometheus_leads_to_setup_dialog(page: MonitoringPage, qtbot: Q
     page.set_state(healthy_monitoring())
     assert not page.query.setup_button.isVisible()
     assert page.query.query_field.isEnabled()
+
+
+def test_query_tab_offers_the_queries_of_a_recording(
+    page: MonitoringPage, qtbot: QtBot, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(FakeQueryManager, "recorded", ("node_load1", "up"))
+    page.set_state(healthy_monitoring())
+    page.tabs.setCurrentIndex(page.tabs.count() - 2)
+    qtbot.waitUntil(lambda: page.query.tree.rows.rowCount() == 3)
+    assert page.query.query_field.text() == "node_load1"
+    assert page.query.recorded_combo.isVisible()
+    assert not page.query.run_button.isVisible()
+    page.query.recorded_combo.setCurrentIndex(1)
+    page.query.recorded_combo.activated.emit(1)
+    assert page.query.query_field.text() == "up"
 
 
 def test_old_recording_shows_only_charts(page: MonitoringPage) -> None:

@@ -1,16 +1,18 @@
 """Load balancer data in recordings from an earlier release can still be queried."""
 
 from contextlib import closing
+from pathlib import Path
 
 from nasclustergui.core.job import Job
 from nasclustergui.recording.playback import Playback
 from nasclustergui.session.playback import playback_session
 from nasclustergui.subsystems.balancer.subsystem import BALANCER
-from tests.unit.recording.test_demo_recording import OFFICE
+
+RECORDING = Path(__file__).parents[3] / "recorded" / "release_f3df4f8d" / "office.nasrec"
 
 
-def test_demo_has_configuration_history() -> None:
-    with closing(Playback([OFFICE])) as playback, closing(playback_session(playback)) as session:
+def test_earlier_recording_has_configuration_history() -> None:
+    with closing(Playback([RECORDING])) as playback, closing(playback_session(playback)) as session:
         playback.clock.set(playback.clock.last)
         manager = session.of(BALANCER)
         newest = manager.versions(Job("read"))[0]

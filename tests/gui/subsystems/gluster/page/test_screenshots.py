@@ -63,9 +63,7 @@ def test_storage(page: StoragePage, qtbot: QtBot, output: Path) -> None:
 def test_large_text(page: StoragePage, qtbot: QtBot, output: Path) -> None:
     theme.apply_theme("light", 1.5)
     fill(page)
-    save_screenshot(
-        show_with_header(page, "GlusterFS", qtbot, WINDOW["1280"]), output / "storage-1280-150.png"
-    )
+    save_screenshot(show_with_header(page, "GlusterFS", qtbot, WINDOW["1280"]), output / "storage-1280-150.png")
 
 
 def test_storage_states(page: StoragePage, qtbot: QtBot, output: Path) -> None:

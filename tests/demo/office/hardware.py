@@ -1,0 +1,76 @@
+"""Fictional hardware for the demo's nodes. The lab's nodes are containers, whose disks are files without SMART data."""
+
+from __future__ import annotations
+
+import json
+import re
+from collections.abc import Callable, Iterable
+from typing import Any
+
+DISK_MODEL = "Example NAS Disk"
+SYSTEM_DISK = "sda"
+_HOST_DISK = "/dev/vda"
+_SECTION = re.compile(r"\n@@(\w+)\n(.*?)(?=\n@@)", re.DOTALL)
+
+
+def with_hardware(output: str, node_number: int, disks: Iterable[str]) -> str:
+    """Replace the hardware in the output of the facts script or the SMART script. Other output is returned as is."""
+    if output.startswith("\n@@not-installed\n"):
+        reports = (f"\n@@smart /dev/{disk}\n{_smart_report(node_number, disk)}\n" for disk in (SYSTEM_DISK, *disks))
+        return "".join(reports) + "\n@@end\n"
+    if not output.startswith("\n@@dmi\n"):
+        return output
+    sections: dict[str, Callable[[str], str]] = {
+        "dmi": lambda _text: _dmi(node_number),
+        "virt": lambda _text: "none\n",
+        "hwmon": lambda _text: f"k10temp|Tctl|{41 + 2 * node_number}000|95000\n",
+        "lsblk": lambda text: _block_devices(text, node_number),
+    }
+    return _SECTION.sub(lambda match: f"\n@@{match[1]}\n{sections.get(match[1], str)(match[2])}", output)
+
+
+def rename_system_disk(text: str) -> str:
+    return text.replace(_HOST_DISK, f"/dev/{SYSTEM_DISK}")
+
+
+def _dmi(node_number: int) -> str:
+    values = {
+        "sys_vendor": "Example Systems",
+        "product_name": "Storage Server 4",
+        "product_serial": f"DEMO-{node_number:04}",
+        "board_name": "Example Board",
+        "bios_version": "2.4",
+        "bios_date": "03/12/2025",
+    }
+    return "".join(f"{name}={value}\n" for name, value in values.items())
+
+
+def _serial(node_number: int, disk: str) -> str:
+    return f"DEMO{node_number}{disk[-1].upper()}0042"
+
+
+def _block_devices(lsblk_output: str, node_number: int) -> str:
+    devices = [device for device in json.loads(lsblk_output)["blockdevices"] if device["path"].startswith("/dev/sd")]
+    for device in devices:
+        device.update(model=DISK_MODEL, serial=_serial(node_number, device["path"]), tran="sata", state="running")
+    return json.dumps({"blockdevices": sorted(devices, key=lambda device: device["path"])}) + "\n"
+
+
+def _smart_report(node_number: int, disk: str) -> str:
+    """Return what `smartctl --json` prints for a healthy SATA disk."""
+    position = ord(disk[-1]) - ord("a")
+    counters = {5: "Reallocated_Sector_Ct", 197: "Current_Pending_Sector", 198: "Offline_Uncorrectable"}
+    attributes = [{"id": number, "name": name, "raw": {"value": 0, "string": "0"}} for number, name in counters.items()]
+    report: dict[str, Any] = {
+        "smartctl": {"version": [7, 3], "exit_status": 0},
+        "device": {"name": f"/dev/{disk}", "protocol": "ATA"},
+        "model_name": DISK_MODEL,
+        "serial_number": _serial(node_number, disk),
+        "rotation_rate": 7200,
+        "smart_status": {"passed": True},
+        "power_on_time": {"hours": 14_200 + 310 * node_number + position},
+        "temperature": {"current": 31 + node_number + position},
+        "ata_smart_attributes": {"table": attributes},
+        "ata_smart_error_log": {"summary": {"count": 0}},
+    }
+    return json.dumps(report)

@@ -1,0 +1,82 @@
+"""The demo's Prometheus, alert receivers, PromQL queries and scaling policy."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from nasclustergui.core.job import Job
+from nasclustergui.core.plan import Plan
+from nasclustergui.session.session import Session
+from nasclustergui.subsystems.monitoring.alerts.plans import plan_receivers, plan_save_rule
+from nasclustergui.subsystems.monitoring.model import MonitoringState, Receivers
+from nasclustergui.subsystems.monitoring.plans import plan_setup
+from nasclustergui.subsystems.monitoring.subsystem import MONITORING
+from nasclustergui.subsystems.scaling.model import ScalingPolicy, ScalingState
+from nasclustergui.subsystems.scaling.plans import plan_install_engine, plan_save_policy
+from nasclustergui.subsystems.scaling.subsystem import SCALING
+from tests.demo.office.containers import THUMBNAILS
+from tests.lab.cluster import Lab
+from tests.lab.paths import node_name
+
+CENTRAL_NODE = 3
+WEBHOOK_PORT = 9095
+QUERIES = (
+    "up",
+    "sum by (volume) (gluster_volume_heal_count)",
+    'sum by (node) (rate(node_network_receive_bytes_total{device="eth0"}[1m]))',
+)
+THUMBNAILS_POLICY = ScalingPolicy(THUMBNAILS, seconds=20, minimum=2, maximum=4, cooldown=30, observe=False)
+# All lab nodes report the load of the one machine that runs them, which must not raise alerts in the demo.
+_HOST_WIDE_RULES = ("cpu", "disk-waits")
+_WEBHOOK_SERVER = f"""
+import http.server
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_POST(self):
+        self.rfile.read(int(self.headers["Content-Length"]))
+        self.send_response(200)
+        self.end_headers()
+    def log_message(self, *args):
+        pass
+http.server.HTTPServer(("127.0.0.1", {WEBHOOK_PORT}), Handler).serve_forever()
+"""
+
+
+def set_up_monitoring(lab: Lab, session: Session) -> None:
+    """Set up Prometheus, with a webhook receiver that runs on the central node."""
+    cluster = session.profile.name
+    _run(session, plan_setup(_monitoring_state(session), node_name(CENTRAL_NODE), 15, cluster))
+    lab.exec(CENTRAL_NODE, "systemd-run", "--unit=alert-webhook", "/usr/bin/python3", "-c", _WEBHOOK_SERVER)
+    receivers = Receivers(webhooks=(f"http://127.0.0.1:{WEBHOOK_PORT}",))
+    _run(session, plan_receivers(_monitoring_state(session), receivers, None, cluster))
+    for rule in _monitoring_state(session).rules:
+        if rule.name in _HOST_WIDE_RULES:
+            _run(session, plan_save_rule(_monitoring_state(session), replace(rule, for_seconds=3600), cluster))
+
+
+def set_up_scaling(session: Session) -> None:
+    nodes = [node.name for node in session.profile.nodes]
+    _run(session, plan_install_engine(_scaling_state(session), nodes, session.profile.name))
+
+
+def plan_scaling_policy(session: Session) -> Plan:
+    return plan_save_policy(_scaling_state(session), THUMBNAILS_POLICY, session.profile.name)
+
+
+def run_queries(session: Session) -> None:
+    """Run the example queries, so that their results are recorded."""
+    for query in QUERIES:
+        session.of(MONITORING).run_query(query, 900, Job("query"))
+
+
+def _monitoring_state(session: Session) -> MonitoringState:
+    session.expire()
+    return session.of(MONITORING).read(Job("read", quiet=True))
+
+
+def _scaling_state(session: Session) -> ScalingState:
+    session.expire()
+    return session.of(SCALING).read(Job("read", quiet=True))
+
+
+def _run(session: Session, plan: Plan) -> None:
+    session.executor.run(plan, Job("run"), confirmed=plan.confirm)
