@@ -6,7 +6,7 @@ from collections.abc import Iterable, Sequence
 from typing import TYPE_CHECKING, Any
 
 from PySide6.QtCore import Signal
-from PySide6.QtWidgets import QWidget
+from PySide6.QtWidgets import QVBoxLayout, QWidget
 
 if TYPE_CHECKING:
     from nasclustergui.core.cluster_lock import LockStatus
@@ -14,6 +14,7 @@ if TYPE_CHECKING:
     from nasclustergui.core.errors import NasError
     from nasclustergui.core.events import Event, Problem, Severity
     from nasclustergui.core.series import SeriesStore
+    from nasclustergui.ui.pages.layout import PageLayout
 
 
 class Page(QWidget):
@@ -21,9 +22,11 @@ class Page(QWidget):
 
     Attributes:
         page_id: Such as "overview", "nodes" or "gluster"; also the key of its badge.
+        subtitle: The summary line below the title.
+        page_layout: The common layout, once `set_page_layout` has been called.
 
     Signals:
-        facts_changed: Carries the summary line below the title.
+        facts_changed: Carries the new subtitle.
         badge_changed: Carries the count and state of the sidebar badge; a count of 0 removes it.
         plan_proposed: Carries a Plan, which the window shows and runs if the user confirms.
         command: Carries an action ID for another page or the window, such as "gluster.heal:data" or "page:nodes".
@@ -37,19 +40,27 @@ class Page(QWidget):
     notice = Signal(str, str)
 
     page_id = ""
+    page_layout: PageLayout
 
     def __init__(self, parent: QWidget | None = None) -> None:
         super().__init__(parent)
-        self.facts = ""
+        self.subtitle = ""
+
+    def set_page_layout(self, page_layout: PageLayout) -> None:
+        """Fill the page with the layout that all pages share."""
+        self.page_layout = page_layout
+        column = QVBoxLayout(self)
+        column.setContentsMargins(0, 0, 0, 0)
+        column.addWidget(page_layout)
 
     def header_actions(self) -> list[QWidget]:
         """Return the buttons for the right side of the page header, the primary one last."""
         return []
 
     def set_facts(self, text: str) -> None:
-        if text != self.facts:
-            self.facts = text
-            self.facts_changed.emit(text)
+        if text != self.subtitle:
+            self.subtitle = text
+            self.subtitle_changed.emit(text)
 
     def embed_page(self, page: Page, title: str) -> None:
         """Add a page whose registry entry names this one as its parent, usually as a tab."""
@@ -61,6 +72,8 @@ class Page(QWidget):
 
     def focus_filter(self) -> None:
         """Focus the page's filter field, if it has one (Ctrl+F)."""
+        if hasattr(self, "page_layout"):
+            self.page_layout.visible_tabs().focus_filter()
 
     def run_action(self, action: str) -> bool:
         """Run an action such as "gluster.heal:data". Return False if this page does not handle it."""

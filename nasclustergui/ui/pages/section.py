@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from typing import Any, Generic, NamedTuple, Protocol, TypeVar
+from typing import Any, Generic, Protocol, TypeVar
 
 from PySide6.QtCore import QObject, Qt, Signal, SignalInstance
-from PySide6.QtGui import QGuiApplication, QHideEvent, QShowEvent
+from PySide6.QtGui import QHideEvent, QShowEvent
 from PySide6.QtWidgets import QDialog, QMenu, QSplitter, QStackedWidget, QTabBar, QWidget
 
 from nasclustergui.core.clock import collect_response_times, wall_time
@@ -17,9 +17,12 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.jobs.poller import READ_TIMEOUT_MS
+from nasclustergui.ui.pages.menus import MenuEntry as MenuEntry
+from nasclustergui.ui.pages.menus import MenuItem, build_row_menu
+from nasclustergui.ui.pages.tabs import TabContent
+from nasclustergui.ui.pages.tabs import tab_bar as tab_bar
 from nasclustergui.ui.tables.columns import Column, tree_arguments
 from nasclustergui.ui.tables.tree import Tree
-from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.buttons import Button, button
 from nasclustergui.ui.widgets.content_stack import ContentStack
 
@@ -30,15 +33,6 @@ DATED_AFTER = 60.0  # Seconds; during playback, an older result is labelled with
 ON_DEMAND_INTERVAL_MS = 86_400_000
 
 
-class MenuEntry(NamedTuple):
-    """An item of a row's context menu. `disabled_reason` is empty if the item is enabled."""
-
-    icon: str
-    text: str
-    callback: Callable[[], object]
-    disabled_reason: str = ""
-
-
 class PlanProducingDialog(Protocol):
     """A dialog that produces a plan."""
 
@@ -46,14 +40,12 @@ class PlanProducingDialog(Protocol):
     refused: SignalInstance
 
 
-class Section(QWidget):
+class Section(TabContent):
     """A part of a page about one subject. It loads any data beyond the state in the background, only while visible.
 
     Attributes:
         reader: Runs the background queries.
         dialog: The open dialog, or None.
-        filter_hint: The placeholder of the page's filter, marked with `N_`; empty if there is nothing to filter.
-        tree: The section's table, for the filter and "Copy row". Set by subclasses that have one.
 
     Signals:
         plan_proposed: Carries a Plan.
@@ -65,9 +57,6 @@ class Section(QWidget):
     notice = Signal(str, str)
     command = Signal(str)
 
-    filter_hint = ""
-    tree: Tree
-
     def __init__(self, reader: BackgroundReader[Any], parent: QWidget | None = None) -> None:
         super().__init__(parent)
         self.dialog: Any = None
@@ -75,10 +64,6 @@ class Section(QWidget):
         self._queries: list[PolledQuery[Any]] = []
 
     # ---- Called by the page
-
-    def set_filter(self, text: str) -> None:
-        if hasattr(self, "tree"):
-            self.tree.set_filter(text)
 
     def select(self, key: str) -> None:
         """Select the item with this key, if it exists."""
@@ -181,26 +166,9 @@ class Section(QWidget):
             self.dialog.deleteLater()
             self.dialog = None
 
-    def row_menu(self, entries: Iterable[MenuEntry | Button]) -> QMenu:
-        """Build a row's context menu from entries or buttons, followed by "Copy row"."""
-        context_menu = QMenu(self.tree)
-        context_menu.setToolTipsVisible(True)
-        for item in entries:
-            entry = (
-                item
-                if isinstance(item, MenuEntry)
-                else MenuEntry(item.icon_name, item.text(), item.click, _disabled_reason(item))
-            )
-            action = context_menu.addAction(theme.icon(entry.icon), entry.text, entry.callback)
-            action.setEnabled(not entry.disabled_reason)
-            action.setToolTip(entry.disabled_reason)
-            if isinstance(item, Button) and item.menu() is not None:
-                action.setMenu(item.menu())
-        if not context_menu.isEmpty():
-            context_menu.addSeparator()
-        copy = self.tree.copy_text
-        context_menu.addAction(theme.icon("copy"), _("Copy row"), lambda: QGuiApplication.clipboard().setText(copy()))
-        return context_menu
+    def row_menu(self, entries: Iterable[MenuItem]) -> QMenu:
+        """Build a row's context menu from entries or buttons and "Copy row". Destructive entries come last."""
+        return build_row_menu(self.tree, [entries])
 
     def selected_item(self, kind: type[T]) -> T | None:
         """Return the data of the current row, if it is of this type."""
@@ -276,10 +244,6 @@ class PolledQuery(QObject, Generic[T]):
             self._stack.show_failed(error, self.at)
 
 
-def _disabled_reason(button: Button) -> str:
-    return "" if button.isEnabled() else button.toolTip() or button.text()
-
-
 def tool_button(text: str, icon: str, callback: Callable[[], object], kind: str = "normal") -> Button:
     return button(text, kind, icon, small=True, on_click=callback)
 
@@ -287,16 +251,6 @@ def tool_button(text: str, icon: str, callback: Callable[[], object], kind: str 
 def build_table(name: str, columns: Sequence[Column[Any]], **kwargs: Any) -> Tree:
     """Build a `Tree` with these columns, passing on any other keyword arguments."""
     return Tree(**tree_arguments(columns), name=name, **kwargs)
-
-
-def tab_bar(name: str, titles: Iterable[str]) -> QTabBar:
-    bar = QTabBar()
-    bar.setDrawBase(False)
-    bar.setExpanding(False)
-    bar.setAccessibleName(name)
-    for title in titles:
-        bar.addTab(title)
-    return bar
 
 
 def build_tabs(name: str, views: Mapping[str, QWidget]) -> tuple[QTabBar, QStackedWidget]:

@@ -9,28 +9,22 @@ from typing import Any, NamedTuple
 from PySide6.QtCore import Signal
 
 from nasclustergui.core.errors import NasError
+from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.profile import Profile
 from nasclustergui.ui.dialogs.form import DialogContext
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
+from nasclustergui.ui.pages.action_bar import ActionBar
+from nasclustergui.ui.pages.menus import MenuGroups, build_row_menu
 from nasclustergui.ui.pages.section import Section, tool_button
 from nasclustergui.ui.tables.cell import CellKind, Row
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import (
-    Button,
-    ContentStack,
-    ElidedLabel,
-    Label,
-    OverflowButtonRow,
-    Separator,
-    Tree,
-    box,
-    col,
-    row,
-)
+from nasclustergui.ui.widgets.parts import Button, ContentStack, Label, Tree, box, col
+
+_MAX_BUTTONS = 4  # Including "Actions"
 
 
 class RowAction(NamedTuple):
-    """One action of an `ActionTable`, shown as a button.
+    """One action of an `ActionTable`, shown in its menus and possibly as a button.
 
     Attributes:
         id: Its name in action IDs, such as "drain" in "docker.drain:node3". Del triggers "remove", Alt+Enter "edit".
@@ -41,6 +35,8 @@ class RowAction(NamedTuple):
         extra_args: Further arguments for `make`.
         kind: The button's kind.
         table_wide: Whether the action needs no selected row.
+        group: Actions with the same group stand together in the menus.
+        button: Whether it has a button besides its menu entry. By default, the first actions do.
     """
 
     id: str
@@ -51,13 +47,15 @@ class RowAction(NamedTuple):
     extra_args: tuple[object, ...] = ()
     kind: str = "normal"
     table_wide: bool = False
+    group: str = ""
+    button: bool | None = None
 
 
 class ActionTable(Section):
     """A table with action buttons.
 
-    Buttons that do not apply to the selected row are hidden; those whose plan cannot be built are disabled with the
-    reason. Subclasses can override `row_arguments`, `check` and `empty_state`.
+    The buttons never move. They are disabled, with the reason, if they do not apply to the selected row or if their
+    plan cannot be built. The menus list only the actions that apply. Subclasses can override `row_arguments`, `check` and `empty_state`.
 
     Attributes:
         state: The latest state; None before the first reading.
@@ -70,6 +68,7 @@ class ActionTable(Section):
 
     action_requested = Signal(str, object)
     default_action = "edit"
+    filter_hint = N_("Filter")
 
     def __init__(
         self,
@@ -96,18 +95,27 @@ class ActionTable(Section):
         }
         for action_button in self.row_actions:
             action_button.set_enabled(False, loading_text)
-        self.buttons = OverflowButtonRow(tuple(self.row_actions))
-        self._status_label = ElidedLabel("", "caption", "text2")
-        heading = [Label(title, "heading")] if title else []
-        tools = row(*heading, (self._status_label, 1), self.buttons, gap=8, margins=(12, 8, 12, 8))
-        self.stack = ContentStack(box(col(tools, Separator(), (tree, 1), gap=0)), loading_text)
+        self._applicable = list(self.row_actions)
+        with_button = _actions_with_button(actions)
+        self._bar = ActionBar(
+            buttons=[action_button for action_button, action in self.row_actions.items() if action in with_button],
+            menu=self.menu_groups if len(with_button) < len(actions) else None,
+            leading=[Label(title, "heading")] if title else [],
+        )
+        self.action_bar = self._bar
+        self.buttons = self._bar.buttons
+        for action_button in self.row_actions:
+            if action_button.parent() is None:
+                action_button.setParent(self)
+                action_button.hide()
+        self.stack = ContentStack(box(col(self._bar, (tree, 1), gap=0)), loading_text)
         self.setLayout(col(self.stack, gap=0))
         self.setFocusProxy(tree)
         tree.row_changed.connect(lambda _key: self._update_buttons())
         tree.row_activated.connect(self._on_activated)
         tree.properties_requested.connect(lambda _key: self.press("edit"))
         tree.delete_requested.connect(lambda _key: self.press("remove"))
-        tree.set_menu(lambda _row: self.row_menu(self.buttons.present_buttons()))
+        tree.set_menu(lambda _row: build_row_menu(tree, self.menu_groups()))
 
     # ---- Hooks for subclasses
 
@@ -166,7 +174,7 @@ class ActionTable(Section):
         match = next(
             (
                 action_button
-                for action_button in self.buttons.present_buttons()
+                for action_button in self.applicable_buttons()
                 if self.row_actions[action_button].id == action_id
             ),
             None,
@@ -179,16 +187,32 @@ class ActionTable(Section):
 
     # ---- Buttons
 
+    def applicable_buttons(self) -> list[Button]:
+        """Return the buttons of the actions that apply to the selected row, also those that are only in the menus."""
+        return list(self._applicable)
+
+    def menu_groups(self) -> MenuGroups:
+        """Return the groups of the "Actions" menu and of the context menu."""
+        groups: dict[str, list[Button]] = {}
+        for action_button in self._applicable:
+            groups.setdefault(self.row_actions[action_button].group, []).append(action_button)
+        return groups.values()
+
     def _update_buttons(self) -> None:
         selected = self.tree.current_row()
-        self._status_label.set_text(
+        self._bar.set_status(
             next((cell.tip for cell in selected.cells if cell.kind == CellKind.STATE), "") if selected else ""
         )
+        self._applicable = []
         for action_button, action in self.row_actions.items():
-            applies = action.table_wide or (selected is not None and bool(action.applies_to(selected.data)))
-            self.buttons.set_present(action_button, applies)
-            reason = self.disabled_reason(action.make, *self._arguments_for(action)) if applies else ""
+            if action.table_wide or (selected is not None and action.applies_to(selected.data)):
+                self._applicable.append(action_button)
+                reason = self.disabled_reason(action.make, *self._arguments_for(action))
+            else:
+                reason = _("Select a row first.") if selected is None else _("Not available for the selected row.")
             action_button.set_enabled(not reason, reason)
+        if self._bar.actions_button is not None:
+            self._bar.actions_button.set_enabled(bool(self._applicable), _("Not available for the selected row."))
 
     def _arguments_for(self, action: RowAction) -> tuple[object, ...]:
         return (
@@ -210,3 +234,13 @@ class ActionTable(Section):
             self.tree.setExpanded(index, not self.tree.isExpanded(index))
         else:
             self.press(self.default_action)
+
+
+def _actions_with_button(actions: Sequence[RowAction]) -> list[RowAction]:
+    """Return the actions that get a button: those that ask for one, all of a few, or else the first harmless ones."""
+    if any(action.button for action in actions):
+        return [action for action in actions if action.button]
+    candidates = [action for action in actions if action.button is None]
+    if len(actions) <= _MAX_BUTTONS:
+        return candidates
+    return [action for action in candidates if not action.kind.startswith("danger")][: _MAX_BUTTONS - 1]

@@ -154,6 +154,10 @@ class TreeModel(QAbstractItemModel):
         row = self.row(index)
         return row.key if row is not None else ""
 
+    @property
+    def filter_text(self) -> str:
+        return self._filter_text
+
     def titles(self) -> tuple[str, ...]:
         return self._titles
 

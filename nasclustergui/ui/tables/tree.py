@@ -176,6 +176,15 @@ class Tree(QTreeView):
             self.scrollTo(index)
         return True
 
+    def expanded_row_count(self, limit: int) -> int:
+        """Return the number of rows that can be reached by scrolling, counting no further than `limit`."""
+        count = 0
+        index = self._model.index(0, 0)
+        while index.isValid() and count < limit:
+            count += 1
+            index = self.indexBelow(index)
+        return count
+
     def expand_key(self, key: str, expanded: bool = True) -> None:
         self.setExpanded(self._model.find(key), expanded)
 

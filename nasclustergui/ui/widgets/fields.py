@@ -128,6 +128,13 @@ class SearchField(QLineEdit):
         self.addAction(theme.icon("search", "text3"), QLineEdit.ActionPosition.LeadingPosition)
         self.restyle()
 
+    def set_hint(self, hint: str) -> None:
+        """Change the placeholder, which is also the accessible name."""
+        if hint != self.placeholderText():
+            self.setPlaceholderText(hint)
+            self.setAccessibleName(hint)
+            self.restyle()
+
     def restyle(self) -> None:
         hint = theme.text_width(self.placeholderText()) + theme.px(16) + 28
         self.setFixedSize(max(theme.px(self._width), hint), theme.size("input"))

@@ -58,7 +58,10 @@ class FormScrollArea(PlainScrollArea):
             width = self.viewport().width()
             height = layout.totalMinimumHeightForWidth(width) if layout.hasHeightForWidth() else 0
             self._content.setMinimumHeight(max(0, height))
-        self.setMinimumWidth(self._content.minimumSizeHint().width())
+        self.setMinimumWidth(self._minimum_width())
+
+    def _minimum_width(self) -> int:
+        return self._content.minimumSizeHint().width()
 
 
 class PageStack(QStackedWidget):

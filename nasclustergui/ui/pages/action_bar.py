@@ -1,0 +1,54 @@
+"""The bar above a table that holds the actions on its rows."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+
+from PySide6.QtWidgets import QSizePolicy, QWidget
+
+from nasclustergui.ui.pages.menus import ActionsButton, MenuGroups
+from nasclustergui.ui.widgets.buttons import Button, OverflowButtonRow
+from nasclustergui.ui.widgets.card import Separator
+from nasclustergui.ui.widgets.labels import ElidedLabel
+from nasclustergui.ui.widgets.layout import col, row
+
+
+class ActionBar(QWidget):
+    """Controls and a status text on the left; buttons and the "Actions" menu on the right.
+
+    Disable a button that does not apply instead of hiding it, so that the others stay in place.
+
+    Attributes:
+        buttons: The row of buttons.
+        actions_button: Opens the menu; None if there is no menu.
+    """
+
+    def __init__(
+        self,
+        buttons: Sequence[Button] = (),
+        menu: Callable[[], MenuGroups] | None = None,
+        leading: Sequence[QWidget] = (),
+    ) -> None:
+        """`menu` returns the groups of the "Actions" menu. The `leading` widgets come before the status text."""
+        super().__init__()
+        self.actions_button = ActionsButton(menu) if menu is not None else None
+        self.buttons = OverflowButtonRow(buttons)
+        self._status = ElidedLabel("", "caption", "text2")
+        self._separator = Separator()
+        # The stretch keeps the buttons on the right, however short the status is
+        self._row = row(*leading, self._status, None, self.buttons, gap=8, margins=(12, 8, 12, 8))
+        if self.actions_button is not None:
+            self._row.addWidget(self.actions_button)
+        self.setLayout(col(self._row, self._separator, gap=0))
+        self.setSizePolicy(QSizePolicy.Policy.Preferred, QSizePolicy.Policy.Fixed)
+
+    def set_status(self, text: str) -> None:
+        self._status.set_text(text)
+
+    def status(self) -> str:
+        return self._status.text()
+
+    def remove_frame(self) -> None:
+        """Drop the margins and the line below, because the bar becomes part of another row."""
+        self._row.setContentsMargins(4, 0, 0, 0)
+        self._separator.hide()

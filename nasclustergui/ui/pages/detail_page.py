@@ -1,0 +1,120 @@
+"""The two views of one object: the pane next to its table, and its own page."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+
+from PySide6.QtCore import QEvent, QObject, QSize, Qt, Signal
+from PySide6.QtGui import QHideEvent, QKeyEvent, QKeySequence, QMouseEvent, QShortcut, QShowEvent
+from PySide6.QtWidgets import QLayout, QWidget
+
+from nasclustergui.core.i18n import _
+from nasclustergui.ui.pages.menus import ActionsButton, MenuGroups
+from nasclustergui.ui.pages.tabs import Tab, TabView
+from nasclustergui.ui.theme.states import DisplayState
+from nasclustergui.ui.widgets.badge import Badge, Icon
+from nasclustergui.ui.widgets.buttons import Button, OverflowButtonRow
+from nasclustergui.ui.widgets.card import Panel
+from nasclustergui.ui.widgets.labels import ElidedLabel
+from nasclustergui.ui.widgets.layout import box, col, row
+from nasclustergui.ui.widgets.scrolling import FormScrollArea
+
+SUMMARY_TAB = "summary"
+_MOUSE_PRESS = QEvent.Type.MouseButtonPress
+
+
+class ObjectTitle(QWidget):
+    """The name of an object, its status badge and a line of secondary text."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.name = ElidedLabel("", "heading")
+        self.badge = Badge(DisplayState.UNKNOWN, label="")
+        self.subtitle = ElidedLabel("", "caption", "text3")
+        self.setLayout(row(self.name, self.badge, self.subtitle, None, gap=8))
+        self.badge.hide()
+
+    def set_title(self, name: str, state: str = "", status: str = "", subtitle: str = "") -> None:
+        """`state` is the `DisplayState` of the badge and `status` its text; without them there is no badge."""
+        self.name.set_text(name)
+        self.badge.setVisible(bool(state and status))
+        if state:
+            self.badge.set_state(state, status, tint=state not in (DisplayState.OK, DisplayState.STOPPED))
+        self.subtitle.set_text(subtitle)
+
+
+class DetailsPane(Panel):
+    """The card with the details of the selected row. Its body scrolls if there is too little space."""
+
+    def __init__(self, body: QWidget | QLayout) -> None:
+        self.title = ObjectTitle()
+        self._body = box(col((body, 1), margins=(15, 0, 15, 4)))
+        heading = row(self.title, margins=(15, 0, 15, 0))
+        super().__init__(col(heading, (FormScrollArea(self._body), 1), gap=8, margins=(1, 12, 1, 8)))
+        self.set_title = self.title.set_title
+
+    def sizeHint(self) -> QSize:
+        """Return the size at which the body does not scroll."""
+        body_height = max(self._body.minimumHeight(), self._body.sizeHint().height())
+        return QSize(super().sizeHint().width(), self.title.sizeHint().height() + body_height + 28)
+
+
+class DetailPage(QWidget):
+    """The page of one object: the way back, its name and status, its actions, and tabs that start with a summary.
+
+    Show it with `PageLayout.open_detail`.
+
+    Signals:
+        back_requested: The back button, Alt+Left, Esc or the mouse's back button.
+    """
+
+    back_requested = Signal()
+
+    def __init__(
+        self,
+        list_title: str,
+        summary: QWidget | Callable[[], QWidget],
+        tabs: Sequence[Tab] = (),
+        buttons: Sequence[Button] = (),
+        menu: Callable[[], MenuGroups] | None = None,
+    ) -> None:
+        """`list_title` names the list that the back button returns to. `menu` returns the groups of "Actions"."""
+        super().__init__()
+        self.back_button = Button(
+            list_title, "quiet", "arrow-left", small=True, tip=_("Back (Alt+Left)"), on_click=self.back_requested.emit
+        )
+        self.title = ObjectTitle()
+        self.set_title = self.title.set_title
+        self.buttons = OverflowButtonRow(buttons)
+        self.actions_button = ActionsButton(menu) if menu is not None else None
+        self.tabs = TabView(_("Details"), [Tab(SUMMARY_TAB, _("Summary"), summary), *tabs])
+        heading = row(self.back_button, Icon("chevron-right", "text3", 14), (self.title, 1), self.buttons, gap=8)
+        if self.actions_button is not None:
+            heading.addWidget(self.actions_button)
+        self.setLayout(col(heading, (self.tabs, 1), gap=8))
+        self.setFocusProxy(self.tabs.bar if tabs else self.back_button)
+        for keys in (QKeySequence("Alt+Left"), QKeySequence(Qt.Key.Key_Back)):
+            QShortcut(keys, self).activated.connect(self.back_requested)
+
+    def keyPressEvent(self, event: QKeyEvent) -> None:
+        if event.key() == Qt.Key.Key_Escape:
+            self.back_requested.emit()
+        else:
+            super().keyPressEvent(event)
+
+    def showEvent(self, event: QShowEvent) -> None:
+        """Watch the whole window for the mouse's back button, because tables and charts consume every click."""
+        super().showEvent(event)
+        if (window := self.window().windowHandle()) is not None:
+            window.installEventFilter(self)
+
+    def hideEvent(self, event: QHideEvent) -> None:
+        super().hideEvent(event)
+        if (window := self.window().windowHandle()) is not None:
+            window.removeEventFilter(self)
+
+    def eventFilter(self, watched: QObject, event: QEvent) -> bool:
+        if isinstance(event, QMouseEvent) and event.type() == _MOUSE_PRESS and event.button() == Qt.MouseButton.BackButton:
+            self.back_requested.emit()
+            return True
+        return False

@@ -1,0 +1,118 @@
+"""Places the details of the selected row beside or below their table."""
+
+from __future__ import annotations
+
+from PySide6.QtCore import QEvent, QObject, Qt
+from PySide6.QtGui import QResizeEvent
+from PySide6.QtWidgets import QSplitter, QWidget
+
+from nasclustergui.ui.tables.tree import Tree
+from nasclustergui.ui.theme import manager as theme
+from nasclustergui.ui.timers import single_shot_timer
+from nasclustergui.ui.widgets.layout import box, col
+
+SIDE_BY_SIDE_WIDTH = 1560  # Reached in a window of 1920 px, but not of 1680 px
+_SHARE_BESIDE = 0.34  # Of the width
+_MAX_SHARE_OF_LONG_TABLE = 0.42  # Of the height; details get more only if the table does not need it
+_MIN_TABLE_ROWS = 3
+_GAP = 12
+
+
+class DetailsSplitter(QSplitter):
+    """A table with details beside it in a wide window, and below it in a narrow one.
+
+    Details below the table grow into the space that its rows leave, until the user drags the divider. While the
+    details widget is hidden, the table has all the space.
+    """
+
+    def __init__(self, main: QWidget) -> None:
+        super().__init__(Qt.Orientation.Vertical)
+        self._main = main
+        self._details: QWidget | None = None
+        self._tree: Tree | None = None
+        self._holders: dict[QWidget, QWidget] = {}  # Hiding a holder leaves the visibility of its details to the page
+        self._is_dragged = False
+        self._fit_timer = single_shot_timer(self, 0, self._fit)
+        self.setChildrenCollapsible(False)
+        self.setHandleWidth(_GAP)
+        self.addWidget(main)
+        self.splitterMoved.connect(self._on_dragged)
+
+    def add_details(self, details: QWidget, tree: Tree | None) -> None:
+        """Take over a details widget, which stays out of sight until `show_details` names it."""
+        is_hidden = details.isHidden() and details.testAttribute(Qt.WidgetAttribute.WA_WState_ExplicitShowHide)
+        holder = box(col(details))
+        holder.hide()
+        self.addWidget(holder)
+        details.setVisible(not is_hidden)
+        details.installEventFilter(self)
+        self._holders[details] = holder
+        if tree is not None:
+            for signal in (tree.rows.rowsInserted, tree.rows.rowsRemoved, tree.expanded, tree.collapsed):
+                signal.connect(self._schedule_fit)
+
+    def remove_details(self, details: QWidget) -> None:
+        if details is self._details:
+            self.show_details(None, None)
+        self._holders.pop(details).deleteLater()
+
+    def show_details(self, details: QWidget | None, tree: Tree | None) -> None:
+        """Show the details that belong to this table, or none."""
+        self._details = details
+        self._tree = tree
+        self._update_visibility()
+
+    def is_side_by_side(self) -> bool:
+        return self.orientation() == Qt.Orientation.Horizontal
+
+    def eventFilter(self, watched: QObject, event: QEvent) -> bool:
+        if event.type() in (QEvent.Type.ShowToParent, QEvent.Type.HideToParent):
+            self._update_visibility()
+        return False
+
+    def resizeEvent(self, event: QResizeEvent) -> None:
+        is_wide = self.width() >= theme.px(SIDE_BY_SIDE_WIDTH)
+        if is_wide != self.is_side_by_side():
+            self._is_dragged = False
+            self.setOrientation(Qt.Orientation.Horizontal if is_wide else Qt.Orientation.Vertical)
+        super().resizeEvent(event)
+        self._fit()
+        self._schedule_fit()  # Again once the table has its new size
+
+    def _update_visibility(self) -> None:
+        for details, holder in self._holders.items():
+            holder.setVisible(details is self._details and not details.isHidden())
+        self._schedule_fit()
+
+    def _on_dragged(self) -> None:
+        self._is_dragged = True
+
+    def _schedule_fit(self) -> None:
+        self._fit_timer.start()
+
+    def _fit(self) -> None:
+        details = self._details
+        if details is None or details.isHidden() or self._is_dragged:
+            return
+        if self.is_side_by_side():
+            total = self.width() - _GAP
+            details_size = round(total * _SHARE_BESIDE)
+        elif self._tree is not None and self._tree.rows.filter_text:
+            return  # The divider would jump with every typed character
+        else:
+            total = self.height() - _GAP
+            least = min(details.sizeHint().height(), round(total * _MAX_SHARE_OF_LONG_TABLE))
+            details_size = max(least, total - self._needed_main_height(total))
+        sizes = [0] * self.count()
+        sizes[0] = total - details_size
+        sizes[self.indexOf(self._holders[details])] = details_size
+        self.setSizes(sizes)
+
+    def _needed_main_height(self, limit: int) -> int:
+        """Return the height at which the table shows all its rows, or `limit` if that is unknown."""
+        tree = self._tree
+        if tree is None or not tree.isVisible():
+            return limit
+        row_height = theme.size("row")
+        row_count = max(_MIN_TABLE_ROWS, tree.expanded_row_count(limit // row_height))
+        return self._main.height() - tree.viewport().height() + row_count * row_height + 2

@@ -1,0 +1,68 @@
+"""The first tab of a detail page: cards of facts in as many columns as fit."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from math import ceil
+
+from PySide6.QtGui import QResizeEvent
+from PySide6.QtWidgets import QGridLayout, QWidget
+
+from nasclustergui.ui.theme import manager as theme
+from nasclustergui.ui.widgets.card import Panel
+from nasclustergui.ui.widgets.facts import Fact, FactGrid
+from nasclustergui.ui.widgets.labels import Label
+from nasclustergui.ui.widgets.layout import LayoutItem, box, col
+from nasclustergui.ui.widgets.scrolling import FormScrollArea
+
+_MIN_CARD_WIDTH = 320
+_GAP = 12
+
+
+class SummaryCard(Panel):
+    """A titled card of facts that is as tall as its content. The `below` items follow the facts."""
+
+    def __init__(self, title: str, *below: LayoutItem) -> None:
+        self._grid = FactGrid()
+        super().__init__(col(Label(title, "strong"), self._grid, *below, None, gap=8, margins=(16, 12, 16, 12)))
+        self.setAccessibleName(title)
+
+    def show_facts(self, facts: Sequence[Fact], stale: bool = False) -> None:
+        self._grid.show_facts(facts, stale)
+
+    def shown(self) -> dict[str, str]:
+        """Return the displayed values by name."""
+        return self._grid.shown()
+
+
+class Summary(FormScrollArea):
+    """Cards in a grid. The widgets `above` and `below` span its width, and those below take the remaining height."""
+
+    def __init__(self, cards: Sequence[QWidget], above: Sequence[QWidget] = (), below: Sequence[QWidget] = ()) -> None:
+        self._cards = tuple(cards)
+        self._column_count = 0
+        self._grid = QGridLayout()
+        self._grid.setSpacing(_GAP)
+        rest: list[LayoutItem] = [(widget, 1) for widget in below] or [None]
+        super().__init__(box(col(*above, self._grid, *rest, gap=_GAP, margins=(_GAP, _GAP, _GAP, 4))))
+        self._arrange(column_count=1)
+
+    def resizeEvent(self, event: QResizeEvent) -> None:
+        fitting = max(1, self.width() // theme.px(_MIN_CARD_WIDTH + _GAP))
+        row_count = max(1, ceil(len(self._cards) / fitting))
+        self._arrange(column_count=max(1, ceil(len(self._cards) / row_count)))  # Four cards make 2 + 2, not 3 + 1
+        super().resizeEvent(event)
+
+    def _minimum_width(self) -> int:
+        """Return the width of one card, since a narrower window gets fewer columns."""
+        return theme.px(_MIN_CARD_WIDTH)
+
+    def _arrange(self, column_count: int) -> None:
+        if column_count == self._column_count:
+            return
+        self._column_count = column_count
+        for card in self._cards:
+            self._grid.removeWidget(card)
+        for index, card in enumerate(self._cards):
+            self._grid.addWidget(card, *divmod(index, column_count))
+            self._grid.setColumnStretch(index, 1 if index < column_count else 0)

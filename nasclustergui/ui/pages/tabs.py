@@ -1,0 +1,252 @@
+"""The card that every page shows: one row of tabs, a filter for each tab, and the details of the selected row."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Sequence
+from typing import NamedTuple
+
+from PySide6.QtCore import Qt, Signal
+from PySide6.QtGui import QShowEvent
+from PySide6.QtWidgets import QTabBar, QWidget
+
+from nasclustergui.core.i18n import _
+from nasclustergui.ui.pages.action_bar import ActionBar
+from nasclustergui.ui.pages.details_splitter import DetailsSplitter
+from nasclustergui.ui.tables.tree import Tree
+from nasclustergui.ui.widgets.card import Panel, Separator
+from nasclustergui.ui.widgets.fields import SearchField
+from nasclustergui.ui.widgets.layout import box, col, row
+from nasclustergui.ui.widgets.scrolling import PageStack
+
+
+class TabContent(QWidget):
+    """The content of a tab that has a filter, row actions or details.
+
+    Attributes:
+        filter_hint: The placeholder of the filter, marked with `N_`; empty if there is nothing to filter.
+        filter_controls: Further controls that narrow the view, such as a time range. `TabView` puts them before the
+            filter.
+        action_bar: The row actions, which are part of this widget's layout. If the page has no other tab, they move
+            into the row of the filter.
+        details_pane: The details of the selected row. `TabView` places them; hide them while there are none.
+        tree: The table, for the filter and "Copy row". Set by subclasses that have one.
+    """
+
+    filter_hint = ""
+    filter_controls: Sequence[QWidget] = ()
+    action_bar: ActionBar | None = None
+    details_pane: QWidget | None = None
+    tree: Tree
+
+    def set_filter(self, text: str) -> None:
+        if hasattr(self, "tree"):
+            self.tree.set_filter(text)
+
+
+class TableTab(TabContent):
+    """A table below its row actions. `body` is shown in place of the bare table, such as a `ContentStack` around it."""
+
+    def __init__(
+        self,
+        tree: Tree,
+        filter_hint: str = "",
+        action_bar: ActionBar | None = None,
+        details: QWidget | None = None,
+        body: QWidget | None = None,
+        filter_controls: Sequence[QWidget] = (),
+    ) -> None:
+        super().__init__()
+        self.tree = tree
+        self.filter_hint = filter_hint
+        self.filter_controls = filter_controls
+        self.action_bar = action_bar
+        self.details_pane = details
+        bars = [action_bar] if action_bar is not None else []
+        self.setLayout(col(*bars, (body or tree, 1), gap=0))
+        self.setFocusProxy(tree)
+
+
+class Tab(NamedTuple):
+    """One tab. `content` is its widget, or a function that creates the widget when it is first needed."""
+
+    id: str
+    title: str
+    content: QWidget | Callable[[], QWidget]
+
+
+class TabView(QWidget):
+    """Tabs at the top left, the filter at the top right, and details beside or below. A single tab has no title.
+
+    Attributes:
+        bar: The row of tabs.
+        filter: The filter field. Each tab keeps its own text.
+        created: The contents that exist so far, by tab ID.
+        splitter: Holds the card and the details.
+
+    Signals:
+        tab_changed: Carries the ID of the tab that is now shown.
+        content_created: Carries a widget that a tab's function has just created.
+    """
+
+    tab_changed = Signal(str)
+    content_created = Signal(object)
+
+    def __init__(self, name: str, tabs: Sequence[Tab]) -> None:
+        """`name` is the accessible name of the row of tabs."""
+        super().__init__()
+        self._tabs: dict[str, Tab] = {}
+        self._controls: dict[str, QWidget] = {}  # The filter controls of each tab
+        self._filter_texts: dict[str, str] = {}
+        self.created: dict[str, QWidget] = {}
+        self.bar = tab_bar(name, ())
+        self.filter = SearchField(_("Filter"), 240)
+        self._stack = PageStack()
+        self._top_row = row(self.bar, None, self.filter, gap=8, margins=(8, 6, 12, 6))
+        self._top_row.addStrut(self.filter.height())  # The tabs stay in place if one of them has no filter
+        self._top = box(col(self._top_row, Separator(), gap=0))
+        self.splitter = DetailsSplitter(Panel(col(self._top, (self._stack, 1), gap=0, margins=(1, 1, 1, 8))))
+        self.setLayout(col(self.splitter))
+        self._is_single = len(tabs) == 1
+        if self._is_single:
+            self.bar.hide()
+        for tab in tabs:
+            self.add_tab(tab)
+        self.bar.currentChanged.connect(self._on_tab_changed)
+        self.filter.textChanged.connect(self._on_filter_changed)
+        self.filter.down_pressed.connect(self.focus_content)
+        if self.current_id in self.created:
+            self._show_current()
+
+    @property
+    def ids(self) -> list[str]:
+        return list(self._tabs)
+
+    @property
+    def current_id(self) -> str:
+        return self.ids[self.bar.currentIndex()]
+
+    def current_content(self) -> QWidget:
+        return self.content(self.current_id)
+
+    def content(self, tab_id: str) -> QWidget:
+        """Return a tab's widget, creating it if necessary."""
+        if tab_id not in self.created:
+            create = self._tabs[tab_id].content
+            assert not isinstance(create, QWidget)
+            self._add_content(tab_id, create())
+            self.content_created.emit(self.created[tab_id])
+        return self.created[tab_id]
+
+    def add_tab(self, tab: Tab) -> None:
+        """Add a tab at the end. A view that was created with a single tab has no row of tabs to add it to."""
+        self._tabs[tab.id] = tab
+        self.bar.addTab(tab.title)
+        if isinstance(tab.content, QWidget):
+            self._add_content(tab.id, tab.content)
+
+    def show_tab(self, tab_id: str) -> None:
+        if tab_id == self.current_id:
+            self._show_current()
+        else:
+            self.bar.setCurrentIndex(self.ids.index(tab_id))
+
+    def set_tab_visible(self, tab_id: str, visible: bool) -> None:
+        index = self.ids.index(tab_id)
+        if visible != self.bar.isTabVisible(index):
+            self.bar.setTabVisible(index, visible)
+
+    def set_tab_title(self, tab_id: str, title: str) -> None:
+        index = self.ids.index(tab_id)
+        if title != self.bar.tabText(index):
+            self.bar.setTabText(index, title)
+
+    def discard_contents(self) -> None:
+        """Delete the widgets that the tabs' functions created, because the tabs are to show another object."""
+        for tab_id, tab in self._tabs.items():
+            if isinstance(tab.content, QWidget) or tab_id not in self.created:
+                continue
+            content = self.created.pop(tab_id)
+            self._filter_texts.pop(tab_id, None)
+            if isinstance(content, TabContent) and content.details_pane is not None:
+                self.splitter.remove_details(content.details_pane)
+            if tab_id in self._controls:
+                controls = self._controls.pop(tab_id)
+                controls.hide()
+                controls.deleteLater()
+            content.hide()
+            self._stack.removeWidget(content)
+            content.deleteLater()
+        if self.isVisible():
+            self._show_current()
+
+    def focus_filter(self) -> None:
+        if not self.filter.isHidden():
+            self.filter.setFocus(Qt.FocusReason.ShortcutFocusReason)
+
+    def focus_content(self) -> None:
+        content = self.current_content()
+        table = _table_of(content) if content.focusProxy() is None else None
+        (table or content).setFocus()
+
+    def showEvent(self, event: QShowEvent) -> None:
+        super().showEvent(event)
+        self._show_current()
+
+    def _add_content(self, tab_id: str, content: QWidget) -> None:
+        self.created[tab_id] = content
+        self._stack.addWidget(content)
+        if not isinstance(content, TabContent):
+            return
+        if content.details_pane is not None:
+            self.splitter.add_details(content.details_pane, _table_of(content))
+        if content.filter_controls:
+            self._controls[tab_id] = box(row(*content.filter_controls))
+            self._controls[tab_id].hide()
+            self._top_row.insertWidget(self._top_row.indexOf(self.filter), self._controls[tab_id])
+        if content.action_bar is not None and self._is_single:
+            content.action_bar.remove_frame()
+            self._top_row.insertWidget(0, content.action_bar, 1)
+            self._top_row.setStretch(2, 0)
+
+    def _on_tab_changed(self) -> None:
+        self._show_current()
+        self.tab_changed.emit(self.current_id)
+
+    def _show_current(self) -> None:
+        content = self.current_content()
+        self._stack.setCurrentWidget(content)
+        hint = _(content.filter_hint) if isinstance(content, TabContent) and content.filter_hint else ""
+        self.filter.setVisible(bool(hint))
+        if hint:
+            self.filter.set_hint(hint)
+        text = self._filter_texts.get(self.current_id, "")
+        if text != self.filter.text():
+            self.filter.setText(text)
+        for tab_id, controls in self._controls.items():
+            controls.setVisible(tab_id == self.current_id)
+        has_tools = bool(hint or self._controls or getattr(content, "action_bar", None))
+        self._top.setVisible(has_tools or not self._is_single)
+        details = content.details_pane if isinstance(content, TabContent) else None
+        self.splitter.show_details(details, _table_of(content))
+
+    def _on_filter_changed(self, text: str) -> None:
+        if text == self._filter_texts.get(self.current_id, ""):
+            return
+        self._filter_texts[self.current_id] = text
+        content = self.current_content()
+        if isinstance(content, TabContent):
+            content.set_filter(text)
+
+
+def _table_of(content: QWidget) -> Tree | None:
+    return getattr(content, "tree", None)
+
+
+def tab_bar(name: str, titles: Iterable[str]) -> QTabBar:
+    bar = QTabBar()
+    bar.setDrawBase(False)
+    bar.setExpanding(False)
+    bar.setAccessibleName(name)
+    for title in titles:
+        bar.addTab(title)
+    return bar
