@@ -143,6 +143,14 @@ def _load_subsystem(package: str) -> Subsystem[Any, Any]:
     return subsystem
 
 
+def _load_page_module(package: str) -> Any:
+    if not package.startswith("nasclustergui."):
+        from nasclustergui.deprecated import install_aliases
+
+        install_aliases(qt=True)
+    return import_module(f"{package}.page")
+
+
 def page_modules(profile: Profile) -> Iterator[tuple[Subsystem[Any, Any], Any]]:
     """Yield each subsystem that the cluster has, with its `page` module.
 
@@ -152,14 +160,14 @@ def page_modules(profile: Profile) -> Iterator[tuple[Subsystem[Any, Any], Any]]:
     """
     for entry, subsystem in subsystem_entries():
         if subsystem.absence_error(profile) is None:
-            yield subsystem, import_module(f"{entry.package}.page")
+            yield subsystem, _load_page_module(entry.package)
 
 
 def load_pages() -> None:
     """Import all page modules now, so that no import delays the response to user input."""
     for entry in entries():
         if entry.package:
-            import_module(f"{entry.package}.page")
+            _load_page_module(entry.package)
 
 
 def profile_parts() -> list[type]:

@@ -143,11 +143,11 @@ class MainWindow(QWidget):
 
     def add_page(self, page: Page) -> None:
         actions = [*([] if self._is_recording else [self._history_button()]), *page.header_actions()]
-        header = PageHeader(self.page_entries[page.page_id].title, page.facts, actions)
+        header = PageHeader(self.page_entries[page.page_id].title, page.subtitle, actions)
         self.headers.addWidget(header)
         self.stack.addWidget(page)
         self.pages[page.page_id] = page
-        page.facts_changed.connect(header.facts.set_text)
+        page.subtitle_changed.connect(header.facts.set_text)
         page.badge_changed.connect(lambda n, state, name=page.page_id: self.sidebar.set_badge(name, n, state))
 
     def _history_button(self) -> Button:

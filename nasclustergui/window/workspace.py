@@ -160,7 +160,7 @@ class Workspace(QObject):
         self.controller.jump()
         self.machine_monitor.reset()
         for page in self.main_window.pages.values():
-            page.jump()
+            page.on_playback_seek()
 
     def close(self) -> None:
         for flow in self.flows:

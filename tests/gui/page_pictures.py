@@ -15,7 +15,7 @@ from nasclustergui.ui.widgets.parts import Background, col, label, row
 
 def show_with_header(page: Page, title: str, qtbot: QtBot, size: QSize) -> QWidget:
     """Show the page below its header."""
-    titles = col(label(title, "title"), label(page.facts, "caption", "text3"), gap=1)
+    titles = col(label(title, "title"), label(page.subtitle, "caption", "text3"), gap=1)
     head = row((titles, 1), *page.header_actions(), gap=8, margins=(24, 12, 24, 10))
     frame = Background("canvas", col(head, (page, 1), gap=0))
     qtbot.addWidget(frame)

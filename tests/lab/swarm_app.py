@@ -67,7 +67,7 @@ class SwarmApp(App):
         part = self.docker.parts[tab]
         self.docker.tabs.setCurrentIndex(tab)
         self.wait(lambda: part.tree.select_key(key), f"a row of {key}")
-        return next(button for button in part.buttons.present_buttons() if part.row_actions[button].id == verb)
+        return next(button for button in part.applicable_buttons() if part.row_actions[button].id == verb)
 
     def press(self, tab: int, key: str, action_id: str) -> None:
         """Select the row and press its button."""
@@ -126,7 +126,7 @@ class SwarmApp(App):
         return self.review(dialog)
 
     def review(self, dialog: FormDialog) -> PlanDialog:  # type: ignore[override]
-        self.wait(dialog.review_button.isEnabled, f"a complete form; {dialog.missing()}", 10)
+        self.wait(dialog.review_button.isEnabled, f"a complete form; {dialog.validation_error()}", 10)
         self.click(dialog.review_button)
         return self.plan()
 

@@ -119,7 +119,7 @@ def test_manually_edited_file_is_overwritten_from_other_node(app: App, cluster: 
     app.workspace.run_action("alerts.drift")
     app.wait(lambda: app.workspace.drift.tree.select_key("balancer/file/node2"), "the difference")
     assert {"edit", "adopt"} <= {
-        app.workspace.drift.row_actions[one].id for one in app.workspace.drift.buttons.present_buttons()
+        app.workspace.drift.row_actions[one].id for one in app.workspace.drift.applicable_buttons()
     }
     app.page("balancer")
     app.click(shown.banner._action_button)

@@ -119,7 +119,7 @@ def fill(app: App, section: CoordinationSection, **texts: str) -> PlanForm:
     app.wait(dialog.isVisible, "the dialog", 10)
     for name, text in texts.items():
         app.type(getattr(dialog, name), text)
-    app.wait(dialog.review_button.isEnabled, f"a plan; {dialog.missing()}", 10)
+    app.wait(dialog.review_button.isEnabled, f"a plan; {dialog.validation_error()}", 10)
     return dialog
 
 

@@ -156,7 +156,7 @@ def test_blocking_problems_are_reported_and_fixable_ones_are_planned(cluster: La
         assert "Missing: not in the pool, no heartbeat" in visible_texts(join)
         assert "etcd requires a user" in check_text(join, JoinCheck.ETCD)
         window.type(join.login_form.user, "nasadmin")
-        assert "Enter the password" in join.missing()
+        assert "Enter the password" in join.validation_error()
         window.type(join.login_form.password, "wrong")
         window.click(join.review_button)
         window.wait(lambda: join.login_form.user_field.reason, "etcd's refusal")

@@ -89,7 +89,7 @@ def wait_for_check(window: FullWindow, dialog: RemoveNodeDialog | DrainNodeDialo
 
 def review(window: FullWindow, dialog: RemoveNodeDialog | DrainNodeDialog | PromoteDialog | DemoteDialog) -> list[str]:
     """Continue to the plan and return the titles of its steps."""
-    assert dialog.review_button.isEnabled(), dialog.missing()
+    assert dialog.review_button.isEnabled(), dialog.validation_error()
     window.click(dialog.review_button)
     return step_titles(plan_dialog(window).plan)
 
@@ -312,7 +312,7 @@ def test_node_with_the_only_good_copy_is_not_removed(cluster: Lab, profile: Path
         dialog = open_remove_dialog(window, "node4")
         assert not dialog.review_button.isEnabled()
         assert reason in visible_texts(dialog)
-        assert reason in dialog.missing()
+        assert reason in dialog.validation_error()
         window.shot(output, "lab-leave-refused", dialog)
         result = node(cluster, profile, "remove", "node4", "--yes", "--confirm", "node4")
         assert (result.returncode, reason in result.stderr) == (2, True), result.stdout + result.stderr

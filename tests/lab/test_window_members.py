@@ -139,7 +139,7 @@ def test_member_is_added_promoted_made_leader_and_removed(
     dialog = section.dialog
     assert isinstance(dialog, AddMemberDialog)
     dialog.fill_from_node("node4", "10.77.0.14")
-    app.wait(dialog.review_button.isEnabled, dialog.missing())
+    app.wait(dialog.review_button.isEnabled, dialog.validation_error())
     app.shot(output, "lab-members-add", dialog)
     app.click(dialog.review_button)
     finish(app, app.agree(app.plan()))

@@ -86,7 +86,7 @@ def add_peer(app: App, section: PeersSection, host: str, output: Path | None = N
     assert dialog is not None
     app.wait(dialog.isVisible, "the dialog", 10)
     app.type(dialog.host, host)
-    app.wait(dialog.review_button.isEnabled, f"{host} to be found fit; {dialog.missing()}", 30)
+    app.wait(dialog.review_button.isEnabled, f"{host} to be found fit; {dialog.validation_error()}", 30)
     if output is not None:
         app.shot(output, shot, dialog)
     app.click(dialog.review_button)
@@ -101,7 +101,7 @@ def test_profile_node_is_connected_when_probe_job_ends(app: App, cluster: Lab, o
     click_card_button(app, section, "add")
     dialog = section.dialog
     assert dialog is not None
-    app.wait(dialog.review_button.isEnabled, f"node4 to be found fit; {dialog.missing()}", 30)
+    app.wait(dialog.review_button.isEnabled, f"node4 to be found fit; {dialog.validation_error()}", 30)
     app.shot(output, "lab-peers-add", dialog)
     app.click(dialog.review_button)
     app.finish(app.agree(app.plan()))
@@ -172,20 +172,20 @@ def test_unsuitable_hosts_are_refused_before_probing(app: App, cluster: Lab, out
         if host == "node2":
             assert dialog.preflight.member is not None
             continue
-        assert why in dialog.missing()
+        assert why in dialog.validation_error()
         assert not dialog.review_button.isEnabled()
     app.type(dialog.host, "-rf")
     app.wait(lambda: "not a valid host name" in dialog.field.reason, "the refusal of a senseless name", 30)
     cluster.sh(4, f"{CLI} volume create own node4:/bricks/d2/own")
     app.type(dialog.host, "node4")
-    app.wait(lambda: "its own volumes: own" in dialog.missing(), "the volume of its own", 30)
+    app.wait(lambda: "its own volumes: own" in dialog.validation_error(), "the volume of its own", 30)
     app.shot(output, "lab-peers-refused", dialog)
     code, _out, err = cli(cluster, "peer", "probe", "node4", "--yes")
     assert (code, "has its own volumes: own" in err) == (2, True)
     cluster.sh(4, f"for i in $(seq 40); do {CLI} volume delete own && break; sleep 0.5; done")
     cluster.sh(4, "systemctl stop glusterd")
     app.type(dialog.host, "node4 ")
-    app.wait(lambda: "is unreachable from node1, node2, node3" in dialog.missing(), "the closed port", 30)
+    app.wait(lambda: "is unreachable from node1, node2, node3" in dialog.validation_error(), "the closed port", 30)
     cluster.sh(4, "systemctl start glusterd")
     dialog.reject()
     assert "node4" not in members(cluster, 1)
@@ -200,7 +200,7 @@ def test_peer_known_by_address_gets_host_name(app: App, cluster: Lab) -> None:
     dialog = section.dialog
     assert dialog is not None
     assert dialog.host.text() == "node4"
-    app.wait(dialog.review_button.isEnabled, f"node4 to be found; {dialog.missing()}", 30)
+    app.wait(dialog.review_button.isEnabled, f"node4 to be found; {dialog.validation_error()}", 30)
     app.click(dialog.review_button)
     plan = app.plan()
     assert plan.plan.title == "Add the host name node4 to the pool"

@@ -413,7 +413,7 @@ def test_quorum_is_protected_and_dead_manager_is_demoted_and_cleaned_up(
     )
     dialog = open_demote_dialog(app, "node1")
     assert not dialog.review_button.isEnabled()
-    assert "all changes would be blocked" in dialog.missing()
+    assert "all changes would be blocked" in dialog.validation_error()
     app.shot(output, "lab-roles-refused", dialog)
     dialog.reject()
     refused = etcd_login.cli(cluster, with_certificate, "node", "demote", "node1", "--yes", "--confirm", "node1")

@@ -81,7 +81,7 @@ class AlertsPage(Page):
         )
         if not problems:
             self._stack.show_empty("shield-check", _("No alerts"), _("Nothing needs your attention."))
-            self.set_facts(_("No alerts"))
+            self.set_subtitle(_("No alerts"))
             self.badge_changed.emit(0, "ok")
             return
         self._stack.show_content()
@@ -89,7 +89,7 @@ class AlertsPage(Page):
             self.tree.select_key(problems[0].key)
         self._show_detail()
         self.badge_changed.emit(*badge_for(problem.severity for problem in problems))
-        self.set_facts(ngettext("{n} alert", "{n} alerts", len(problems)).format(n=len(problems)))
+        self.set_subtitle(ngettext("{n} alert", "{n} alerts", len(problems)).format(n=len(problems)))
 
     def run_action(self, action: str) -> bool:
         """Handle "alerts.drift", which opens the Drift tab."""
@@ -174,7 +174,7 @@ class TimelinePage(Page):
         else:
             text = _("Cluster events appear here as they happen.")
             self._stack.show_empty("history", _("No events yet"), text)
-        self.set_facts(coverage)
+        self.set_subtitle(coverage)
 
 
 def nodes_badge(state: ClusterState, problems: Sequence[Problem]) -> tuple[int, str]:

@@ -69,7 +69,7 @@ class AuditPage(Page):
         self._timer = QTimer(self)
         self._timer.setInterval(POLL_INTERVAL_MS)
         self._connect()
-        self.set_facts(_("Changes made from this workstation, and how to undo them"))
+        self.set_subtitle(_("Changes made from this workstation, and how to undo them"))
 
     def _connect(self) -> None:
         self._timer.timeout.connect(self.reader.read)

@@ -59,8 +59,8 @@ class UncheckedServicesDialog(FormDialog):
         keys = [key for key, choice in self.choices.items() if choice.isChecked()]
         return plan_dismiss(self._state, keys, self.reason.text(), self._user)
 
-    def missing(self) -> str:
-        return super().missing() if self.choices else ""
+    def validation_error(self) -> str:
+        return super().validation_error() if self.choices else ""
 
     def _node_summary(self, node: str) -> list[QWidget]:
         if not node:

@@ -69,7 +69,7 @@ class MaintenanceDialog(NodeCheckDialog):
     def set_facts(self, facts: MaintenanceFacts) -> None:
         self.facts = facts
 
-    def missing(self) -> str:
+    def validation_error(self) -> str:
         if self.facts is None:
             return self.pending_reason()
         try:

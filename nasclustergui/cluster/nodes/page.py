@@ -91,7 +91,7 @@ class NodesPage(Page):
         self.tree.update_rows(node_rows(state))
         text = ngettext("{n} node, {online} online", "{n} nodes, {online} online", len(nodes))
         self._count.set_text(text.format(n=len(nodes), online=sum(node.online for node in nodes)))
-        self.set_facts(_("Roles, bricks and resource usage of each node"))
+        self.set_subtitle(_("Roles, bricks and resource usage of each node"))
         if nodes and not self.tree.current_key():
             self.tree.select_key(nodes[0].name)
         self._show_detail()

@@ -135,7 +135,7 @@ class OverviewPage(Page):
         self.tolerance_line.set_state(state)
         self.set_samples(state)
         versions = (item.version(subsystem_state) for item, subsystem_state in state.subsystem_states)
-        self.set_facts(" · ".join(filter(None, (state.profile.name, *versions))))
+        self.set_subtitle(" · ".join(filter(None, (state.profile.name, *versions))))
 
     def set_samples(self, state: ClusterState) -> None:
         """Take new node metrics, which only the topology displays."""

@@ -101,12 +101,12 @@ class ValidatingDialog(ProposalDialog):
         self.compose(col(*items, gap=12, margins=(24, 16, 24, 16)), footer)
         self.refresh()
 
-    def missing(self) -> str:
+    def validation_error(self) -> str:
         """Return why the dialog cannot be accepted, or "" if it can."""
         raise NotImplementedError
 
     def refresh(self) -> None:
-        reason = self.missing()
+        reason = self.validation_error()
         self._note.set_text(reason)
         self.review_button.set_enabled(not reason, reason)
 
@@ -148,7 +148,7 @@ class FormDialog(ValidatingDialog):
             self.fit_to_content()  # A long message below a field needs more height
         return handled
 
-    def missing(self) -> str:
+    def validation_error(self) -> str:
         """Try to build the plan, and return the error message if that fails."""
         invalid_field = ""
         reason = ""

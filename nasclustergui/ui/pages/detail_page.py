@@ -114,7 +114,11 @@ class DetailPage(QWidget):
             window.removeEventFilter(self)
 
     def eventFilter(self, watched: QObject, event: QEvent) -> bool:
-        if isinstance(event, QMouseEvent) and event.type() == _MOUSE_PRESS and event.button() == Qt.MouseButton.BackButton:
+        if (
+            isinstance(event, QMouseEvent)
+            and event.type() == _MOUSE_PRESS
+            and event.button() == Qt.MouseButton.BackButton
+        ):
             self.back_requested.emit()
             return True
         return False

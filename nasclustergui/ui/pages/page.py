@@ -26,14 +26,14 @@ class Page(QWidget):
         page_layout: The common layout, once `set_page_layout` has been called.
 
     Signals:
-        facts_changed: Carries the new subtitle.
+        subtitle_changed: Carries the new subtitle.
         badge_changed: Carries the count and state of the sidebar badge; a count of 0 removes it.
         plan_proposed: Carries a Plan, which the window shows and runs if the user confirms.
         command: Carries an action ID for another page or the window, such as "gluster.heal:data" or "page:nodes".
         notice: Carries the state and text of a toast.
     """
 
-    facts_changed = Signal(str)
+    subtitle_changed = Signal(str)
     badge_changed = Signal(int, str)
     plan_proposed = Signal(object)
     command = Signal(str)
@@ -57,7 +57,7 @@ class Page(QWidget):
         """Return the buttons for the right side of the page header, the primary one last."""
         return []
 
-    def set_facts(self, text: str) -> None:
+    def set_subtitle(self, text: str) -> None:
         if text != self.subtitle:
             self.subtitle = text
             self.subtitle_changed.emit(text)
@@ -85,7 +85,7 @@ class Page(QWidget):
     def refresh_now(self) -> None:
         """Refresh the page's data (F5)."""
 
-    def jump(self) -> None:
+    def on_playback_seek(self) -> None:
         """Discard cached data, because playback has jumped to another time."""
         self.refresh_now()
 
@@ -114,7 +114,7 @@ class ServicePage(Page):
     def set_disks(self, disks: tuple[Disk, ...]) -> None:
         """Receive the nodes' disks and what is stored on them."""
 
-    def set_cluster(self, nodes: Any, book: SeriesStore, events: Sequence[Event]) -> None:
+    def set_cluster(self, nodes: Any, series_store: SeriesStore, events: Sequence[Event]) -> None:
         """Receive the `NodesState`, the metrics sampled since the window opened, and the events."""
 
     def set_lock(self, view: LockStatus) -> None:
@@ -123,7 +123,7 @@ class ServicePage(Page):
     def reload_data(self) -> None:
         """Reload cached data, which may be out of date because a plan has finished."""
 
-    def jump(self) -> None:
+    def on_playback_seek(self) -> None:
         self.reload_data()
 
 

@@ -55,7 +55,9 @@ class ActionTable(Section):
     """A table with action buttons.
 
     The buttons never move. They are disabled, with the reason, if they do not apply to the selected row or if their
-    plan cannot be built. The menus list only the actions that apply. Subclasses can override `row_arguments`, `check` and `empty_state`.
+    plan cannot be built. The menus list only the actions that apply.
+
+    Subclasses can override `row_arguments`, `check` and `empty_state`.
 
     Attributes:
         state: The latest state; None before the first reading.

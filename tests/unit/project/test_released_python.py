@@ -92,3 +92,13 @@ def test_the_application_uses_no_deprecated_name() -> None:
         "sys.exit('nasclustergui.deprecated' in sys.modules)"
     )
     assert subprocess.run([sys.executable, "-c", script], cwd=PACKAGE.parent, check=False).returncode == 0
+
+
+def test_page_overrides_under_earlier_names_are_called() -> None:
+    service_page = import_module("nasclustergui.ui.page").ServicePage
+
+    class BellPage(service_page):  # type: ignore[misc, valid-type]
+        def jump(self) -> str:
+            return "jumped"
+
+    assert BellPage.on_playback_seek(None) == "jumped"

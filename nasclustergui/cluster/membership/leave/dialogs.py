@@ -140,7 +140,7 @@ class DrainNodeDialog(NodeCheckDialog):
         self.facts = facts
         self.show_findings(*(PreflightFinding(m.severity, m.title, m.text) for m in plan.consequences))
 
-    def missing(self) -> str:
+    def validation_error(self) -> str:
         if self.facts is not None:
             return ""
         return _("The node cannot be drained now.") if self.findings.showing() == "content" else self.pending_reason()
@@ -209,7 +209,7 @@ class RemoveNodeDialog(NodeCheckDialog):
         for widget in (self._phases_title, self.phases_label):
             widget.setVisible(bool(lines))
 
-    def missing(self) -> str:
+    def validation_error(self) -> str:
         if self.facts is None:
             return self.pending_reason()
         return self.obstacles[0].text if self.obstacles else ""

@@ -71,7 +71,7 @@ class HaproxyConfigDialog(ValidatingDialog):
             message = _("The file is not encoded in UTF-8 and cannot contain “{character}”.")
             raise InvalidInput(message.format(character=error.object[error.start])) from None
 
-    def missing(self) -> str:
+    def validation_error(self) -> str:
         return _("Nothing has been changed.") if self.editor.document().toRawText() == self._unedited else ""
 
     def make_plan(self) -> Plan:

@@ -80,7 +80,7 @@ class BalancerPage(ServicePage):
         self.body.set_state(state or BalancerState(), error)
         self._update_buttons()
         if state is not None:
-            self.set_facts(subtitle_text(state))
+            self.set_subtitle(subtitle_text(state))
             self.banner.show_state(None if error else state)
             self._show_virtual_ips(state.addresses)
             self.statistics.add_reading(state, error)

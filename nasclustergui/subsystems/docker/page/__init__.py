@@ -174,7 +174,7 @@ class DockerPage(ServicePage):
         if state is not None:
             self.body.state = state  # its dialogs can be opened from every tab
             table.empty_button.set_text(self._empty_state_action()[0])
-            self.set_facts(subtitle_text(state))
+            self.set_subtitle(subtitle_text(state))
 
     def _on_expanded(self, index: QModelIndex) -> None:
         if self.body.tree.rows.key(index) in self.service_rows.collapsed:

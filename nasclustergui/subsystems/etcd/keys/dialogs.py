@@ -66,7 +66,7 @@ class KeyNameDialog(ValidatingDialog):
         self.key.setFocus()
         self.key.end(False)
 
-    def missing(self) -> str:
+    def validation_error(self) -> str:
         """Validate the input. An invalid value is also flagged on its field."""
         key = to_bytes(self.key.text())
         value = to_bytes(exact_text(self.value_edit))

@@ -119,7 +119,7 @@ class NodeRoleDialog(ValidatingDialog):
         self.quorum_table.show_assessment(None, Severity.UNKNOWN, text="")
         self.findings.show_failed(error)
 
-    def missing(self) -> str:
+    def validation_error(self) -> str:
         if self.candidate is not None:
             return self.blocking_reason()
         checking = self.findings.showing() in ("loading", "empty")

@@ -57,7 +57,7 @@ class ConfigurationPage(ServicePage):
         self.tabs.currentChanged.connect(lambda _index: self._show_current())
         self.filter.textChanged.connect(lambda _text: self._show_current())
         self.filter.down_pressed.connect(self._focus_section)
-        self.set_facts(_("Cluster-wide configuration, stored in etcd"))
+        self.set_subtitle(_("Cluster-wide configuration, stored in etcd"))
         self._shown = False
 
     def showEvent(self, event: QShowEvent) -> None:
@@ -97,14 +97,14 @@ class ConfigurationPage(ServicePage):
             section.set_view(self._view)
         if state is not None and error is not None:
             text = ngettext("{n} member, as of {time}", "{n} members, as of {time}", len(state.members))
-            self.set_facts(text.format(n=len(state.members), time=short_time(state.read_at)))
+            self.set_subtitle(text.format(n=len(state.members), time=short_time(state.read_at)))
         elif state is not None and state.members_hidden:
-            self.set_facts(hidden_info_text(state))
+            self.set_subtitle(hidden_info_text(state))
         elif state is not None:
             count = len(state.members)
             healthy = state.quorum.online_voters
             text = ngettext("{n} member, {healthy} online", "{n} members, {healthy} online", count)
-            self.set_facts(text.format(n=count, healthy=healthy))
+            self.set_subtitle(text.format(n=count, healthy=healthy))
 
     def set_lock(self, view: LockStatus) -> None:
         self.reader.set_lock(view)

@@ -188,11 +188,11 @@ class StoragePage(ServicePage):
     def reload_data(self) -> None:
         self.context.changed.emit()
 
-    def jump(self) -> None:
+    def on_playback_seek(self) -> None:
         """Discard what belongs to the previous playback position."""
         self.context.heal_history.clear()
         self.context.task_history.clear()
-        super().jump()
+        super().on_playback_seek()
 
     def set_loading(self, text: str = "") -> None:
         """Show that the first reading is running, with a text such as "Reading volumes from 4 nodes…"."""
@@ -271,7 +271,7 @@ class StoragePage(ServicePage):
         if state is not None:
             context = RowContext(self.stale(), self._progress.bar, self.row_cache.last_known_space, state.peers)
             self._show_rows(self.row_cache.rows(state, context))
-            self.set_facts(pool_summary(state))
+            self.set_subtitle(pool_summary(state))
         ready = state is not None and self._error is None
         self.create_button.set_enabled(ready, _("Cannot read the volumes") if self._error else _("Reading volumes…"))
         self._update_volume_stack()

@@ -79,7 +79,7 @@ class AddPeerDialog(ValidatingDialog):
         self._debounce.stop()
         self._start_check()
 
-    def missing(self) -> str:
+    def validation_error(self) -> str:
         if not self.host.text().strip():
             return _("Which host do you want to add?")
         if self.preflight is None:

@@ -106,7 +106,7 @@ class LogsPage(ServicePage):
         for changed in (self.model.rowsInserted, self.model.rowsRemoved, self.model.modelReset):
             changed.connect(lambda *_what: self._histogram_timer.isActive() or self._histogram_timer.start())
         self.stack.retry.connect(self.restart)
-        self.set_facts(_("Logs of all nodes, merged by time"))
+        self.set_subtitle(_("Logs of all nodes, merged by time"))
 
     def _compose_table(self) -> QWidget:
         self._older_bar = box(row(self.older_button, (self.older_label, 1), None, gap=6, margins=(8, 3, 14, 3)))
@@ -171,7 +171,7 @@ class LogsPage(ServicePage):
         self.session.start()
         self._tick()
 
-    def jump(self) -> None:
+    def on_playback_seek(self) -> None:
         """Discard what belongs to the previous playback position."""
         if self.session is not None:
             self.restart()

@@ -82,9 +82,9 @@ class MonitoringPage(ServicePage):
         self.connect_sections(self.components, self.targets, self.query, self.rules, self.silences)
         self.setLayout(col(row(self.tabs, None), (pages, 1), gap=12, margins=(24, 4, 24, 12)))
 
-    def set_cluster(self, nodes: NodesState, book: SeriesStore, events: Sequence[Event]) -> None:
+    def set_cluster(self, nodes: NodesState, series_store: SeriesStore, events: Sequence[Event]) -> None:
         """Pass the node data on to the charts."""
-        self.charts.show_cluster(nodes, book, events)
+        self.charts.show_cluster(nodes, series_store, events)
 
     def set_state(self, state: MonitoringState | None, error: NasError | None = None) -> None:
         if (state, error) != self._shown:  # Called after every reading of any subsystem
@@ -92,7 +92,7 @@ class MonitoringPage(ServicePage):
             if state is not None:
                 self.tabs.setVisible(bool(state.nodes))  # Recordings of earlier releases contain only charts
                 self.tabs.setCurrentIndex(self.tabs.currentIndex() if state.nodes else 0)
-                self.set_facts(summary_line(state))
+                self.set_subtitle(summary_line(state))
                 self.charts.show_thresholds(state.rules)
             for section in (self.components, self.targets, self.query):
                 section.show_state(state, error)

@@ -192,7 +192,7 @@ class ScalingPage(ServicePage):
         n = len(state.policies)
         leader = state.leader
         count = ngettext("{n} policy", "{n} policies", n).format(n=n)
-        self.set_facts(f"{count} · {_('leader: {node}').format(node=leader) if leader else _('no engine running')}")
+        self.set_subtitle(f"{count} · {_('leader: {node}').format(node=leader) if leader else _('no engine running')}")
 
     def _update_buttons(self) -> None:
         """Enable or disable the buttons, with the reason as the tooltip."""

@@ -163,7 +163,7 @@ def test_long_log_shows_newest_changes_first_and_limits_rows(qtbot: QtBot, page:
 
 
 def with_header(page: AuditPage, qtbot: QtBot, size: QSize) -> QWidget:
-    head = col(label("Audit log", "title"), label(page.facts, "caption", "text3"), gap=1, margins=(24, 12, 24, 10))
+    head = col(label("Audit log", "title"), label(page.subtitle, "caption", "text3"), gap=1, margins=(24, 12, 24, 10))
     out = Background("canvas", col(head, (page, 1), gap=0))
     qtbot.addWidget(out)
     out.resize(size)

@@ -67,7 +67,7 @@ def test_each_row_offers_its_actions(looks: list[DriftReport], qtbot: QtBot, out
 
     def offered(key: str) -> list[str]:
         drift_section.tree.select_key(key)
-        return [drift_section.row_actions[one].id for one in drift_section.buttons.present_buttons() if one.isEnabled()]
+        return [drift_section.row_actions[one].id for one in drift_section.applicable_buttons() if one.isEnabled()]
 
     assert offered(VERSIONS.key) == ["show", "ignore"]
     assert offered("nodes/versions/node6") == ["show", "unignore"]

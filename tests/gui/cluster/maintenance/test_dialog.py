@@ -27,7 +27,7 @@ def test_reboot_check_results_are_shown_before_the_plan(qtbot: Any, output: Path
     assert not dialog.review_button.isEnabled()
     answer, fail = asked[0]
     fail(StoreError("etcd is not responding"))
-    assert dialog.missing() == "The check failed."
+    assert dialog.validation_error() == "The check failed."
     answer(
         replace(
             FACTS,
@@ -36,12 +36,12 @@ def test_reboot_check_results_are_shown_before_the_plan(qtbot: Any, output: Path
     )
     for name in ("node1", "node3"):
         dialog.nodes[name].click()
-    assert dialog.missing() == ""
+    assert dialog.validation_error() == ""
     qtbot.wait(50)
     dialog.grab().save(str(output / "maintenance.png"))
     for each in (dialog.reboot_box, dialog.pause_box):
         each.click()
-    assert "Select the work to do" in dialog.missing()
+    assert "Select the work to do" in dialog.validation_error()
     dialog.command.setText("true")
     dialog.review_button.click()
     assert plans[0].title == "Run a command on node2"
@@ -54,5 +54,5 @@ def test_at_least_one_node_must_be_selected(qtbot: Any) -> None:
     dialog.show()
     qtbot.waitUntil(lambda: dialog.facts is not None)
     dialog.nodes["node2"].click()
-    assert dialog.missing() == "Select at least one node."
+    assert dialog.validation_error() == "Select at least one node."
     assert not dialog.review_button.isEnabled()

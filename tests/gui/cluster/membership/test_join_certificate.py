@@ -32,9 +32,9 @@ def test_join_requires_a_certificate_and_can_issue_one(qtbot: QtBot, qapp: QAppl
     dialog = JoinDialog("node5", lambda _job, _tell: found, prepare, jobs, PROFILE)
     qtbot.addWidget(dialog)
     dialog.show()
-    qtbot.waitUntil(lambda: dialog.missing() == "1 problem blocks the join.")
+    qtbot.waitUntil(lambda: dialog.validation_error() == "1 problem blocks the join.")
     dialog.login_form.issue_certificate_box.setChecked(True)
-    assert dialog.missing() == "Select the CA certificate and key."
+    assert dialog.validation_error() == "Select the CA certificate and key."
     dialog.login_form.ca_certificate.edit.setText("/home/anna/ca.crt")
     dialog.login_form.ca_key.edit.setText("/home/anna/ca.key")
     screenshot(qtbot, dialog, tmp_path / "issue.png")

@@ -215,7 +215,7 @@ def test_user_needs_a_password_and_rejection_is_shown_at_the_field(qtbot: Any, j
     dialog = open_join_dialog(qtbot, jobs, inspection(login_error="etcdserver: permission denied"), prepare)
     dialog.login_form.user.setText("beat")
     dialog.login_form.user.textEdited.emit("beat")
-    assert dialog.missing() == "Enter the password of the etcd user beat."
+    assert dialog.validation_error() == "Enter the password of the etcd user beat."
     dialog.login_form.password.setText("secret")
     dialog.login_form.password.textEdited.emit("secret")
     dialog.review_button.click()
@@ -234,7 +234,7 @@ def test_dedicated_etcd_user_needs_no_input(qtbot: Any, jobs: Jobs, output: Path
     may = inspection(login_error="etcdserver: permission denied", etcd_users=(frozenset({"root"}), frozenset()))
     dialog = open_join_dialog(qtbot, jobs, may, lambda _v, login, _j: logins.append(login) or PLAN)  # type: ignore[func-returns-value]
     dialog.login_form.dedicated_user_box.setChecked(True)
-    assert dialog.missing() == ""
+    assert dialog.validation_error() == ""
     assert not dialog.login_form.password.isEnabled()
     screenshot(qtbot, dialog, output / "join-own-user.png")
     with qtbot.waitSignal(dialog.plan_ready):
@@ -248,7 +248,7 @@ def test_dedicated_etcd_user_needs_no_input(qtbot: Any, jobs: Jobs, output: Path
 def test_blocking_problem_disables_the_plan_button(qtbot: Any, jobs: Jobs) -> None:
     dialog = open_join_dialog(qtbot, jobs, inspection(resolved_by_nodes={"node1": ("127.0.1.1",)}), lambda *_a: PLAN)
     assert not dialog.review_button.isEnabled()
-    assert "1 problem blocks the join." in dialog.missing()
+    assert "1 problem blocks the join." in dialog.validation_error()
 
 
 def test_login_form_is_hidden_without_etcd(qtbot: Any, jobs: Jobs) -> None:

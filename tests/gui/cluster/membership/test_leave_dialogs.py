@@ -65,7 +65,7 @@ def open_drain_dialog(qtbot: Any) -> tuple[DrainNodeDialog, FakeReader, list[Pla
 
 def test_selected_destination_is_used_in_the_plan(qtbot: Any) -> None:
     dialog, reader, plans = open_remove_dialog(qtbot)
-    assert dialog.missing() == "Checking GlusterFS, etcd and the nodes…"
+    assert dialog.validation_error() == "Checking GlusterFS, etcd and the nodes…"
     assert not dialog.review_button.isEnabled()
     reader.answer(leaving())
     choice = dialog.bricks.choices[BRICK]
@@ -85,7 +85,7 @@ def test_selected_destination_is_used_in_the_plan(qtbot: Any) -> None:
 def test_blocking_problem_is_shown_and_old_facts_are_discarded(qtbot: Any) -> None:
     dialog, reader, plans = open_remove_dialog(qtbot)
     reader.answer(leaving(only={BRICK: "3 entries have no good copy but the one here."}))
-    assert dialog.missing() == "3 entries have no good copy but the one here."
+    assert dialog.validation_error() == "3 entries have no good copy but the one here."
     assert not dialog.review_button.isEnabled()
     dialog.accept()
     assert plans == []
@@ -94,11 +94,11 @@ def test_blocking_problem_is_shown_and_old_facts_are_discarded(qtbot: Any) -> No
     assert dialog.facts is None
     assert not dialog.bricks.isVisible()
     reader.fail(StoreError("etcd is not responding."))
-    assert dialog.missing() == "The check failed."
+    assert dialog.validation_error() == "The check failed."
     dialog.recheck_button.click()
     reader.answer(leaving(disks=()))
     assert dialog.bricks.choices[BRICK].currentText() == "No destination"
-    assert "No disk on another node is suitable for node3" in dialog.missing()
+    assert "No disk on another node is suitable for node3" in dialog.validation_error()
 
 
 def test_drain_plan_contains_the_reason(qtbot: Any) -> None:
@@ -110,7 +110,7 @@ def test_drain_plan_contains_the_reason(qtbot: Any) -> None:
     assert b"its fan rattles" in plans[0].steps[0].command.stdin
     dialog, reader, _plans = open_drain_dialog(qtbot)
     reader.answer(DrainFacts("node3", drained("node3"), DrainKey(Drain("node3"), 7, ""), state(DATA)))
-    assert dialog.missing() == "The node cannot be drained now."
+    assert dialog.validation_error() == "The node cannot be drained now."
 
 
 def test_menu_explains_unavailable_actions() -> None:

@@ -42,7 +42,7 @@ def test_login_targets_managers_unless_workers_are_selected(qtbot: QtBot) -> Non
     assert isinstance(dialog, RegistryLoginDialog)
     dialog.registry.setText("hub.example.org")
     dialog.username.setText("ci")
-    assert dialog.missing().startswith("Enter the password")
+    assert dialog.validation_error().startswith("Enter the password")
     dialog.password.setText("tr0ub4dor")
     assert dialog.plan.nodes == states.NODES[:3]
     dialog.all_nodes.setChecked(True)

@@ -65,7 +65,7 @@ def consequence_titles(dialog: FormDialog) -> list[str]:
 
 def test_new_service_needs_name_and_image(opened: DialogOpener) -> None:
     dialog = opened(ServiceDialog, states.busy())
-    assert dialog.missing() == "A service needs a name and an image."
+    assert dialog.validation_error() == "A service needs a name and an image."
     assert not dialog.review_button.isEnabled()
     assert dialog.fields["name"].reason == ""  # an empty field is not an error yet
     dialog.fields["name"].editor.setText("web")
@@ -90,7 +90,7 @@ def test_invalid_line_is_reported_at_its_field(opened: DialogOpener) -> None:
 def test_edit_dialog_starts_from_current_settings(opened: DialogOpener) -> None:
     for service in states.busy().services:
         dialog = opened(ServiceDialog, states.busy(), service.name)
-        assert dialog.missing() == f"{service.name} already has these settings."
+        assert dialog.validation_error() == f"{service.name} already has these settings."
         assert dialog.fields["replicas"].isEnabled() == (not service.spec.is_global)
 
 
@@ -146,7 +146,7 @@ def test_join_dialog_shows_fault_tolerance(opened: DialogOpener) -> None:
     dialog.fields["manager"].editor.setCurrentIndex(1)
     assert "3 managers tolerate the loss of one" in consequence_titles(dialog)
     dialog.nodes["node3"].setChecked(False)
-    assert dialog.missing() == "Select the nodes to join."
+    assert dialog.validation_error() == "Select the nodes to join."
 
 
 def test_labels_dialog_proposes_update(opened: DialogOpener) -> None:
@@ -225,7 +225,7 @@ def test_stack_dialog_previews_consequences_while_typing(
     dialog = opened(StackDialog, states.busy(), "new", desk=desk)
     assert isinstance(dialog, StackDialog)
     dialog.text.setPlainText(COMPOSE)
-    assert dialog.missing() == "Reading…"
+    assert dialog.validation_error() == "Reading…"
     qtbot.waitUntil(dialog.review_button.isEnabled)
     assert dialog.variables.lines() == ("TAG=",)
     shown = [row.cells[0].text for row in finding_rows(dialog)]
@@ -301,7 +301,7 @@ def test_container_is_converted_to_service(
     opened: DialogOpener, desk: BackgroundReader[FakeDockerManager], qtbot: QtBot
 ) -> None:
     dialog = opened(ConvertContainerDialog, states.busy(), "node1", "registry", desk=desk)
-    assert dialog.missing() == "Inspecting the container…"
+    assert dialog.validation_error() == "Inspecting the container…"
     qtbot.waitUntil(dialog.review_button.isEnabled)
     assert [label.text() for label in dialog.findChildren(QLabel) if "links" in label.text()] == ["Its links get lost."]
     assert "docker stop registry" in plan_commands(dialog)
@@ -311,5 +311,5 @@ def test_unreadable_container_shows_reason(
     opened: DialogOpener, desk: BackgroundReader[FakeDockerManager], qtbot: QtBot
 ) -> None:
     dialog = opened(ConvertContainerDialog, states.busy(), "node2", "grafana", desk=desk)
-    qtbot.waitUntil(lambda: dialog.missing().startswith("node2: unreachable"))
+    qtbot.waitUntil(lambda: dialog.validation_error().startswith("node2: unreachable"))
     assert not dialog.review_button.isEnabled()

@@ -90,7 +90,7 @@ def find_row(part: DockerTable, key: str) -> Row:
 
 def button_reasons(part: DockerTable) -> dict[str, str]:
     """Map each visible button to the reason why it is disabled, or ""."""
-    return {one.text(): "" if one.isEnabled() else one.toolTip() for one in part.buttons.present_buttons()}
+    return {one.text(): "" if one.isEnabled() else one.toolTip() for one in part.applicable_buttons()}
 
 
 # ---- Services
@@ -116,7 +116,7 @@ def test_service_rows_show_task_counts_and_errors(page: DockerPage) -> None:
     assert [row.cells[1].state for row in worker] == ["ok", "wait", "stopped", "stopped"]
     assert find_row(body, " shop").cells[1].text == "1 of 2 services"
     body.tree.select_key("encode")
-    assert body._status_label.text().startswith("No suitable node")
+    assert body.action_bar.status().startswith("No suitable node")
 
 
 def test_tasks_of_unreachable_node_are_unknown_until_swarm_notices(page: DockerPage) -> None:

@@ -72,7 +72,7 @@ def test_dialog_is_prefilled_from_last_deployment(
     assert remembered_source(PROFILE.name, "wiki") == StackSource(files, {"TAG": "4"}, ("PW",))
 
     second = open_dialog()
-    qtbot.waitUntil(lambda: "not saved: PW" in second.missing())
+    qtbot.waitUntil(lambda: "not saved: PW" in second.validation_error())
     assert (second.variables.lines(), second.overrides.lines.lines()) == (("TAG=4", "PW="), files[1:])
     screenshot(qtbot, second, tmp_path / "filled-in.png")
     second.variables.set_lines(["TAG=4", "PW=hunter2"])

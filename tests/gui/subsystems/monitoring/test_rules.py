@@ -127,7 +127,7 @@ def test_rate_threshold_is_entered_in_megabytes(here: MonitoringDialogContext) -
 def test_opening_a_rule_does_not_change_it(here: MonitoringDialogContext, rule: AlertRule) -> None:
     dialog = RuleDialog(here, rule.name)
     assert dialog.rule() == rule
-    assert dialog.missing() == "The rule already has these settings."
+    assert dialog.validation_error() == "The rule already has these settings."
 
 
 def test_query_preview_without_prometheus_shows_hint(
@@ -144,7 +144,7 @@ def test_query_preview_without_prometheus_shows_hint(
 
 def test_silence_covers_only_its_own_problem(here: MonitoringDialogContext) -> None:
     dialog = SilenceDialog(here, "anna@desk", BUSY)
-    assert "Enter a reason" in dialog.missing()
+    assert "Enter a reason" in dialog.validation_error()
     dialog.reason.setText("A backup runs")
     silence = _silence(dialog.plan)
     now = MonitoringState(silences=(silence,))
@@ -182,7 +182,7 @@ def test_receivers_dialog_validates_email_and_webhooks(here: MonitoringDialogCon
     dialog.server.setText("mail.example.org:587")
     dialog.sender_address.setText("nas@example.org")
     dialog.user.setText("nas")
-    assert dialog.missing() == "The SMTP password is missing."
+    assert dialog.validation_error() == "The SMTP password is missing."
     dialog.password.setText("s3cret-word")
     assert dialog.plan is not None
     assert "s3cret-word" not in "".join(str(step) for step in dialog.plan.steps)

@@ -35,7 +35,7 @@ def proposed(page: ScalingPage) -> list[Plan]:
 
 def test_page_shows_policies_decisions_and_engines(page: ScalingPage, output: Path) -> None:
     assert page.grab().save(str(output / "scaling.png"))
-    assert page.facts == "3 policies · leader: node1"
+    assert page.subtitle == "3 policies · leader: node1"
     assert [part.tree.model().rowCount() for part in (page.policies, page.decisions, page.engines)] == [3, 3, 3]
     page.set_state(ScalingState())
     assert page.policies.stack.showing() == "empty"

@@ -9,6 +9,7 @@ from pytestqt.qtbot import QtBot
 from nasclustergui.core.errors import AlreadyInEffect, ServiceDown
 from nasclustergui.core.plan import Plan
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
+from nasclustergui.ui.pages.menus import build_menu
 from nasclustergui.ui.pages.section import build_table
 from nasclustergui.ui.tables.action_table import ActionTable, RowAction
 from nasclustergui.ui.tables.columns import Column, build_rows
@@ -44,8 +45,7 @@ def test_buttons_follow_selected_row_and_state(qtbot: QtBot) -> None:
 
     def offered() -> list[tuple[str, str]]:
         return [
-            (view.row_actions[one].id, "" if one.isEnabled() else one.toolTip())
-            for one in view.buttons.present_buttons()
+            (view.row_actions[one].id, "" if one.isEnabled() else one.toolTip()) for one in view.applicable_buttons()
         ]
 
     assert offered() == [("new", "Reading bells…"), ("edit", "Reading bells…")]
@@ -63,3 +63,38 @@ def test_buttons_follow_selected_row_and_state(qtbot: QtBot) -> None:
     assert offered() == [("new", "Nobody answers."), ("edit", "Nobody answers.")]
     assert asked == [("new", None)]
     assert [plan.title for plan in plans] == ["Silence ding"]
+
+
+def test_buttons_stay_in_place_and_further_actions_are_in_the_menu(qtbot: QtBot) -> None:
+    columns = (Column[str]("Bell", lambda bell: bell),)
+    actions = (
+        RowAction("remove", "Remove…", "trash-2", kind="danger-quiet"),
+        RowAction("ring", "Ring…", "bell", applies_to=lambda bell: bell == "still"),
+        RowAction("edit", "Edit…", "pencil"),
+        RowAction("logs", "Logs", "scroll-text", group="inspect"),
+        RowAction("shell", "Shell", "terminal", group="inspect"),
+    )
+    view = ActionTable(
+        reader=BackgroundReader(),
+        profile=PROFILE,
+        loading_text="Reading bells…",
+        tree=build_table("Bells", columns),
+        rows=lambda state, stale: build_rows(columns, state.bells, str, stale),
+        actions=actions,
+    )
+    qtbot.addWidget(view)
+    view.show_state(SimpleNamespace(bells=("ding", "still"), read_at=1.0))
+    view.resize(900, 400)
+    view.show()
+
+    def places() -> dict[str, int]:
+        return {button.text(): button.x() for button in view.row_actions if button.isVisible()}
+
+    before = places()
+    assert list(before) == ["Ring…", "Edit…", "Logs"]
+    menu = build_menu(view.menu_groups(), view)
+    assert [action.text() for action in menu.actions()] == ["Edit…", "", "Logs", "Shell", "", "Remove…"]
+    view.tree.select_key("still")
+    assert places() == before
+    with qtbot.waitSignal(view.action_requested):
+        view.press("shell")

@@ -183,13 +183,13 @@ class JoinPlanningDialog(InspectionDialog):
         self.login_form = HeartbeatLoginForm()
         self.login_form.edited.connect(self._refresh)
 
-    def missing(self) -> str:
+    def validation_error(self) -> str:
         """Return why no plan can be built, or ""."""
         raise NotImplementedError
 
     def accept(self) -> None:
         report = self.report
-        if report is None or self.missing():
+        if report is None or self.validation_error():
             return
         login = self.login_form.login()
         self._preparing = True
@@ -450,7 +450,7 @@ class HeartbeatLoginForm(QWidget):
         )
         return with_issued_certificate(login, authority)
 
-    def missing(self) -> str:
+    def validation_error(self) -> str:
         """Return what is missing from the form, or ""."""
         login = self.login()
         if not self.dedicated_user_box.isChecked() and login.user and not login.password and not login.keep:

@@ -92,7 +92,7 @@ class JoinDialog(JoinPlanningDialog):
         self.check_list.finish(report)
         self._refresh()
 
-    def missing(self) -> str:
+    def validation_error(self) -> str:
         report = self.report
         if self.runner.running:
             return _("Checking this node and all others")
@@ -100,10 +100,10 @@ class JoinDialog(JoinPlanningDialog):
             return report_summary(report, in_profile=True)[1] if report else _("The node has not been checked.")
         if self._preparing:
             return _("Testing the etcd login")
-        return self.login_form.missing() if needs_login(report.facts) else ""
+        return self.login_form.validation_error() if needs_login(report.facts) else ""
 
     def _refresh(self) -> None:
-        obstacle = self.missing()
+        obstacle = self.validation_error()
         report = self.report
         running = self.runner.running
         state, text = report_summary(report, in_profile=True) if report is not None else ("", "")
@@ -244,17 +244,17 @@ class HeartbeatDialog(JoinPlanningDialog):
         self.log_view.set_text("\n".join(heartbeat.log_lines) or _("No entries yet."))
         self.login_form.show_facts(join_facts)
 
-    def missing(self) -> str:
+    def validation_error(self) -> str:
         """Return why the heartbeat cannot be installed now, or ""."""
         report = self.report
         if self.runner.running or report is None or report.facts.machine is None:
             return _("Checking the node")
         if self._preparing:
             return _("Testing the etcd login")
-        return heartbeat_obstacle(report.facts) or self.login_form.missing()
+        return heartbeat_obstacle(report.facts) or self.login_form.validation_error()
 
     def _refresh(self) -> None:
-        obstacle = self.missing()
+        obstacle = self.validation_error()
         heartbeat = self.report.facts.heartbeat if self.report else None
         is_installed = heartbeat is not None and (heartbeat.version is not None or bool(heartbeat.values))
         busy = self.runner.running or self._preparing

@@ -101,7 +101,7 @@ def test_every_button_proposes_a_plan_or_shows_an_error(section: AccessSection, 
     assert isinstance(section.dialog, ChangePasswordDialog)
     QTest.keyClicks(section.dialog.password.first_edit, "one-of-them")
     QTest.keyClicks(section.dialog.password.repeat_edit, "another")
-    assert "do not match" in section.dialog.missing()
+    assert "do not match" in section.dialog.validation_error()
     section.dialog.password.repeat_edit.setText("one-of-them")
     section.dialog.review_button.click()
     assert str(proposed.pop().steps[0].command) == "etcdctl user passwd --interactive=false root"
@@ -140,7 +140,7 @@ def test_auth_toggle_depends_on_current_state(section: AccessSection) -> None:
     assert isinstance(dialog, EnableAuthDialog)
     for edit in (dialog.root_password.first_edit, dialog.root_password.repeat_edit):
         edit.setText("the-root-password")
-    assert "Enter the password of nas" in dialog.missing()
+    assert "Enter the password of nas" in dialog.validation_error()
     dialog.profile_password.setText("x")
     dialog.review_button.click()
     assert proposed.pop().steps[-1].command.argv == ("etcdctl", "auth", "enable")

@@ -261,11 +261,11 @@ def test_add_member_dialog_validates_and_proposes_plan(scene: MembersTabHarness)
     assert not dialog.review_button.isEnabled()
     dialog.fill_from_node("node4", "10.0.0.14")
     assert dialog.url.text() == "https://10.0.0.14:2380"
-    assert dialog.review_button.isEnabled(), dialog.missing()
+    assert dialog.review_button.isEnabled(), dialog.validation_error()
     dialog.url.setText("https://10.0.0.12:2380")
-    assert "node2 already uses" in dialog.missing()
+    assert "node2 already uses" in dialog.validation_error()
     dialog.url.setText("http://10.0.0.14:2380")
-    assert "use https" in dialog.missing()
+    assert "use https" in dialog.validation_error()
     dialog.url.setText("https://10.0.0.14:2380")
     dialog.learner.setChecked(False)
     dialog.learner.setChecked(True)
@@ -285,7 +285,7 @@ def test_compact_and_snapshot_dialogs_propose_plans(scene: MembersTabHarness) ->
     assert isinstance(dialog, SnapshotDialog)
     assert dialog.member.currentText() == "node2"
     dialog.path.setText("relative.db")
-    assert "absolute path" in dialog.missing()
+    assert "absolute path" in dialog.validation_error()
     dialog.path.setText("/tmp/etcd.db")
     dialog.accept()
     assert command_lines(scene.plans[-1]) == [

@@ -83,7 +83,7 @@ def open_promote_dialog(qtbot: Any) -> tuple[PromoteDialog, FakeInspector, list[
 def test_shows_quorum_and_findings_and_proposes_plan(qtbot: Any) -> None:
     dialog, nodes, plans = open_promote_dialog(qtbot)
     assert not dialog.review_button.isEnabled()
-    assert dialog.missing() == "Checking etcd and the nodes…"
+    assert dialog.validation_error() == "Checking etcd and the nodes…"
     nodes.answer(CANDIDATE)
     assert dialog.review_button.isEnabled()
     assert "Voting members 3 → 4; Quorum 2 → 3; Failures tolerated 1 → 1" in (dialog.quorum_table.accessibleName())
@@ -96,7 +96,7 @@ def test_blocking_finding_disables_the_button(qtbot: Any) -> None:
     dialog, nodes, plans = open_promote_dialog(qtbot)
     nodes.answer(replace(CANDIDATE, findings=(MISSING, *CANDIDATE.findings)))
     assert not dialog.review_button.isEnabled()
-    assert dialog.missing() == MISSING.text
+    assert dialog.validation_error() == MISSING.text
     dialog.accept()
     assert plans == []
 
@@ -153,7 +153,7 @@ def test_demotion_that_breaks_quorum_is_blocked(qtbot: Any) -> None:
     state = EtcdState((*MEMBERS[:2], replace(MEMBERS[2], healthy=False)))
     dialog = open_demote_dialog(qtbot, DemotionCandidate("node1", state, MEMBERS[0], INSTALLATION))
     assert not dialog.review_button.isEnabled()
-    assert "all changes would be blocked" in dialog.missing()
+    assert "all changes would be blocked" in dialog.validation_error()
     fine = open_demote_dialog(qtbot, DemotionCandidate("node1", STATE, MEMBERS[0], INSTALLATION))
     assert fine.review_button.isEnabled()
 

@@ -143,7 +143,7 @@ def test_add_peer_requires_passing_preflight(qtbot: QtBot, output: Path) -> None
         "node7", "node7", (bad, PreflightFinding(Severity.OK, "GlusterFS 10.3, the same version as the pool"))
     )
     dialog.choose("node7")
-    assert dialog.missing() == bad.text
+    assert dialog.validation_error() == bad.text
     assert not dialog.review_button.isEnabled()
     QApplication.processEvents()
     dialog.grab().save(str(output / "dialog-add-peer.png"))

@@ -55,7 +55,7 @@ def cell(page: StoragePage, key: str, column: int) -> str:
 def test_worst_volume_is_first_and_selected(page: StoragePage) -> None:
     assert page.tree.current_key() == "data"
     assert page.detail.isVisible()
-    assert page.facts == "5 volumes · 59.5 of 96.0\u00a0TiB used · GlusterFS 10.3"
+    assert page.subtitle == "5 volumes · 59.5 of 96.0\u00a0TiB used · GlusterFS 10.3"
 
 
 def test_selection_and_expanded_rows_survive_poll(page: StoragePage) -> None:

@@ -45,7 +45,7 @@ def test_results_are_cleared_when_host_changes(qtbot: Any) -> None:
     assert dialog.review_button.isEnabled()
     dialog.host.setText("10.77.0.99")
     assert dialog._findings.showing() == "loading"
-    assert dialog.missing() == "Querying the nodes…"
+    assert dialog.validation_error() == "Querying the nodes…"
     assert not dialog.review_button.isEnabled()
     dialog.host.setText("")
     assert dialog._findings.showing() == "empty"
@@ -55,7 +55,7 @@ def test_member_cannot_be_added_under_its_known_name(qtbot: Any) -> None:
     dialog, checker = open_dialog(qtbot)
     dialog.choose("node2")
     checker.answer(PeerPreflight("node2", "node2", (), member=pools.peer(2)))
-    assert "already in the pool" in dialog.missing()
+    assert "already in the pool" in dialog.validation_error()
     assert not dialog.review_button.isEnabled()
     dialog.choose("storage2")
     checker.answer(PeerPreflight("storage2", "node2", (), member=pools.peer(2)))
