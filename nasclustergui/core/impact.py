@@ -71,7 +71,8 @@ class Effect:
     """The effect of a failure on one object.
 
     Attributes:
-        title: A sentence without a full stop, such as "Volume data: files are inaccessible".
+        title: A sentence without a full stop, such as "All files of data would be inaccessible". A
+            prediction is conditional, so that it is not mistaken for the present state.
         text: The cause and what it means.
         todo: How to avoid it.
         temporary: Whether the condition ends by itself.

@@ -97,7 +97,7 @@ def test_no_go_for_last_serving_server(cluster: Lab, session: Session) -> None:
     answer = run_cli(cluster, "node", "may-reboot", "node3", "--json")
     cluster.sh(2, "rm /run/nas-health")
     assert answer.returncode == Exit.FAILED
-    assert [name for name in sections if f"{name} loses its last server" not in answer.stdout] == []
+    assert [name for name in sections if f"{name} would lose its last server" not in answer.stdout] == []
 
 
 def test_no_go_while_configuration_on_disk_is_invalid(cluster: Lab, session: Session) -> None:

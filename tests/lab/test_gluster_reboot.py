@@ -108,7 +108,7 @@ def test_client_disconnected_from_brick_gets_no_and_problem(lab: Lab, session: S
     try:
         answer, reasons = may_reboot(lab, 2)  # Before either end has noticed.
         assert answer == "no"
-        assert "Client node4 (/mnt/files) loses access to files" in reasons
+        assert "Client node4 (/mnt/files) would lose access to files" in reasons
         assert BRICK.format(3) in reasons
         assert may_reboot(lab, 3)[0] == "go"
 

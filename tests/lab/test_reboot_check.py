@@ -124,7 +124,7 @@ def test_leader_gets_no_while_followers_are_partitioned(cluster: Lab) -> None:
     for node, rule in rules:
         cluster.exec(node, "iptables", "-I", *rule, *reject)
     try:
-        assert wait_until(lambda: may_reboot(cluster, leader) == ("no", ["etcd loses quorum"]), 60, pause=1)
+        assert wait_until(lambda: may_reboot(cluster, leader) == ("no", ["etcd would lose quorum"]), 60, pause=1)
         assert may_reboot(cluster, f"node{first}")[0] == "go"
     finally:
         for node, rule in rules:

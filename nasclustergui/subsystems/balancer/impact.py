@@ -26,7 +26,9 @@ def impact(state: BalancerState, scenario: FailureScenario) -> Iterator[Effect]:
         elif any(server.node in scenario.nodes for server in balancer.serving_servers):
             still_served.append(balancer.name)
     if still_served:
-        title = ngettext("{names} still has a server", "{names} each still have a server", len(still_served))
+        title = ngettext(
+            "{names} would still have a server", "{names} would each still have a server", len(still_served)
+        )
         yield Effect(Harm.NONE, title.format(names=summarize_names(still_served)))
 
 
@@ -46,9 +48,11 @@ def _balancer_effect(state: BalancerState, balancer: Balancer, scenario: Failure
         if not remaining and (
             any(server.node in scenario.nodes for server in servers) or (not servers and hands_over_clients)
         ):
-            title = _("{balancer} loses its last server")
+            title = _("{balancer} would lose its last server")
             advice = _("Add a server on another node first.")
-            return Effect(Harm.OUTAGE, title.format(balancer=balancer.name), _("Its clients get an error."), advice)
+            return Effect(
+                Harm.OUTAGE, title.format(balancer=balancer.name), _("Its clients would get an error."), advice
+            )
         if remaining and scenario.nodes and all(map(_has_unknown_node, remaining)):
             text = _("HAProxy does not report which machine {address} resolves to.").format(
                 address=remaining[0].address
@@ -57,7 +61,7 @@ def _balancer_effect(state: BalancerState, balancer: Balancer, scenario: Failure
     if unchecked := [
         server.name for server in affected if server.is_serving and server.status is ServerStatus.UNCHECKED
     ]:
-        title = _("{balancer} keeps sending clients to {servers}").format(
+        title = _("{balancer} would keep sending clients to {servers}").format(
             balancer=balancer.name, servers=summarize_names(unchecked)
         )
         return Effect(
@@ -92,12 +96,16 @@ def _host_effects(state: BalancerState, scenario: FailureScenario) -> Iterator[E
         host.node for host in state.hosts if host.running and not host.error and host.node not in scenario.offline_nodes
     ]
     if running and not others:
-        title = _("No HAProxy node remains")
-        text = _("Clients of all load balancers get no response.")
+        title = _("No HAProxy node would remain")
+        text = _("Clients of all load balancers would get no response.")
         yield Effect(Harm.OUTAGE, title, text, _("Start HAProxy on another node first."))
     elif running and not state.addresses:
-        text = _("Clients that connect directly to {nodes} get no response.").format(nodes=summarize_names(running))
-        yield Effect(Harm.DEGRADED, _("HAProxy keeps running on {nodes}").format(nodes=summarize_names(others)), text)
+        text = _("Clients that connect directly to {nodes} would get no response.").format(
+            nodes=summarize_names(running)
+        )
+        yield Effect(
+            Harm.DEGRADED, _("HAProxy would keep running on {nodes}").format(nodes=summarize_names(others)), text
+        )
 
 
 def _vip_effects(state: BalancerState, address: VirtualIp, scenario: FailureScenario) -> Iterator[Effect]:
@@ -113,20 +121,20 @@ def _vip_effects(state: BalancerState, address: VirtualIp, scenario: FailureScen
     if any(router.mismatched and router.holds for router in address.routers):
         yield Effect(Harm.UNKNOWN, _("Virtual IP {ip} is configured inconsistently").format(ip=ip))
     elif not remaining_holders and standby and not state.runs_on(standby[0]) and is_balanced(state, address):
-        title = _("{node} takes over virtual IP {ip}, but is not running HAProxy").format(node=standby[0], ip=ip)
+        title = _("{node} would take over virtual IP {ip}, but is not running HAProxy").format(node=standby[0], ip=ip)
         advice = _("Start HAProxy on {node} first.").format(node=standby[0])
-        yield Effect(Harm.OUTAGE, title, _("Clients that use it get no response."), advice)
+        yield Effect(Harm.OUTAGE, title, _("Clients that use it would get no response."), advice)
     elif not remaining_holders and not standby:
-        title = _("No node takes over virtual IP {ip}")
+        title = _("No node would take over virtual IP {ip}")
         advice = _("Start keepalived on another node of this virtual IP first.")
-        yield Effect(Harm.OUTAGE, title.format(ip=ip), _("Clients that use it get no response."), advice)
+        yield Effect(Harm.OUTAGE, title.format(ip=ip), _("Clients that use it would get no response."), advice)
     elif not remaining_holders:
-        title = _("{node} takes over virtual IP {ip}")
-        text = _("Open connections are dropped once.")
+        title = _("{node} would take over virtual IP {ip}")
+        text = _("Open connections would be dropped once.")
         yield Effect(Harm.REDUCED_REDUNDANCY, title.format(node=standby[0], ip=ip), text)
     elif not standby:
-        title = _("{node} keeps virtual IP {ip}")
-        text = _("There is no standby node until the others are back.")
+        title = _("{node} would keep virtual IP {ip}")
+        text = _("There would be no standby node until the others are back.")
         yield Effect(
             Harm.REDUCED_REDUNDANCY,
             title.format(node=summarize_names(sorted(remaining_holders)), ip=ip),

@@ -56,7 +56,7 @@ def _unchecked_servers(state: BalancerState, cluster: Cluster, nodes: frozenset[
         if not all(address.rpartition(":")[2].strip("0").isdecimal() for address in addresses):
             continue  # a socket, or a server that uses the client's port
         if not cluster.nodes[host].run(commands.probe(*addresses), job).stdout.strip():
-            title = _("{balancer} loses its last server").format(balancer=balancer.name)
+            title = _("{balancer} would lose its last server").format(balancer=balancer.name)
             text = _("The other servers have no health check and do not accept connections: {addresses}.").format(
                 addresses=summarize_names(addresses)
             )

@@ -54,7 +54,7 @@ def impact(state: DockerState, scenario: FailureScenario) -> Iterator[Effect]:
         if container.state == "running"
     ]
     if standalone:
-        title = ngettext("Container {names} stops", "Containers {names} stop", len(standalone)).format(
+        title = ngettext("Container {names} would stop", "Containers {names} would stop", len(standalone)).format(
             names=summarize_names(standalone)
         )
         yield Effect(Harm.DEGRADED, title, _("Standalone containers are not rescheduled on other nodes."))
@@ -63,7 +63,7 @@ def impact(state: DockerState, scenario: FailureScenario) -> Iterator[Effect]:
 def _auto_removed_volumes(engine: DockerEngine) -> Iterator[Effect]:
     for container in engine.standalone_containers:
         if container.auto_remove and container.anonymous_volumes:
-            title = _("Docker deletes container {name} and its data in {paths}")
+            title = _("Docker would delete container {name} and its data in {paths}")
             title = title.format(name=container.name, paths=summarize_names(container.anonymous_volumes))
             text = _("It was started with --rm, and these are anonymous volumes.")
             advice = _(
@@ -91,7 +91,7 @@ def _quorum_effect(state: DockerState, scenario: FailureScenario) -> Effect:
     if spare >= 0:
         text = "" if spare else _("No other manager may fail until it is back.")
         harm, related_nodes = (Harm.NONE, frozenset[str]()) if spare else (Harm.REDUCED_REDUNDANCY, others)
-        return Effect(harm, _("The swarm keeps quorum"), text, related_nodes=related_nodes)
+        return Effect(harm, _("The swarm would keep quorum"), text, related_nodes=related_nodes)
     down = [
         member.name
         for member in state.members
@@ -100,9 +100,15 @@ def _quorum_effect(state: DockerState, scenario: FailureScenario) -> Effect:
     advice = (
         _("Bring {nodes} back online first.") if down else _("Add managers first: promote other nodes or add new ones.")
     )
-    text = _("Running tasks are unaffected, but failed tasks are not rescheduled and no changes are possible.")
+    text = _(
+        "Running tasks would continue, but failed tasks would not be rescheduled and no changes would be possible."
+    )
     return Effect(
-        Harm.OUTAGE, _("The swarm loses quorum"), text, advice.format(nodes=summarize_names(down)), related_nodes=others
+        Harm.OUTAGE,
+        _("The swarm would lose quorum"),
+        text,
+        advice.format(nodes=summarize_names(down)),
+        related_nodes=others,
     )
 
 
@@ -139,18 +145,20 @@ def _task_effects(state: DockerState, scenario: FailureScenario) -> Iterator[Eff
 
 
 def _interrupted_job(job: SwarmService) -> Effect:
-    title = _("Job {name} is interrupted").format(name=job.name)
+    title = _("Job {name} would be interrupted").format(name=job.name)
     if job.spec.value("restart-condition") == "none":
-        text = _("Its restart condition is “none”, so the swarm does not start a new task.")
+        text = _("Its restart condition is “none”, so the swarm would not start a new task.")
         return Effect(Harm.OUTAGE, title, text, temporary=True)
-    return Effect(Harm.DEGRADED, title, _("The swarm restarts the task from the beginning."))
+    return Effect(Harm.DEGRADED, title, _("The swarm would restart the task from the beginning."))
 
 
 def _unschedulable_effects(service: SwarmService, service_moves: Collection[TaskMove]) -> Iterator[Effect]:
     """Report the unschedulable tasks of a service whose other tasks keep running."""
     for move in (move for move in service_moves if not move.target_nodes):
         text = ngettext(
-            "{n} task of {service} cannot be rescheduled", "{n} tasks of {service} cannot be rescheduled", move.count
+            "{n} task of {service} would not be rescheduled",
+            "{n} tasks of {service} would not be rescheduled",
+            move.count,
         )
         yield Effect(Harm.DEGRADED, text.format(n=count(move.count), service=service.name), move.reason)
 
@@ -158,13 +166,13 @@ def _unschedulable_effects(service: SwarmService, service_moves: Collection[Task
 def _outage_effects(state: DockerState, service: SwarmService, service_moves: Collection[TaskMove]) -> Iterator[Effect]:
     """Report a service whose running tasks are all on the lost nodes."""
     if service.spec.is_global:
-        title = _("Global service {service} stops on this node")
+        title = _("Global service {service} would stop on this node")
         text = _("It runs one task per eligible node, and has no task on any other node.")
         yield Effect(Harm.DEGRADED, title.format(service=service.name), text)
     elif not any(move.target_nodes for move in service_moves):
         reason = next((move.reason for move in service_moves), "")
         advice = _("Allow it to run on other nodes too, or stop it first.")
-        yield Effect(Harm.OUTAGE, _("Service {service} stops").format(service=service.name), reason, advice)
+        yield Effect(Harm.OUTAGE, _("Service {service} would stop").format(service=service.name), reason, advice)
     elif local_volumes := _node_local_volumes(state, service.spec):
         title = _("It is unknown whether {service} finds its data on another node").format(service=service.name)
         text = _("Volume {names} is local to one node: on another node, the service starts with an empty one.").format(
@@ -177,7 +185,7 @@ def _outage_effects(state: DockerState, service: SwarmService, service_moves: Co
         advice = _("Mount a shared directory there, or a tmpfs if the data may be lost.")
         yield Effect(Harm.UNKNOWN, title, text.format(paths=summarize_names(anonymous)), advice)
     else:
-        title = _("Service {service} is down for about half a minute").format(service=service.name)
+        title = _("Service {service} would be down for about half a minute").format(service=service.name)
         text = _("It has no task on another node. The swarm starts one once it detects the failure.")
         yield Effect(Harm.DEGRADED, title, text, _("Scale it up first, so that another node also runs a task."))
         yield from _unschedulable_effects(service, service_moves)

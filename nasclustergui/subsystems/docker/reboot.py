@@ -50,7 +50,7 @@ def _autolock_effects(state: DockerState, engine: DockerEngine, cluster: str) ->
     if engine.manager and engine.autolock:
         yield Effect(
             Harm.OUTAGE,
-            _("Swarm manager {node} will be locked after the reboot").format(node=engine.node),
+            _("Swarm manager {node} would be locked after the reboot").format(node=engine.node),
             _("Autolock is enabled: the node does not rejoin the swarm or run tasks until the unlock key is entered."),
             _("Disable autolock during the maintenance, or have the key ready and unlock the node after it boots."),
             remedy=partial(plan_disable_autolock, state, cluster) if state.quorum else None,
@@ -64,7 +64,7 @@ def _standalone_container_effects(
         details = manager.inspect(engine.node, "containers", container.id, job) if container.is_active else None
         if details is None or not details["State"]["Running"]:
             continue
-        title = _("Container {name} on {node} does not restart after the reboot").format(
+        title = _("Container {name} on {node} would not restart after the reboot").format(
             name=container.name, node=engine.node
         )
         policy = get_path(details, "HostConfig.RestartPolicy.Name") or "no"
@@ -93,7 +93,7 @@ def _restart_policy_effects(state: DockerState, nodes: frozenset[str], cluster: 
         if reasons and not service.spec.is_job:
             yield Effect(
                 Harm.OUTAGE,
-                _("A task of {service} is not replaced").format(service=service.name),
+                _("A task of {service} would not be replaced").format(service=service.name),
                 reasons[0],
                 _("Set the service's restart condition to “any”, with unlimited attempts."),
                 remedy=partial(plan_always_restart, state, service.name, cluster),

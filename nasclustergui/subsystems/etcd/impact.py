@@ -17,7 +17,9 @@ def impact(state: EtcdState, scenario: FailureScenario) -> Iterator[Effect]:
     does no harm.
     """
     if state.members_hidden:
-        yield Effect(Harm.UNKNOWN, _("Unknown whether etcd keeps quorum"), hidden_info_text(state), sign_in_hint())
+        yield Effect(
+            Harm.UNKNOWN, _("It is unknown whether etcd would keep quorum"), hidden_info_text(state), sign_in_hint()
+        )
         return
     voters = [member for member in state.members if not member.learner]
     unlocated = [member.label for member in voters if not member.node]
@@ -27,10 +29,10 @@ def impact(state: EtcdState, scenario: FailureScenario) -> Iterator[Effect]:
     remaining = count_quorum(replace(m, healthy=m.healthy and m.node not in scenario.offline_nodes) for m in voters)
     if remaining.has_quorum and remaining.spare_voters >= len(unlocated):
         if remaining.spare_voters:
-            yield Effect(Harm.NONE, _("etcd keeps quorum"), "", related_nodes=frozenset())
+            yield Effect(Harm.NONE, _("etcd would keep quorum"), "", related_nodes=frozenset())
         else:
             text = _("No other member may fail until it is back online.")
-            yield Effect(Harm.REDUCED_REDUNDANCY, _("etcd keeps quorum"), text, related_nodes=other_voters)
+            yield Effect(Harm.REDUCED_REDUNDANCY, _("etcd would keep quorum"), text, related_nodes=other_voters)
         return
     if remaining.has_quorum:
         title = ngettext(
@@ -38,7 +40,7 @@ def impact(state: EtcdState, scenario: FailureScenario) -> Iterator[Effect]:
             "The nodes of etcd members {names} are unknown",
             len(unlocated),
         )
-        text = _("If it is this node, etcd loses quorum.")
+        text = _("If it is this node, etcd would lose quorum.")
         yield Effect(
             Harm.UNKNOWN, title.format(names=summarize_names(unlocated)), text, _("Add their addresses to the profile.")
         )
@@ -46,11 +48,11 @@ def impact(state: EtcdState, scenario: FailureScenario) -> Iterator[Effect]:
     text = ngettext(
         (
             "{online} of {voters} voting members would be online, but {majority} is required: "
-            "the configuration cannot be changed."
+            "the configuration could not be changed."
         ),
         (
             "{online} of {voters} voting members would be online, but {majority} are required: "
-            "the configuration cannot be changed."
+            "the configuration could not be changed."
         ),
         remaining.majority,
     ).format(online=remaining.online_voters, voters=remaining.voters, majority=remaining.majority)
@@ -62,7 +64,7 @@ def impact(state: EtcdState, scenario: FailureScenario) -> Iterator[Effect]:
         if down
         else _("Add managers first: promote other nodes or add new ones.")
     )
-    yield Effect(Harm.OUTAGE, _("etcd loses quorum"), text, todo, related_nodes=other_voters)
+    yield Effect(Harm.OUTAGE, _("etcd would lose quorum"), text, todo, related_nodes=other_voters)
 
 
 def critical_node_sets(state: EtcdState, losses: int) -> Iterator[frozenset[str]]:

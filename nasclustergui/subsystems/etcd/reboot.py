@@ -66,7 +66,7 @@ def check_connections(
     text = _("Too few of these members are connected to each other to elect a leader: {members}.")
     yield Effect(
         Harm.OUTAGE,
-        _("etcd loses quorum"),
+        _("etcd would lose quorum"),
         text.format(members=summarize_names(member.label for member in remaining_voters)),
         _("Check the network and the firewall between their peer ports (usually 2380)."),
     )

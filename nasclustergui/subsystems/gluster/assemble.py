@@ -63,7 +63,6 @@ def merge_status(
     volumes: Sequence[Volume],
     peers: Sequence[Peer],
     reading: StatusReading,
-    split_brain: Mapping[tuple[str, str], int] | None = None,
     unreachable_nodes: Collection[str] = (),
     refreshing: bool = False,
 ) -> tuple[Volume, ...]:
@@ -86,11 +85,24 @@ def merge_status(
             reading=reading,
             disconnected_uuids=disconnected_uuids,
             disconnected_hosts=disconnected_hosts,
-            split_brain=split_brain or {},
         )
         for v in volumes
     )
     return tuple(_mark_lost_nodes_unknown(volume, unreachable_nodes, refreshing) for volume in merged)
+
+
+def with_split_brain(volumes: Sequence[Volume], counts: Mapping[BrickKey, int]) -> tuple[Volume, ...]:
+    """Return the volumes with the number of entries in split-brain on their online bricks, where it is known."""
+    checked_volumes = {volume_name for volume_name, _brick_name in counts}
+
+    def with_counts(volume: Volume) -> Volume:
+        bricks = (
+            replace(brick, split_brain=counts.get((volume.name, brick.name))) if brick.online else brick
+            for brick in volume.bricks
+        )
+        return replace(volume, bricks=tuple(bricks))
+
+    return tuple(with_counts(volume) if volume.name in checked_volumes else volume for volume in volumes)
 
 
 def reuse_unchanged(old: Sequence[Volume], new: Sequence[Volume]) -> tuple[Volume, ...]:
@@ -116,7 +128,6 @@ def _merge_volume(
     reading: StatusReading,
     disconnected_uuids: set[str],
     disconnected_hosts: set[str],
-    split_brain: Mapping[tuple[str, str], int],
 ) -> Volume:
     if volume.status is not VolumeStatus.STARTED:
         return replace(volume, bricks=tuple(replace(brick, online=False) for brick in volume.bricks))
@@ -142,7 +153,7 @@ def _merge_volume(
         if merged.online:
             if (index := reading.backlog.get(key)) is not None:
                 indices[brick.name] = index
-            merged = replace(merged, heal_pending=index and index.entries, split_brain=split_brain.get(key))
+            merged = replace(merged, heal_pending=index and index.entries)
         bricks.append(merged)
     before = {
         name: index

@@ -280,7 +280,12 @@ def unknown_brick_problems(volume: Volume, state: GlusterState) -> list[Problem]
         title = _("Volume {volume}: status of all bricks is unknown")
     severity = worst.severity if worst else Severity.UNKNOWN
     explained_by = nodes.pop() if len(nodes) == 1 else ""
-    refresh = Action("gluster.read", subject="", label=_("Refresh"))
+    advice = _unknown_status_advice(unknown)
+    action = Action("gluster.read", subject="", label=_("Refresh"))
+    if rejected := rejected_peers_with_unknown_bricks(volume, state):
+        node = rejected[0].node or rejected[0].hostnames[0]
+        advice = _("Repair the rejected peer {node}.").format(node=node)
+        action = Action("gluster.peers", node, _("Repair peer…"))
     return [
         volume_problem(
             volume,
@@ -288,11 +293,17 @@ def unknown_brick_problems(volume: Volume, state: GlusterState) -> list[Problem]
             severity=severity,
             title=title,
             text=text,
-            todo=(_unknown_status_advice(unknown),),
-            action=refresh,
+            todo=(advice,),
+            action=action,
             explained_by=explained_by,
         )
     ]
+
+
+def rejected_peers_with_unknown_bricks(volume: Volume, state: GlusterState) -> list[Peer]:
+    """Return the rejected peers that hide the status of some bricks, because `volume status` omits their bricks."""
+    hosts = {brick.host_uuid for brick in volume.bricks if brick.online is None}
+    return [peer for peer in state.peers if peer.state is PeerState.REJECTED and peer.uuid in hosts]
 
 
 def _worst_case_text(worst: Problem | None) -> str:

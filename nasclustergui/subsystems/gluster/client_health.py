@@ -57,7 +57,9 @@ def client_effects(volume: Volume, state: GlusterState, scenario: FailureScenari
     if not clients:
         return
     title = ngettext(
-        "Client {clients} loses access to {volume}", "Clients {clients} lose access to {volume}", len(clients)
+        "Client {clients} would lose access to {volume}",
+        "Clients {clients} would lose access to {volume}",
+        len(clients),
     )
     title = title.format(clients=summarize_names([client.name for client in clients]), volume=volume.name)
     text = join_sentences(

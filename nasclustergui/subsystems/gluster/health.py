@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.units import count, percent, size
 from nasclustergui.subsystems.gluster.brick_health import (
     brick_problems,
+    rejected_peers_with_unknown_bricks,
     status_read_problems,
     unknown_brick_problems,
     volume_problem,
@@ -84,7 +87,7 @@ def _peer_problem(peer: Peer, state: GlusterState) -> Problem | None:
             explained_by = ""
             text, todo = _explain_half_accepted(peer, state)
     action = Action("gluster.peers", name, label)
-    return Problem(
+    problem = Problem(
         key=f"gluster/peer/{name}",
         severity=severity,
         title=title.format(node=name),
@@ -94,6 +97,23 @@ def _peer_problem(peer: Peer, state: GlusterState) -> Problem | None:
         subject=name,
         explained_by=explained_by,
     )
+    return _with_unknown_bricks(problem, peer, state) if peer.state is PeerState.REJECTED else problem
+
+
+def _with_unknown_bricks(problem: Problem, peer: Peer, state: GlusterState) -> Problem:
+    """Rank a rejected peer above the unknown brick status that it causes, so that the headline names the cause."""
+    volumes = [
+        volume
+        for volume in state.volumes
+        if volume.status is VolumeStatus.STARTED and peer in rejected_peers_with_unknown_bricks(volume, state)
+    ]
+    consequences = [consequence for volume in volumes for consequence in unknown_brick_problems(volume, state)]
+    if not consequences:
+        return problem
+    names = summarize_names(volume.name for volume in volumes)
+    text = _("GlusterFS reports no status for its bricks of {volumes}.").format(volumes=names)
+    severity = max(problem.severity, *(consequence.severity for consequence in consequences))
+    return replace(problem, severity=severity, text=join_sentences(problem.text, text), urgency=1)
 
 
 def _explain_half_accepted(peer: Peer, state: GlusterState) -> tuple[str, tuple[str, ...]]:

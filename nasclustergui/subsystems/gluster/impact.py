@@ -59,10 +59,12 @@ def failure_effects(state: GlusterState, scenario: FailureScenario) -> Iterator[
             )
     if available:
         title = ngettext(
-            "{volumes} remains readable and writable", "{volumes} remain readable and writable", len(available)
+            "{volumes} would remain readable and writable",
+            "{volumes} would remain readable and writable",
+            len(available),
         )
         text = (
-            _("Until it is back online, {volumes} cannot tolerate another node failure.").format(
+            _("Until it is back online, {volumes} could not tolerate another node failure.").format(
                 volumes=summarize_names(without_redundancy)
             )
             if without_redundancy
@@ -161,9 +163,9 @@ def _access_effects(
     harm = Harm.DATA_LOSS if last_good_bricks and scenario.disks else Harm.OUTAGE
     if unavailable:
         titles = {
-            Availability.READ: _("The files of {volume} are read-only"),
-            Availability.PARTIAL: _("Some files of {volume} are inaccessible"),
-            Availability.NONE: _("All files of {volume} are inaccessible"),
+            Availability.READ: _("The files of {volume} would be read-only"),
+            Availability.PARTIAL: _("Some files of {volume} would be inaccessible"),
+            Availability.NONE: _("All files of {volume} would be inaccessible"),
         }
         text, todo = (
             _explain_server_quorum_loss(volume, state, scenario)
@@ -203,7 +205,7 @@ def _pending_heal_effect(volume: Volume, sets: Collection[tuple[SetImpact, tuple
     else:
         todo = heal_daemon_advice(volume, bricks)
     title = ngettext("{n} file of {volume} is pending heal", "{n} files of {volume} are pending heal", pending)
-    text = _("Without the replicas that would go offline, clients get errors for some of these files.")
+    text = _("Without the replicas that would go offline, clients would get errors for some of these files.")
     seconds_left = None if todo else volume.heal_seconds_left
     return Effect(
         harm=Harm.OUTAGE,
@@ -249,7 +251,7 @@ def _explain_set_loss(
     """Return why a set would become unavailable, and what would prevent it."""
     if volume.type is VolumeType.DISTRIBUTE:
         text = _(
-            "No other brick has these files. They disappear from directory listings without an error, so "
+            "No other brick has these files. They would disappear from directory listings without an error, so "
             "stop backups and mirroring jobs first."
         )
         return text, _("Move its bricks to another node first.")

@@ -108,10 +108,10 @@ class GlusterManager(Manager[GlusterState]):
             volumes=placed,
             peers=peers,
             reading=reading,
-            split_brain=self._split_brain_watch.counts,
             unreachable_nodes=lost,
             refreshing=refreshing,
         )
+        merged = assemble.with_split_brain(merged, self._split_brain_watch.counts)
         merged = self._with_heal_progress(merged, reading.read_at)
         if not reading.error:
             self._liveness.start_if_due(merged)
@@ -147,11 +147,9 @@ class GlusterManager(Manager[GlusterState]):
         return self._read_with_liveness(job, patience=LATE_AFTER + 0.5)
 
     def _with_split_brain(self, state: GlusterState, job: Job) -> GlusterState:
-        """Read again if some pending heals turn out to be split-brain, which does not heal by itself."""
-        known = self._split_brain_watch.counts
+        """Find out which pending heals are split-brain, which does not heal by itself, and add the counts."""
         self._split_brain_watch.check_pending_volumes(state.volumes, job)
-        counts = self._split_brain_watch.counts
-        return self.read(job) if counts != known and any(counts.values()) else state
+        return replace(state, volumes=assemble.with_split_brain(state.volumes, self._split_brain_watch.counts))
 
     def _read_with_liveness(self, job: Job, patience: float) -> GlusterState:
         """Read the state, including the result of a liveness probe that is due or running."""

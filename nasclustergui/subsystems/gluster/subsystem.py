@@ -185,7 +185,9 @@ class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
     def stale_parts(self, state: GlusterState) -> str:
         if not state.status_error:
             return ""
-        return _("brick status as of {time}").format(time=short_time(state.status_at or None))
+        if not state.status_at:
+            return _("brick status not read yet")
+        return _("brick status as of {time}").format(time=short_time(state.status_at))
 
     def version(self, state: GlusterState) -> str:
         return f"GlusterFS {state.version}" if state.version else ""

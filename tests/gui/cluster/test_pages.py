@@ -301,7 +301,7 @@ def test_selected_node_shows_its_reboot_check(qtbot: QtBot) -> None:
     assert line.reasons_panel.isVisible()
     shown = [label.text() for label in line.reasons_panel.findChildren(QLabel) if label.isVisible()]
     assert shown[:2] == [
-        "Some files of data are inaccessible",
+        "Some files of data would be inaccessible",
         (
             "Only 1 of 3 bricks in set 2 would be online, which is not enough. "
             "Bring node3:/bricks/sdd/data back online first."

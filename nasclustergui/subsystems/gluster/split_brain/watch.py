@@ -29,11 +29,12 @@ class SplitBrainWatch:
         self._counts: dict[str, dict[str, int]] = {}
         self._checked_at: dict[str, float] = {}
         self._backlogs: dict[str, tuple[int, float]] = {}
-        self._busy = False
+        self._idle = threading.Event()  # cleared while a check runs
+        self._idle.set()
 
     @property
     def counts(self) -> Mapping[tuple[str, str], int]:
-        """The counts known so far, for `assemble.merge`."""
+        """The counts known so far, for `assemble.with_split_brain`."""
         with self._lock:
             return {(volume, brick): n for volume, bricks in self._counts.items() for brick, n in bricks.items()}
 
@@ -41,39 +42,41 @@ class SplitBrainWatch:
         """Start a background check of the first volume whose backlog is stuck. Doesn't block."""
         at = time.monotonic() if now is None else now
         with self._lock:
-            stuck = [v for v in volumes if self._is_stuck(v, at)]
-            if self._busy or not stuck or self._job.cancelled:
-                return
-            self._busy = True
-            self._checked_at[stuck[0].name] = at
-        threading.Thread(
-            target=self.check_volume, args=(stuck[0].name,), daemon=True, name="gluster-split-brain"
-        ).start()
+            stuck = [volume.name for volume in volumes if self._is_stuck(volume, at)]
+            self._start_checks(stuck[:1], at)
 
     def check_pending_volumes(self, volumes: Sequence[Volume], job: Job, timeout: float = ONE_OFF_TIMEOUT) -> None:
         """Check the volumes with pending heals now, for a reading that no poll follows. Raises Cancelled.
 
         A volume with an offline brick is skipped: it is reported anyway, and `heal info` would wait for that brick.
         """
-        now = time.monotonic()
-        with self._lock:
-            names = [
-                volume.name
-                for volume in volumes
-                if _may_be_split(volume) and all(brick.online for brick in volume.bricks) and self._is_due(volume, now)
-            ]
-            self._checked_at.update(dict.fromkeys(names, now))
-        if not names:
+        deadline = time.monotonic() + timeout
+        candidates = [v for v in volumes if _may_be_split(v) and all(brick.online for brick in v.bricks)]
+        if not candidates:
             return
-        finished = threading.Event()
+        self._wait_until_idle(job, deadline)
+        with self._lock:
+            now = time.monotonic()
+            self._start_checks([volume.name for volume in candidates if self._is_due(volume, now)], now)
+        self._wait_until_idle(job, deadline)
 
-        def check_all() -> None:
+    def _start_checks(self, names: Sequence[str], at: float) -> None:
+        """Check the volumes in a background thread, unless a check is running. The caller holds the lock."""
+        if not names or not self._idle.is_set() or self._job.cancelled:
+            return
+        self._idle.clear()
+        self._checked_at.update(dict.fromkeys(names, at))
+        threading.Thread(target=self._run_checks, args=(names,), daemon=True, name="gluster-split-brain").start()
+
+    def _run_checks(self, names: Sequence[str]) -> None:
+        try:
             for name in names:
                 self.check_volume(name)
-            finished.set()
+        finally:
+            self._idle.set()
 
-        threading.Thread(target=check_all, daemon=True, name="gluster-split-brain").start()
-        while not finished.wait(0.1) and time.monotonic() < now + timeout:
+    def _wait_until_idle(self, job: Job, deadline: float) -> None:
+        while not self._idle.wait(0.1) and time.monotonic() < deadline:
             job.check()
 
     def check_volume(self, volume: str) -> None:
@@ -85,7 +88,6 @@ class SplitBrainWatch:
         except (NasError, Cancelled):
             counts = None
         with self._lock:
-            self._busy = False
             if counts is None:
                 self._counts.pop(volume, None)
             else:
@@ -95,11 +97,11 @@ class SplitBrainWatch:
         self._job.cancel()
 
     def _is_stuck(self, volume: Volume, at: float) -> bool:
-        pending = volume.heal_pending
-        if not pending or not _may_be_split(volume):
+        if not _may_be_split(volume):
             self._counts.pop(volume.name, None)
             self._backlogs.pop(volume.name, None)
             return False
+        pending = volume.heal_pending or 0
         before, since = self._backlogs.get(volume.name, (pending, at))
         if pending < before or volume.name not in self._backlogs:
             self._backlogs[volume.name] = (pending, at)

@@ -300,10 +300,10 @@ def test_network_volume_does_not_pin_a_task_to_its_node(
 def test_swarm_reschedules_tasks_only_while_it_has_quorum() -> None:
     cluster_state = cluster(docker=swarm(service("web", task(1, 1), task(2, 2)), service("db", task(1, 1), task(2, 4))))
     alone = cluster(docker=swarm(service("web", task(1, 1))))
-    assert titles(alone, "node1")[0] == "Service web is down for about half a minute"
-    assert titles(cluster_state, "node1") == ["The swarm keeps quorum", "2 Swarm tasks can move to node3, node2"]
+    assert titles(alone, "node1")[0] == "Service web would be down for about half a minute"
+    assert titles(cluster_state, "node1") == ["The swarm would keep quorum", "2 Swarm tasks can move to node3, node2"]
     found = titles(cluster_state, "node1", "node2")
-    assert found == ["The swarm loses quorum", "Service web stops", "1 task of db cannot be rescheduled"]
+    assert found == ["The swarm would lose quorum", "Service web would stop", "1 task of db would not be rescheduled"]
 
 
 def test_taken_cluster_lock_gives_wait() -> None:

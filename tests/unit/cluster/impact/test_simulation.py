@@ -40,7 +40,7 @@ def test_nodes_that_become_critical_are_named() -> None:
     two = simulate_failure(cluster_state, ["node1", "node2"])
     assert one.harm_by_node == dict.fromkeys(("node2", "node3"), Harm.REDUCED_REDUNDANCY)
     assert two.harm_by_node == {"node3": Harm.OUTAGE}
-    assert two.effects[0].effect.title == "All files of data are inaccessible"
+    assert two.effects[0].effect.title == "All files of data would be inaccessible"
     assert simulate_failure(cluster_state, ["node4"]).harm_by_node == {}
 
 

@@ -172,9 +172,9 @@ def test_other_nodes_probes_affect_the_answer(monkeypatch, node2, expected):
     ("peers", "majority", "titles"),
     [
         ({1: {2}, 2: {1}}, 2, []),
-        ({1: {9}, 2: {9}}, 2, ["etcd loses quorum"]),
-        ({1: {2}, 2: set()}, 2, ["etcd loses quorum"]),
-        ({1: {2}, 2: {1}, 3: {4}, 4: {3}}, 3, ["etcd loses quorum"]),
+        ({1: {9}, 2: {9}}, 2, ["etcd would lose quorum"]),
+        ({1: {2}, 2: set()}, 2, ["etcd would lose quorum"]),
+        ({1: {2}, 2: {1}, 3: {4}, 4: {3}}, 3, ["etcd would lose quorum"]),
         ({1: {2, 3}, 2: {1}, 3: {1}, 4: StoreError("down")}, 3, []),
         ({1: {2}, 2: StoreError("down")}, 2, ["Unknown whether the other etcd members can reach each other"]),
     ],

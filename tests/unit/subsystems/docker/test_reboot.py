@@ -71,7 +71,7 @@ def test_movable_service_does_not_block_reboot() -> None:
 )
 def test_task_that_is_not_restarted_has_remedy(stuck: SwarmService) -> None:
     (effect,) = reboot_effects(healthy(stuck))
-    assert (effect.harm, effect.title) == (Harm.OUTAGE, "A task of web is not replaced")
+    assert (effect.harm, effect.title) == (Harm.OUTAGE, "A task of web would not be replaced")
     assert effect.remedy is not None
     assert effect.remedy().steps[0].line.endswith(("--restart-condition any web", "--restart-max-attempts 0 web"))
 
@@ -91,7 +91,7 @@ def test_attempts_outside_restart_window_do_not_count() -> None:
 )
 def test_preview_moves_only_tasks_that_docker_would_move(web: SwarmService, reason: str) -> None:
     effect = worst_effect(healthy(web))
-    assert (effect.harm, effect.title) == (Harm.OUTAGE, "Service web stops")
+    assert (effect.harm, effect.title) == (Harm.OUTAGE, "Service web would stop")
     assert reason in effect.text
 
 
@@ -181,7 +181,7 @@ def test_reboot_loses_anonymous_volumes_of_rm_container() -> None:
 
 def test_manager_with_autolock_comes_back_locked() -> None:
     (effect,) = reboot_effects(with_engine(2, autolock=True))
-    assert (effect.harm, effect.title) == (Harm.OUTAGE, "Swarm manager node2 will be locked after the reboot")
+    assert (effect.harm, effect.title) == (Harm.OUTAGE, "Swarm manager node2 would be locked after the reboot")
     assert effect.remedy().steps[0].line == "docker swarm update --autolock=false"
     assert reboot_effects(with_engine(3, autolock=True)) == []
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import threading
 from collections.abc import Callable, Sequence
 from dataclasses import replace
 
@@ -12,6 +13,7 @@ from nasclustergui.core.errors import Cancelled, NasError, Unreachable
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster import client as client_module
 from nasclustergui.subsystems.gluster import follow as module
+from nasclustergui.subsystems.gluster.assemble import with_split_brain
 from nasclustergui.subsystems.gluster.client import GlusterClient
 from nasclustergui.subsystems.gluster.follow import ProgressFollower
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeType
@@ -236,6 +238,34 @@ def test_one_off_reading_checks_pending_heals_at_once() -> None:
     assert watch.counts == {}
     watch.check_pending_volumes([stuck(1)], Job("status"), timeout=60.0)
     assert set(watch.counts.values()) == {4}
+
+
+def test_one_off_reading_starts_no_check_beside_a_running_one() -> None:
+    watch = SplitBrainWatch(GlusterClient(FakeNodes(lambda _n, _w: Result(0, ""))))
+    checked: list[str] = []
+    release = threading.Event()
+
+    def slow_check(name: str) -> None:
+        checked.append(name)
+        release.wait(60)
+
+    watch.check_volume = slow_check  # type: ignore[method-assign, assignment]
+    other = with_bricks(volume(name="other"), {"heal_pending": 1})
+    watch.check_stuck_volumes([stuck(5)], now=0.0)
+    watch.check_stuck_volumes([stuck(5)], now=31.0)
+    watch.check_pending_volumes([other], Job("status"), timeout=0.2)
+    assert "other" not in checked
+    release.set()
+    watch.check_pending_volumes([other], Job("status"), timeout=60.0)
+    assert checked == ["sb", "other"]
+
+
+def test_split_brain_counts_are_added_to_online_bricks_only() -> None:
+    degraded = with_bricks(volume(name="sb"), {"heal_pending": 1}, {"online": False})
+    unchecked = volume(name="other")
+    merged = with_split_brain([degraded, unchecked], {("sb", brick.name): 4 for brick in degraded.bricks[:2]})
+    assert [brick.split_brain for brick in merged[0].bricks[:2]] == [4, degraded.bricks[1].split_brain]
+    assert merged[1] is unchecked
 
 
 def test_failed_split_brain_check_stays_unknown() -> None:

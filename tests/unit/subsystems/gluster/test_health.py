@@ -131,6 +131,15 @@ def test_peer_problems() -> None:
     assert find_problems(found)[1].subject == "node4"
 
 
+def test_rejected_peer_outranks_the_unknown_brick_status_that_it_causes() -> None:
+    peers = [peer(1), peer(2, PeerState.REJECTED), peer(3)]
+    cause, consequence = find_problems(state(with_bricks(volume(), {}, {"online": None}), peers=peers))
+    assert cause.title == "Peer node2 is rejected by the pool"
+    assert cause.text.endswith("GlusterFS reports no status for its bricks of data.")
+    assert (cause.severity, cause.urgency) > (consequence.severity, consequence.urgency)
+    assert consequence.action == cause.action
+
+
 def test_disconnected_peer_with_running_bricks() -> None:
     peers = [peer(1, PeerState.DISCONNECTED), peer(2), peer(3)]
     running = find_problems(state(volume(), peers=peers))
