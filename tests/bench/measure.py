@@ -5,7 +5,7 @@ from __future__ import annotations
 import statistics
 import time
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from PySide6.QtCore import QEventLoop, Qt, QTimer
 from PySide6.QtWidgets import QApplication
@@ -28,6 +28,9 @@ class Figure:
     goal: str = ""
     met: bool | None = None
     detail: str = ""
+
+    def without_goal(self) -> Figure:
+        return replace(self, goal="", met=None)
 
     def line(self) -> str:
         """Format the line for printing."""

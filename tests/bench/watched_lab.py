@@ -1,0 +1,135 @@
+"""A lab with many volumes, and the means to measure what a window or a command costs on it."""
+
+from __future__ import annotations
+
+import io
+import json
+import os
+import statistics
+import subprocess
+import sys
+import tarfile
+import time
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from pathlib import Path
+from tempfile import TemporaryDirectory
+from typing import NamedTuple
+
+from tests.lab import cgroups
+from tests.lab.cluster import Lab, take_down
+from tests.lab.inside import hub_command, ssh_command
+from tests.tools.stale_labs import process_lab_name, take_down_stale
+
+ROOT = Path(__file__).resolve().parents[2]
+REPLICAS = 3
+TYPED_COMMANDS = (
+    "gluster pool list; gluster volume info; gluster volume status all detail;"
+    " for v in $(gluster volume list); do gluster volume heal $v info summary; done"
+)
+
+
+class ClusterSize(NamedTuple):
+    """The size of a cluster. With `services`, it also runs HAProxy on two nodes and a swarm on four."""
+
+    nodes: int
+    volumes: int
+    services: bool = False
+
+    def __str__(self) -> str:
+        return f"{self.nodes} nodes, {self.volumes} volumes" + (", HAProxy, Swarm" if self.services else "")
+
+
+class CpuUsage(NamedTuple):
+    """The share of one core that the window used, and that each node used on average."""
+
+    window: float
+    node: float
+
+
+@contextmanager
+def lab_with_volumes(size: ClusterSize) -> Iterator[Lab]:
+    """Start a lab whose replicated volumes are spread evenly over its nodes."""
+    take_down_stale()
+    name = process_lab_name("watch")
+    services = {"balancers": 2, "docker": min(4, size.nodes), "swarm": True} if size.services else {}
+    try:
+        with Lab.up(nodes=size.nodes, name=name, disks=1, **services) as lab:
+            for number in range(size.volumes):
+                nodes = ((number + offset) % size.nodes + 1 for offset in range(REPLICAS))
+                bricks = [f"node{node}:/bricks/d1/v{number}" for node in nodes]
+                gluster = ("gluster", "--mode=script", "volume")
+                lab.exec(1, *gluster, "create", f"v{number}", "replica", str(REPLICAS), *bricks, "force", timeout=180)
+                lab.exec(1, *gluster, "start", f"v{number}", timeout=180)
+            if size.services:
+                lab.exec(1, "docker", "service", "create", "--detach", "--name=web", "--replicas=4", "web:1")
+            yield lab
+    finally:
+        take_down(name)
+
+
+@contextmanager
+def checkout_of(commit: str) -> Iterator[Path]:
+    """Extract the application at a commit of this repository. Raises CalledProcessError in a shallow clone."""
+    command = ("git", "archive", commit, "nasclustergui", "resources")
+    archive = subprocess.run(command, cwd=ROOT, capture_output=True, check=True).stdout
+    with TemporaryDirectory(prefix="nasclustergui-bench-") as folder:
+        with tarfile.open(fileobj=io.BytesIO(archive)) as tar:
+            tar.extractall(folder)
+        yield Path(folder)
+
+
+@contextmanager
+def application_process(lab: Lab, source: Path, *arguments: str) -> Iterator[subprocess.Popen[str]]:
+    """Run the application from this source tree on the lab's workstation, with a home directory of its own."""
+    with TemporaryDirectory(prefix="nasclustergui-bench-") as home:
+        environment = {name: value for name, value in os.environ.items() if name != "PYTHONDONTWRITEBYTECODE"}
+        environment |= {f"XDG_{kind}_HOME": home for kind in ("CONFIG", "DATA", "STATE", "CACHE")}
+        environment |= {"PYTHONPATH": str(source), "PYTHON_KEYRING_BACKEND": "keyring.backends.null.Keyring"}
+        argv = (sys.executable, "-m", "nasclustergui", "--cluster", str(lab.profile_path), *arguments)
+        command = hub_command(lab.paths, argv)
+        with subprocess.Popen(command, cwd=source, env=environment, stdout=subprocess.PIPE, text=True) as process:
+            try:
+                yield process
+            finally:
+                process.kill()
+
+
+def status_seconds(lab: Lab, source: Path) -> float:
+    """Return the duration of `status`. Raises RuntimeError unless it finds the cluster healthy."""
+    with application_process(lab, source, "status", "--json") as process:
+        started_at = time.monotonic()
+        output, _errors = process.communicate()
+        elapsed = time.monotonic() - started_at
+    status = json.loads(output)
+    if status["verdict"] != "Healthy":
+        raise RuntimeError(f"the cluster is not healthy: {status['verdict_text']}")
+    return elapsed
+
+
+def typed_commands_seconds(lab: Lab) -> float:
+    """Return the duration of the commands that an administrator would type for the facts that `status` shows."""
+    started_at = time.monotonic()
+    subprocess.run(ssh_command(lab.spec, 1, ("sh", "-c", TYPED_COMMANDS)), capture_output=True, check=True)
+    return time.monotonic() - started_at
+
+
+def measure_cpu(lab: Lab, seconds: float, window_pid: int | None = None) -> CpuUsage:
+    """Measure the CPU usage of the nodes, and of a window if there is one."""
+    window_before = _process_cpu_seconds(window_pid) if window_pid else 0.0
+    nodes_before = _node_cpu_seconds(lab)
+    time.sleep(seconds)
+    window = _process_cpu_seconds(window_pid) - window_before if window_pid else 0.0
+    nodes = [after - before for before, after in zip(nodes_before, _node_cpu_seconds(lab), strict=True)]
+    return CpuUsage(window / seconds, statistics.mean(nodes) / seconds)
+
+
+def _process_cpu_seconds(pid: int) -> float:
+    fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
+    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+
+
+def _node_cpu_seconds(lab: Lab) -> Sequence[float]:
+    """Return the CPU time of each node's control group, which other work on this machine does not affect."""
+    group = cgroups.hierarchies()[-1] / lab.paths.cgroup
+    return [int((group / f"n{n}" / "cpu.stat").read_text().split()[1]) / 1e6 for n in lab.spec.numbers]
