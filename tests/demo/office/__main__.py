@@ -104,7 +104,7 @@ def add_logs(session: Session, file: RecordingFile) -> None:
     first, last = file.span()
     logs = fetch_logs([session.nodes[name] for name in session.nodes], first, last, Job("logs"), MAX_LOG_ENTRIES)
     identity = {"who": {"user": "admin", "host": "workstation", "login": "root"}, "cluster": CLUSTER}
-    changes = audit_entries_between(session.audit.path, session.profile.name, first, last)
+    changes = audit_entries_between(session.audit.path, session.profile.name, 0.0, last)
     entries = [StreamEntry(at, dump_masked(entry | identity)) for at, entry in changes]
     file.add(logs.answers, logs.streams | {AUDIT: entries})
 

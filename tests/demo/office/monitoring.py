@@ -2,7 +2,10 @@
 
 from __future__ import annotations
 
+import subprocess
+import sys
 from dataclasses import replace
+from pathlib import Path
 
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
@@ -15,6 +18,7 @@ from nasclustergui.subsystems.scaling.model import ScalingPolicy, ScalingState
 from nasclustergui.subsystems.scaling.plans import plan_install_engine, plan_save_policy
 from nasclustergui.subsystems.scaling.subsystem import SCALING
 from tests.demo.office.containers import THUMBNAILS
+from tests.demo.office.names import NODES
 from tests.lab.cluster import Lab
 from tests.lab.paths import node_name
 
@@ -53,7 +57,11 @@ def set_up_monitoring(lab: Lab, session: Session) -> None:
             _run(session, plan_save_rule(_monitoring_state(session), replace(rule, for_seconds=3600), cluster))
 
 
-def set_up_scaling(session: Session) -> None:
+def set_up_scaling(lab: Lab, session: Session, profile: Path) -> None:
+    """Install the scaling engine. The last node is no etcd member, so it needs the heartbeat's etcd credentials."""
+    lab.exec(NODES, "systemctl", "disable", "--now", "nas-agent")
+    install = ("node", "heartbeat", "install", node_name(NODES), "--yes")
+    subprocess.run([sys.executable, "-m", "nasclustergui", "--cluster", str(profile), *install], check=True)
     nodes = [node.name for node in session.profile.nodes]
     _run(session, plan_install_engine(_scaling_state(session), nodes, session.profile.name))
 

@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from nasclustergui.recording.anonymize import replacer
+from nasclustergui.recording.audit_stream import AUDIT
 from nasclustergui.recording.extract import ExtractSpec, write_extract
 from nasclustergui.recording.file import RecordedAnswer, RecordingFile, StreamEntry
 from nasclustergui.recording.recorder import FACTS, METRICS
@@ -74,6 +75,9 @@ class RewrittenSource:
         return re.sub(r",(\s*\])", r"\1", text)
 
     def stream(self, name: str, since: float, until: float) -> Iterator[StreamEntry]:
+        if name == AUDIT:  # The demo's audit log includes the setup, which precedes the recording.
+            yield from (entry._replace(at=max(entry.at, since + 1)) for entry in self._source.stream(name, 0.0, until))
+            return
         kind, _blank, node = name.partition(" ")
         rewriter = MetricsRewriter(self._source, node) if kind == METRICS else None
         for entry in self._source.stream(name, since, until):

@@ -71,7 +71,7 @@ def set_up_cluster(lab: Lab, profile: Path) -> None:
         run_plan(session, plan_set_vip, VirtualIpSpec("office", f"{ADDRESS}/24", 51, (node_name(1), node_name(2))))
         containers.deploy(lab, session)
         monitoring.set_up_monitoring(lab, session)
-        monitoring.set_up_scaling(session)
+        monitoring.set_up_scaling(lab, session, profile)
 
 
 def _assign_racks(path: Path) -> None:
