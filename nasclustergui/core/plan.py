@@ -5,7 +5,9 @@ from __future__ import annotations
 import time
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field, replace
+from difflib import unified_diff
 from enum import StrEnum
+from itertools import islice
 from typing import TYPE_CHECKING
 
 from nasclustergui import deprecated_names
@@ -15,6 +17,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.masking import mask_text
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.profile import Environment, Profile
+from nasclustergui.core.text import printable_lines
 
 FRESH_SECONDS = 2.0  # Seconds for which a state that was read for a plan counts as fresh.
 # The `args` of a step whose standard input is a file without secrets, which the plan then shows.
@@ -37,11 +40,35 @@ class Risk(StrEnum):
 
 @dataclass(frozen=True)
 class Consequence:
-    """One entry in a plan's list of consequences, with a severity, a headline and optional details."""
+    """One entry in a plan's list of consequences, with a severity, a headline and optional details.
+
+    With `quotes_diff`, the details are an excerpt of the steps' file changes, which the window shows in full instead.
+    """
 
     severity: Severity
     title: str
     text: str = ""
+    quotes_diff: bool = field(default=False, compare=False)
+
+
+@dataclass(frozen=True)
+class FileChange:
+    """The content of a file before and after a step. It is only shown, never stored."""
+
+    name: str
+    old: bytes = field(repr=False)
+    new: bytes = field(repr=False)
+
+    def diff(self) -> tuple[str, ...]:
+        """Return the hunks of the unified diff, with secrets masked and control characters escaped."""
+        before, after = (_split_lines(content) for content in (self.old, self.new))
+        hunks = islice(unified_diff(before, after, lineterm=""), 2, None)  # Without the two file names
+        return tuple(line[0] + printable_lines(mask_text(line[1:])) for line in hunks)
+
+
+def _split_lines(content: bytes) -> list[str]:
+    """Split at line feeds only, so that a carriage return shows up in the diff."""
+    return content.decode("utf-8", "surrogateescape").removesuffix("\n").split("\n") if content else []
 
 
 @dataclass(frozen=True)
@@ -66,6 +93,8 @@ class Step:
         postconditions: What the executor must observe after the command and its `follow` for the step to count as done.
         undo_postconditions: The same for `undo`.
         unverified: A sentence on why the step's effect cannot be verified.
+        bookkeeping: Whether it only writes the application's own records, such as a silence. The window groups these.
+        file_change: The file that it rewrites, which the window shows as a diff.
     """
 
     title: str
@@ -84,6 +113,8 @@ class Step:
     postconditions: tuple[Postcondition, ...] = ()
     undo_postconditions: tuple[Postcondition, ...] = ()
     unverified: str = ""
+    bookkeeping: bool = field(default=False, compare=False)
+    file_change: FileChange | None = field(default=None, compare=False)
 
     def verified_by(self, *conditions: Postcondition, undo: Iterable[Postcondition] = ()) -> Step:
         """Return the step with additional postconditions for its command and its undo command."""
@@ -111,6 +142,10 @@ class Step:
         secret = f"{self.command.secret}\n" if self.command.secret else ""
         text = mask_text(self.command.stdin.decode("utf-8", "backslashreplace"))
         return f"{self.command} <<'END'\n{text}{secret}END"
+
+
+def as_bookkeeping(step: Step) -> Step:
+    return replace(step, bookkeeping=True)
 
 
 def location_label(node: str) -> str:

@@ -19,6 +19,11 @@ def printable(text: str) -> str:
     return text if text.isprintable() else "".join(map(_escape, text))
 
 
+def printable_lines(text: str) -> str:
+    """Like `printable`, but keep line feeds and tabs."""
+    return "".join(character if character in "\n\t" else _escape(character) for character in text)
+
+
 def escape_for_terminal(text: str) -> str:
     """Escape the characters that a terminal would interpret. Line feeds, tabs and no-break spaces are kept."""
     return _CONTROL.sub(lambda match: _escape(match[0]), text)

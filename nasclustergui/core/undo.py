@@ -72,6 +72,7 @@ def _undo_step(step: Step) -> Step:
     return replace(
         step,
         title=_undo_title(step.title),
+        file_change=None,
         command=step.undo,
         risk=risk,
         undo_text=_("Undo: apply the change again") if redo else _("Cannot be undone"),

@@ -353,8 +353,7 @@ class Workspace(QObject):
         self.plan_dialog = None
         if result == QDialog.DialogCode.Accepted:
             job = self.controller.run_plan(dialog.plan, dialog.typed_confirmation, dialog.waits_for_lock)
-            self.dock.setVisible(True)
-            self.dock.select_job(job)
+            self.dock.show_for(job)
         dialog.deleteLater()
 
     def _on_lock(self) -> None:
@@ -375,7 +374,7 @@ class Workspace(QObject):
         self.propose(self.session.guard.plan_break(self.session.profile.name))
 
     def toggle_jobs(self) -> None:
-        self.dock.setVisible(not self.dock.isVisible())
+        self.dock.toggle()
 
     def _on_plan_ended(self, job: Job, plan: Plan, error: Exception | None) -> None:
         for page in self.services.values():
@@ -417,7 +416,7 @@ class Workspace(QObject):
             self.main_window.toasts.show(DisplayState.OK, text, self._toast_link(action.label, action.command), *undo)
         else:
             text = job.finding or _("Done: {title}").format(title=plan.title)
-            self.main_window.toasts.show(DisplayState.OK, text, (_("Show"), self.dock.show), *undo)
+            self.main_window.toasts.show(DisplayState.OK, text, (_("Show"), self.dock.show_on_request), *undo)
 
 
 def _profile_summary(session: Session) -> str:

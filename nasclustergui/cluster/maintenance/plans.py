@@ -11,6 +11,7 @@ from dataclasses import replace
 from enum import StrEnum
 
 from nasclustergui.cluster.impact.engine import SubsystemEffect
+from nasclustergui.cluster.maintenance.client_impact import client_consequence
 from nasclustergui.cluster.maintenance.driver import DRIVER, REBOOT
 from nasclustergui.cluster.maintenance.model import (
     MaintenanceFacts,
@@ -29,7 +30,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.impact import Harm
-from nasclustergui.core.plan import Consequence, Plan, Recipe, Risk, Step
+from nasclustergui.core.plan import Consequence, Plan, Recipe, Risk, Step, as_bookkeeping
 from nasclustergui.core.postcondition import Postcondition, observed_by_follow
 from nasclustergui.core.recipe import plan_time, planned
 from nasclustergui.core.resource_paths import resource_path
@@ -186,10 +187,9 @@ def _node_steps(
         put = apply_atomically(
             [Put(record_key(name), serialize_record(name, facts.records[name], facts.user)) for name in nodes]
         )
-        yield etcd_step(
-            _("Record the pending maintenance of {nodes} in etcd").format(nodes=summarize_names(nodes)), put
-        )
-    temporary_steps = (*_drain_steps(facts, node, work), *_silence_steps(facts, node, work))
+        title = _("Record the pending maintenance of {nodes} in etcd").format(nodes=summarize_names(nodes))
+        yield as_bookkeeping(etcd_step(title, put))
+    temporary_steps = (*_drain_steps(facts, node, work), *map(as_bookkeeping, _silence_steps(facts, node, work)))
     until = _("Until this node is done")
     yield from (replace(step, undo_text=until) if step.undo is not None else step for step in temporary_steps)
     yield from _work_steps(node, work, facts.boot_ids[node])
@@ -255,7 +255,8 @@ def _drain_steps(facts: MaintenanceFacts, node: str, work: MaintenanceWork) -> t
     if node in facts.drains:
         return ()
     drain = Drain(node, facts.user, plan_time(), work.title.format(node=node))
-    return tuple(drain_node_steps(DrainFacts(node, etcd, lifecycle_steps=lifecycle), drain))
+    mark, *others = drain_node_steps(DrainFacts(node, etcd, lifecycle_steps=lifecycle), drain)
+    return (as_bookkeeping(mark), *others)
 
 
 def _leftover_drain_steps(facts: MaintenanceFacts, node: str) -> Iterator[Step]:
@@ -302,15 +303,16 @@ def _silence_id(node: str) -> str:
 
 def _delete_records_step(nodes: Collection[str]) -> Step:
     title = _("Remove the maintenance record of {nodes} from etcd").format(nodes=summarize_names(nodes))
-    return etcd_step(title, apply_atomically([Delete(record_key(name)) for name in nodes]))
+    return as_bookkeeping(etcd_step(title, apply_atomically([Delete(record_key(name)) for name in nodes])))
 
 
 def _consequences(facts: MaintenanceFacts, nodes: tuple[str, ...], pause: bool) -> Iterator[Consequence]:
-    """Yield the current reboot check result for each node. The check is repeated at the node's turn."""
+    """Yield the effect on clients, then each node's reboot check, which is repeated at the node's turn."""
     checked: dict[tuple[str, ...], tuple[SubsystemEffect, ...]] = {
         (node,): reasons for node, reasons in facts.live_check_effects.items()
     }
     decisions = [decide_reboot(facts.state, (node,), LockStatus(), checked) for node in nodes]
+    yield client_consequence(facts.state, nodes)
     for decision in sorted(decisions, key=lambda decision: -decision.answer):
         noticeable = [reason.effect.title for reason in decision.reasons if reason.effect.harm >= Harm.DEGRADED]
         title = _("{node} now: {answer}").format(node=decision.nodes[0], answer=decision.answer.label)

@@ -84,7 +84,7 @@ def describe_changed_lines(old: bytes, new: bytes) -> Iterator[Consequence]:
     shown = [line[0] + mask_text(line[1:]) for line in changed[:MAX_SHOWN_LINES]]
     if hidden := len(changed) - len(shown):
         shown.append(ngettext("… and {n} more line", "… and {n} more lines", hidden).format(n=count(hidden)))
-    yield Consequence(Severity.INFO, title.format(n=count(len(changed))), "\n".join(shown))
+    yield Consequence(Severity.INFO, title.format(n=count(len(changed))), "\n".join(shown), quotes_diff=True)
 
 
 def added_certificates(old: bytes, new: bytes) -> list[str]:

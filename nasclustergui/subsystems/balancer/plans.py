@@ -16,7 +16,7 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, NotFound, PartiallyCreated
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext, summarize_names
-from nasclustergui.core.plan import Consequence, Plan, Risk, Step
+from nasclustergui.core.plan import Consequence, FileChange, Plan, Risk, Step
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import planned
 from nasclustergui.core.resource_paths import resource_path
@@ -115,7 +115,13 @@ def config_steps(state: BalancerState, new: bytes, title: str, risk: Risk = Risk
     for host in hosts:
         _require_applicable(host, new)
     checks = [
-        Step(_("Check the new configuration"), host.node, commands.stage(new, sha256(host.text).hexdigest()), DRIVER)
+        Step(
+            _("Check the new configuration"),
+            host.node,
+            commands.stage(new, sha256(host.text).hexdigest()),
+            DRIVER,
+            file_change=FileChange("haproxy.cfg", old=host.text, new=new),
+        )
         for host in hosts
     ]
     load_steps = [

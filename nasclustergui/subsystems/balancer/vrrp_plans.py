@@ -15,7 +15,7 @@ from operator import attrgetter
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, NotFound
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
-from nasclustergui.core.plan import SHOW_STDIN, Consequence, Plan, Risk, Step
+from nasclustergui.core.plan import SHOW_STDIN, Consequence, FileChange, Plan, Risk, Step
 from nasclustergui.core.recipe import planned
 from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.subsystems.balancer import postconditions, vrrp, vrrp_nodes
@@ -302,6 +302,7 @@ def _write_step(node: str, new: bytes, old: bytes, mode: WriteMode, address: str
         undo_text=_("Undo: restore the previous file"),
         undo=undo,
         args=shown,
+        file_change=FileChange("keepalived.conf", old=old, new=new),
     )
     return step.verified_by(
         postconditions.keepalived_runs_config(node, new, strip_prefix_length(address)),

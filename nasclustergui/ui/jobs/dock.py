@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Sequence
 
-from PySide6.QtWidgets import QMessageBox, QWidget
+from PySide6.QtWidgets import QApplication, QMessageBox, QWidget
 
 from nasclustergui.core.errors import OutcomeUnknown
 from nasclustergui.core.i18n import _, ngettext
@@ -18,20 +18,27 @@ from nasclustergui.ui.tables.cell import Cell, CellKind, Row
 from nasclustergui.ui.tables.tree import Tree
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
+from nasclustergui.ui.timers import single_shot_timer
 from nasclustergui.ui.widgets.console import OutputView
 from nasclustergui.ui.widgets.parts import Background, Badge, Panel, Separator, box, button, col, label, row
 
-HEIGHT = 236
+HEIGHT = 172
+AUTO_HIDE_MS = 1500  # Long enough to see that the job succeeded
 
 
 class JobsDock(Background):
-    """Shows the jobs of a `Jobs` runner."""
+    """Shows the jobs of a `Jobs` runner.
+
+    If it was opened for a job and not by the user, it closes again once all jobs have succeeded.
+    """
 
     def __init__(self, jobs: Jobs) -> None:
         super().__init__("canvas")
         self._jobs = jobs
         self._lines_written = 0
         self._shown_job: Job | None = None
+        self._hides_after_success = False
+        self._hide_timer = single_shot_timer(self, AUTO_HIDE_MS, self._hide_if_idle)
         self._running_badge = Badge(DisplayState.BUSY, label="")
         self._waiting_badge = Badge(DisplayState.WAITING, label="")
         self._failed_badge = Badge(DisplayState.CRITICAL, label="")
@@ -48,19 +55,60 @@ class JobsDock(Background):
         self.tree.row_changed.connect(lambda _key: self._show_output())
         for signal in (jobs.added, jobs.changed, jobs.finished):
             signal.connect(self._on_job)
+        jobs.finished.connect(self._on_finished)
+        for signal in (self.tree.pressed, self.output_button.clicked, self.console.selectionChanged):
+            signal.connect(self._keep_open_if_used)
         self.refresh()
+
+    def show_for(self, job: Job) -> None:
+        """Show a job that has just been started."""
+        if self.isHidden():
+            self._hides_after_success = True
+            self.show()
+        self.select_job(job)
+
+    def show_on_request(self) -> None:
+        """Show the dock until the user closes it."""
+        self._hides_after_success = False
+        self.show()
+
+    def toggle(self) -> None:
+        if self.isHidden():
+            self.show_on_request()
+        else:
+            self.hide()
+
+    def _keep_open_if_used(self) -> None:
+        focused = QApplication.focusWidget()
+        if focused is not None and self.isAncestorOf(focused):
+            self._hides_after_success = False
+
+    def _on_finished(self, job: Job) -> None:
+        if job.state is not JobState.DONE:
+            self._hides_after_success = False
+        elif self._hides_after_success:
+            self._hide_timer.start()
+
+    def _hide_if_idle(self) -> None:
+        if not self._hides_after_success or self._jobs.running():
+            return
+        if self.underMouse():
+            self._hide_timer.start()
+        else:
+            self._hides_after_success = False
+            self.hide()
 
     def _build_header(self) -> QWidget:
         self.hide_button = button("", "quiet", "chevron-down", small=True, tip=_("Hide jobs"))
         badges = (self._running_badge, self._waiting_badge, self._failed_badge)
         actions = (self.output_button, self.error_button, self.cancel_button, self.hide_button)
-        return box(row(label(_("Jobs"), "heading"), *badges, None, *actions, gap=8, margins=(24, 8, 16, 8)))
+        return box(row(label(_("Jobs"), "heading"), *badges, None, *actions, gap=8, margins=(24, 4, 16, 4)))
 
     def _build_body(self) -> QWidget:
-        title = row(self._output_title, None, margins=(12, 6, 12, 0))
-        self._output_panel = Panel(col(title, (self.console, 1), gap=2, margins=(2, 0, 2, 4)), fill="inset", radius=8)
+        title = row(self._output_title, None, margins=(12, 4, 12, 0))
+        self._output_panel = Panel(col(title, (self.console, 1), gap=0, margins=(2, 0, 2, 4)), fill="inset", radius=8)
         table = Panel(col(self.tree, margins=(1, 1, 1, 6)), radius=8)
-        return box(row((table, 10), (self._output_panel, 7), gap=12, margins=(24, 0, 24, 12)))
+        return box(row((table, 10), (self._output_panel, 7), gap=12, margins=(24, 0, 24, 8)))
 
     def _on_job(self, job: Job) -> None:
         nothing_selected = self.tree.current_key() == ""

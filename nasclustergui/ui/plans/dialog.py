@@ -1,29 +1,30 @@
-"""The dialog for reviewing a plan: its exact commands, consequences, undo and required confirmation."""
+"""The dialog for reviewing a plan: its consequences, exact commands, undo and required confirmation."""
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Sequence
 from pathlib import Path
 
-from PySide6.QtCore import QEvent, QSize, Qt, Signal
-from PySide6.QtGui import QGuiApplication, QKeyEvent, QKeySequence, QShortcut
+from PySide6.QtCore import QCoreApplication, QEvent, QSize, Qt, Signal
+from PySide6.QtGui import QGuiApplication, QKeyEvent, QKeySequence, QShortcut, QShowEvent
 from PySide6.QtWidgets import QDialog, QFileDialog, QLayout, QLineEdit, QWidget
 
 from nasclustergui.core.cluster_lock import LockState, LockStatus
 from nasclustergui.core.errors import NasError
-from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.plan import Consequence, Plan, Risk, is_confirmed, required_confirmation
+from nasclustergui.core.plan import Plan, Risk, is_confirmed, required_confirmation
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import with_follow_ups
 from nasclustergui.core.script import to_script
 from nasclustergui.core.units import duration
 from nasclustergui.ui.dialogs.frame import DialogFrame
-from nasclustergui.ui.plans.steps import RISK_STATE, StepList, risk_label
+from nasclustergui.ui.plans import cards
+from nasclustergui.ui.plans.diff_view import file_change_cards
+from nasclustergui.ui.plans.step_model import RISK_STATE, risk_label
+from nasclustergui.ui.plans.steps import StepList
+from nasclustergui.ui.screen_size import max_window_size
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.event_list import SEVERITY_STATES as STATES
 from nasclustergui.ui.widgets.parts import (
     Badge,
     Banner,
@@ -39,10 +40,16 @@ from nasclustergui.ui.widgets.parts import (
     row,
     state_icon,
 )
-from nasclustergui.ui.widgets.scrolling import PlainScrollArea
+from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
-SEVERITY_STATES = STATES | {Severity.UNKNOWN: "unknown"}
-MAX_LISTED_RESULTS = 4
+MAX_SHORT_PLAN_ROWS = 4
+MAX_GROWTH_STEPS = 4  # A new height can change how text wraps, and with it the height that is needed
+# In pixels, before text scaling. The dialog grows from the least height until its content fits.
+MIN_HEIGHT = 240
+MAX_HEIGHT = 860
+SINGLE_STEP_WIDTH = 660
+SHORT_PLAN_WIDTH = 800
+LONG_PLAN_WIDTH = 1100
 _BUTTON_KINDS = {Risk.SAFE: "primary", Risk.CAUTION: "caution", Risk.DESTRUCTIVE: "danger"}
 
 
@@ -72,11 +79,14 @@ class PlanDialog(DialogFrame):
         """`changes` lists the differences that kept a previously confirmed plan from running."""
         risk_badge = Badge(RISK_STATE[plan.risk], risk_label(plan.risk))
         full_plan = with_follow_ups(plan)
+        steps = StepList(full_plan.steps)
+        is_short = len(steps.step_model.rows) <= MAX_SHORT_PLAN_ROWS
+        width = SINGLE_STEP_WIDTH if len(full_plan.steps) == 1 else SHORT_PLAN_WIDTH if is_short else LONG_PLAN_WIDTH
         super().__init__(
             title=plan.title,
             subtitle=_summary_line(full_plan),
             profile=profile,
-            size=QSize(1000, 780),
+            size=QSize(width, MIN_HEIGHT),
             icon=risk_badge,
             parent=parent,
         )
@@ -89,8 +99,12 @@ class PlanDialog(DialogFrame):
         self.changes_banner: Banner | None = None
         self.cancel_button = button(_("Cancel"), on_click=self.reject)
         self.run_button = button(plan.title, _BUTTON_KINDS[plan.risk], plan.icon, on_click=self._run)
-        self._status_label: Label = label("", "caption", "text2")
-        self.steps = StepList(full_plan)
+        self._status_label: Label = label("", "caption", "text2", wrap=True)
+        self.steps = steps
+        self._is_short = is_short
+        self.all_commands_button = button(
+            _("Show all commands"), "quiet", "terminal", small=True, on_click=self._toggle_all_commands
+        )
         self.waits_for_lock = False
         self.break_lock_button = button(
             _("Break lock…"), "danger-quiet", small=True, on_click=self.break_lock_requested.emit
@@ -98,19 +112,21 @@ class PlanDialog(DialogFrame):
         self.lock_banner = Banner(DisplayState.WAITING, title="", text="", buttons=[self.break_lock_button])
         self._lock_reason: Label = label("", "caption", "text3", wrap=True)
         no_lock_label = label(_("Cluster lock unavailable"), wrap=True)
-        self._no_lock_notice = box(_icon_row("unknown", no_lock_label, self._lock_reason))
+        self._no_lock_notice = box(cards.icon_row(state_icon("unknown"), no_lock_label, self._lock_reason))
         self.lock_banner.hide()
         self._no_lock_notice.hide()
         if changes:
             title = _("Nothing was run: the cluster has changed since you confirmed the plan")
             self.changes_banner = Banner(DisplayState.WARNING, title, " ".join(changes))
         above = [self.changes_banner] if self.changes_banner is not None else []
-        middle = row((self._steps_card(), 1), self._right_column(), gap=14)
+        middle = self._build_body()
         below = [self._confirm_card()] if self._required_confirmation else []
         buttons = (self.cancel_button, self.run_button)
         footer = row(Icon("list-checks", "text3"), (self._status_label, 1), *buttons, gap=8, margins=(24, 12, 24, 12))
         self.compose(col(*above, self.lock_banner, (middle, 1), *below, gap=14, margins=(24, 16, 24, 16)), footer)
         self._update()
+        self.steps.folding_changed.connect(self._on_folding_changed)
+        self.steps.installEventFilter(self)
         shortcut = QShortcut(QKeySequence(Qt.Modifier.CTRL | Qt.Key.Key_Return), self)
         shortcut.activated.connect(self._on_ctrl_return)
         self._set_initial_focus()
@@ -136,41 +152,91 @@ class PlanDialog(DialogFrame):
         return self.confirm_field.text() if self.confirm_field is not None else ""
 
     def _steps_card(self) -> Panel:
-        copy = button(_("Copy all"), "quiet", "copy", small=True, on_click=self._copy_all)
+        copy = button("", "quiet", "copy", small=True, tip=_("Copy all commands"), on_click=self._copy_all)
         save = button(_("Save as script…"), "quiet", "download", small=True, on_click=self._save)
-        header = row((label(_("Steps"), "heading"), 1), copy, save, gap=2, margins=(14, 8, 8, 6))
-        return Panel(col(header, Separator(), (self.steps, 1), gap=0, margins=(1, 1, 1, 6)))
+        is_single_step = len(self._full_plan.steps) == 1
+        title = label(_("Command") if is_single_step else _("Steps"), "heading")
+        header = row((title, 1), self.all_commands_button, copy, save, gap=2, margins=(14, 6, 6, 6))
+        card = Panel(col(header, Separator(), (self.steps, 1), gap=0, margins=(1, 1, 1, 6)))
+        if is_single_step:
+            self.steps.step_model.set_all_open(True)
+            self.all_commands_button.hide()
+        return card
 
-    def _right_column(self) -> QWidget:
-        cards: list[QWidget | tuple[QWidget, int]] = [(_consequences_card(self.plan, self._no_lock_notice), 1)]
-        if verified := _verification_lines(self._full_plan):
-            cards.append(_text_card("shield-check", _("Verified afterwards"), verified))
-        if self.plan.undo:
-            cards.append(_text_card("undo-2", _("Undo"), (self.plan.undo,)))
-        if self.plan.prompts:
-            quoted = tuple(_("“{prompt}”").format(prompt=prompt) for prompt in self.plan.prompts)
-            cards.append(_text_card("eye", _("Skipped gluster prompts"), quoted))
-        area = PlainScrollArea(box(col(*cards, gap=12)))
-        area.setFixedWidth(theme.px(340))
-        return area
+    def _build_body(self) -> QLayout:
+        """Put the consequences above the steps of a short plan, and to the left of those of a long one."""
+        consequences = cards.consequences_card(self.plan, self._no_lock_notice)
+        notes = col(*cards.notes(self._full_plan), gap=10, margins=(15, 0, 14, 0))
+        diffs = list(file_change_cards(self._full_plan.steps))
+        if self._is_short:
+            self._scroll_area = FormScrollArea(box(col(consequences, self._steps_card(), *diffs, notes, None, gap=12)))
+            self.steps.setVerticalScrollBarPolicy(Qt.ScrollBarPolicy.ScrollBarAlwaysOff)
+            return col(self._scroll_area)
+        self._scroll_area = FormScrollArea(box(col(consequences, *diffs, notes, None, gap=12)))
+        return row((self._scroll_area, 3 if diffs else 2), (self._steps_card(), 3), gap=14)
+
+    def _toggle_all_commands(self) -> None:
+        self.steps.step_model.set_all_open(not self.steps.step_model.shows_all_commands)
+
+    def _on_folding_changed(self) -> None:
+        shows_all = self.steps.step_model.shows_all_commands
+        self.all_commands_button.set_text(_("Hide all commands") if shows_all else _("Show all commands"))
+        if self.isVisible():
+            self._grow_to_content()
+            overhang = self.frameGeometry().bottom() - self.screen().availableGeometry().bottom()
+            if overhang > 0:
+                self.move(self.x(), self.y() - overhang)
+
+    def _grow_to_content(self) -> None:
+        """Make the dialog tall enough to need no scrolling, as far as the screen allows."""
+        max_height = min(theme.px(MAX_HEIGHT), max_window_size(self).height())
+        for _attempt in range(MAX_GROWTH_STEPS):
+            self._fit_step_list()
+            QCoreApplication.sendPostedEvents(None, QEvent.Type.LayoutRequest)
+            height = min(self.height() + self._missing_height(), max_height)
+            if height <= self.height():
+                return
+            self.resize(self.width(), height)
+
+    def _missing_height(self) -> int:
+        content = self._scroll_area.widget()
+        assert content is not None
+        missing = content.heightForWidth(self._scroll_area.viewport().width()) - self._scroll_area.height()
+        return max(missing, self.steps.content_height() - self.steps.height())
+
+    def _fit_step_list(self) -> None:
+        """Give the list of a short plan its full height, since it scrolls together with the cards around it."""
+        if self._is_short:
+            self.steps.setFixedHeight(self.steps.content_height())
+
+    def showEvent(self, event: QShowEvent) -> None:
+        if not event.spontaneous():
+            self._grow_to_content()
+            self._reveal_decisive_step()
+        super().showEvent(event)
+
+    def _reveal_decisive_step(self) -> None:
+        position = decisive_step(self.plan)
+        index = self.steps.index_of_step(position) if position is not None else self.steps.step_model.index(0)
+        self.steps.setCurrentIndex(index)
+        self.steps.scrollTo(index)
 
     def _confirm_card(self) -> Panel:
         destructive = self.plan.risk is Risk.DESTRUCTIVE
         field = QLineEdit()
-        field.setFixedWidth(theme.px(220))
+        field.setFixedWidth(theme.px(200))
         field.setFont(theme.font("mono"))
         field.textChanged.connect(self._update)
         field.installEventFilter(self)
         self.confirm_field = field
         tag = Tag(self._required_confirmation, "surface", "text", mono=True)
-        before, _name, after = _("Type {name} to confirm “{title}”").partition("{name}")
-        labels = (label(text.strip().format(title=self.plan.title), "strong") for text in (before, after))
-        line = row(next(labels), tag, *labels, None, gap=6)
+        before, _name, after = _("Type {name} to confirm").partition("{name}")
+        line = row(label(before.strip(), "strong"), tag, label(after.strip(), "strong"), None, gap=6)
         checks = _("Each step checks the cluster again before it runs. The plan is recorded in the audit log.")
-        note = label(checks, "caption", "text2")
+        note = label(checks, "caption", "text2", wrap=True)
         field.setAccessibleName(_("Type {name} to confirm").format(name=self._required_confirmation))
         state = "critical" if destructive else "warn"
-        layout = row(state_icon(state, 18), (col(line, note, gap=2), 1), field, gap=12, margins=(16, 12, 16, 12))
+        layout = row(state_icon(state, 18), (col(line, note, gap=2), 1), field, gap=12, margins=(14, 8, 14, 8))
         return Panel(layout, fill=f"{state}_bg", line="line", radius=8)
 
     def _set_initial_focus(self) -> None:
@@ -197,7 +263,9 @@ class PlanDialog(DialogFrame):
         self._status_label.set_text(reason or _duration_text(self.plan))
 
     def eventFilter(self, watched: object, event: QEvent) -> bool:
-        """Swallow Enter in the confirmation field, so that a destructive plan only runs from its button."""
+        """Refit the step list to a new width. Swallow Enter, so that a destructive plan only runs from its button."""
+        if watched is self.steps and event.type() == QEvent.Type.Resize:
+            self._fit_step_list()
         if isinstance(event, QKeyEvent) and event.type() == QEvent.Type.KeyPress:
             return event.key() in (Qt.Key.Key_Return, Qt.Key.Key_Enter) and not event.modifiers()
         return False
@@ -234,13 +302,12 @@ def _summary_line(plan: Plan) -> str:
     return f"{steps} {nodes}{by}"
 
 
-def _verification_lines(plan: Plan) -> tuple[str, ...]:
-    results = plan.expected_results
-    lines = [_allow_line_breaks(result) for result in results[:MAX_LISTED_RESULTS]]
-    if more := len(results[MAX_LISTED_RESULTS:]):
-        lines.append(ngettext("and {n} more result", "and {n} more results", more).format(n=more))
-    lines += [_("Not verified: {reason}").format(reason=reason) for reason in plan.unverified_reasons]
-    return tuple(lines)
+def decisive_step(plan: Plan) -> int | None:
+    """Return the position of the last of the riskiest steps, which the others lead up to. None if all are safe."""
+    if plan.risk is Risk.SAFE:
+        return None
+    riskiest = [position for position, step in enumerate(plan.steps) if step.risk is plan.risk]
+    return max(riskiest, key=lambda position: (not plan.steps[position].closing, position))
 
 
 def _duration_text(plan: Plan) -> str:
@@ -251,35 +318,3 @@ def _duration_text(plan: Plan) -> str:
 
 def _lower_first(text: str) -> str:
     return text[:1].lower() + text[1:]
-
-
-def _consequences_card(plan: Plan, extra: QWidget) -> Panel:
-    title = label(_("Consequences"), "heading")
-    bullets = [_bullet(consequence) for consequence in plan.consequences]
-    if not bullets:
-        bullets = [_bullet(Consequence(Severity.OK, _("Nothing is interrupted and nothing is lost")))]
-    return Panel(col(title, *bullets, extra, None, gap=9, margins=(16, 12, 16, 12)))
-
-
-def _bullet(consequence: Consequence) -> QLayout:
-    texts = [label(_allow_line_breaks(consequence.title), wrap=True)]
-    if consequence.text:
-        texts.append(label(_allow_line_breaks(consequence.text), "caption", "text3", wrap=True))
-    return _icon_row(SEVERITY_STATES[consequence.severity], *texts)
-
-
-def _icon_row(state: str, *texts: Label) -> QLayout:
-    icon = state_icon(state)
-    layout = row(icon, (col(*texts, gap=1), 1), gap=8)
-    layout.setAlignment(icon, Qt.AlignmentFlag.AlignTop)
-    return layout
-
-
-def _allow_line_breaks(text: str) -> str:
-    """Allow line breaks anywhere in very long words, which would otherwise widen the card."""
-    return re.sub(r"[^\s/-]{30,}", lambda match: "\u200b".join(match[0]), text)
-
-
-def _text_card(icon: str, title: str, texts: tuple[str, ...]) -> Panel:
-    lines = [label(text, "body", "text2", wrap=True) for text in texts]
-    return Panel(col(row(Icon(icon), (label(title, "heading"), 1), gap=8), *lines, gap=6, margins=(16, 12, 16, 12)))

@@ -6,7 +6,7 @@ from collections.abc import Callable, Iterator, Sequence
 
 from PySide6.QtCore import QEvent, QMargins, QObject, QPoint, QRect, QSize, Signal
 from PySide6.QtGui import QEnterEvent
-from PySide6.QtWidgets import QWidget
+from PySide6.QtWidgets import QAbstractItemView, QWidget
 
 from nasclustergui.core.i18n import _
 from nasclustergui.ui.accessibility import announce
@@ -90,7 +90,8 @@ class Toast(Panel):
 class ToastManager(QObject):
     """Shows up to three toasts over a window, leaving `bottom_margin` pixels free for the status bar.
 
-    Toasts never cover a button or field: they appear at the bottom right, or in the next free place.
+    Toasts never cover a button, field or banner. Of the places along the bottom, they take the one that hides the least
+    content, preferring the right.
     """
 
     def __init__(self, window: QWidget, bottom_margin: int = 28) -> None:
@@ -146,10 +147,11 @@ class ToastManager(QObject):
         if not self.shown:
             return
         occupied = control_rects(self._window, self.shown)
+        content = content_rects(self._window, self.shown)
         area = QRect(QPoint(_MARGIN, _MARGIN), QPoint(self._window.width() - _MARGIN - 1, self._bottom() - 17))
         for toast in reversed(self.shown):
             toast.fit(area.width())
-            toast.move(find_free_position(toast.size(), area, occupied))
+            toast.move(find_free_position(toast.size(), area, occupied, content))
             toast.raise_()
             occupied.append(toast.geometry().adjusted(0, -_GAP, 0, _GAP))
 
@@ -168,7 +170,7 @@ class ToastManager(QObject):
 
 
 # Matched by name, because importing these classes would delay the first paint.
-_CONTROL_CLASSES = ("QAbstractButton", "QLineEdit", "QComboBox", "QAbstractSpinBox", "QTabBar", "Sidebar")
+_CONTROL_CLASSES = ("QAbstractButton", "QLineEdit", "QComboBox", "QAbstractSpinBox", "QTabBar", "Sidebar", "Banner")
 _CLEARANCE = QMargins(4, 4, 4, 4)  # Kept free around each control
 
 
@@ -178,28 +180,60 @@ def control_rects(window: QWidget, excluded: Sequence[QWidget]) -> list[QRect]:
 
 
 def _visible_controls(parent: QWidget, origin: QPoint, visible: QRect, excluded: Sequence[QWidget]) -> Iterator[QRect]:
-    """Yield the controls within `visible`, skipping hidden pages and anything scrolled out of view."""
+    for child, rect in _visible_children(parent, origin, visible, excluded):
+        if any(child.inherits(kind) for kind in _CONTROL_CLASSES):
+            yield (rect & visible) + _CLEARANCE
+        else:
+            yield from _visible_controls(child, rect.topLeft(), rect & visible, excluded)
+
+
+def _visible_children(
+    parent: QWidget, origin: QPoint, visible: QRect, excluded: Sequence[QWidget]
+) -> Iterator[tuple[QWidget, QRect]]:
+    """Yield the children within `visible` and their places, skipping hidden pages and anything scrolled out of view."""
     for child in parent.children():
         if isinstance(child, QWidget) and child.isVisible() and not child.isWindow() and child not in excluded:
             rect = child.geometry().translated(origin)
-            if (visible_part := rect & visible).isEmpty():
-                continue
-            if any(child.inherits(kind) for kind in _CONTROL_CLASSES):
-                yield visible_part + _CLEARANCE
-            else:
-                yield from _visible_controls(child, rect.topLeft(), visible_part, excluded)
+            if rect.intersects(visible):
+                yield child, rect
 
 
-def find_free_position(size: QSize, area: QRect, occupied: Sequence[QRect]) -> QPoint:
-    """Return the top left corner of the lowest free place in `area`, trying right, left and middle in that order.
+def content_rects(window: QWidget, excluded: Sequence[QWidget]) -> list[QRect]:
+    """Return where `window` shows text, charts or table rows. The empty space below a table's rows does not count."""
+    return list(_visible_content(window, QPoint(), window.rect(), excluded))
 
-    If no place is free, the bottom right corner is used.
+
+def _visible_content(parent: QWidget, origin: QPoint, visible: QRect, excluded: Sequence[QWidget]) -> Iterator[QRect]:
+    for child, rect in _visible_children(parent, origin, visible, excluded):
+        if isinstance(child, QAbstractItemView):
+            rect.setHeight(child.viewport().y() + _filled_height(child))
+            yield rect & visible
+        elif child.findChild(QWidget) is None:
+            yield rect & visible
+        else:
+            yield from _visible_content(child, rect.topLeft(), rect & visible, excluded)
+
+
+def _filled_height(view: QAbstractItemView) -> int:
+    """Return how far down the rows reach in the viewport."""
+    probes = range(view.viewport().height(), 0, -_GAP)
+    return next((y for y in probes if view.indexAt(QPoint(view.viewport().width() // 2, y - 1)).isValid()), 0)
+
+
+def find_free_position(size: QSize, area: QRect, occupied: Sequence[QRect], content: Sequence[QRect] = ()) -> QPoint:
+    """Return the top left corner of a low place in `area` that is not occupied and hides as little content as possible.
+
+    Right is preferred to left and middle. If no place is free, the bottom right corner is used.
     """
+
+    def hidden_area(spot: QPoint) -> int:
+        overlaps = (rect & QRect(spot, size) for rect in content)
+        return sum(overlap.width() * overlap.height() for overlap in overlaps)
+
     right = area.right() + 1 - size.width()
-    for x in (right, area.left(), (area.left() + right) // 2):
-        if (spot := _lowest_free_position(size, x, area, occupied)) is not None:
-            return spot
-    return QPoint(right, area.bottom() + 1 - size.height())
+    columns = (right, area.left(), (area.left() + right) // 2)
+    spots = [spot for x in columns if (spot := _lowest_free_position(size, x, area, occupied)) is not None]
+    return min(spots, key=hidden_area, default=QPoint(right, area.bottom() + 1 - size.height()))
 
 
 def _lowest_free_position(size: QSize, x: int, area: QRect, occupied: Sequence[QRect]) -> QPoint | None:

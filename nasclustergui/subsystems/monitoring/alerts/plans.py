@@ -12,7 +12,7 @@ from nasclustergui.core.command import Command, Secret
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NotFound, raise_first_invalid
 from nasclustergui.core.events import Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences
-from nasclustergui.core.plan import Consequence, Plan, Step
+from nasclustergui.core.plan import Consequence, Plan, Step, as_bookkeeping
 from nasclustergui.core.recipe import plan_time, planned
 from nasclustergui.core.resources import resource_text
 from nasclustergui.core.units import short_time
@@ -297,12 +297,13 @@ def _cleanup_steps(state: MonitoringState, cluster: str, keep_id: str) -> Iterab
     title = _("Delete an expired entry")
     for silence in state.silences:
         if silence.ends_at <= plan_time() and silence.id != keep_id and not silence.external:
-            yield _store_step(state, title, key=f"silences/{silence.id}", value=None, cluster=cluster, before=silence)
+            key = f"silences/{silence.id}"
+            yield as_bookkeeping(_store_step(state, title, key=key, value=None, cluster=cluster, before=silence))
     for acknowledgement in state.acknowledgements:
         if not is_acknowledgement_active(acknowledgement, plan_time()) and acknowledgement.key != keep_id:
-            yield _store_step(
-                state, title, key=f"seen/{acknowledgement.key}", value=None, cluster=cluster, before=acknowledgement
-            )
+            key = f"seen/{acknowledgement.key}"
+            step = _store_step(state, title, key=key, value=None, cluster=cluster, before=acknowledgement)
+            yield as_bookkeeping(step)
 
 
 # ---- Notifications

@@ -9,7 +9,7 @@ from nasclustergui.subsystems.etcd.changes.feed import FeedStatus
 from nasclustergui.subsystems.etcd.changes.view.widgets import feed_status_texts
 from nasclustergui.subsystems.etcd.members.view.section import MemberCard
 from nasclustergui.subsystems.etcd.model import EtcdState, Member
-from nasclustergui.ui.plans.dialog import _allow_line_breaks
+from nasclustergui.ui.plans.cards import allow_line_breaks
 from nasclustergui.ui.theme import style
 
 
@@ -30,5 +30,5 @@ def test_rejected_watch_has_a_well_formed_message() -> None:
 
 
 def test_long_words_are_breakable_but_key_names_are_not() -> None:
-    assert _allow_line_breaks("/cluster/config/smb/netbios_name") == "/cluster/config/smb/netbios_name"
-    assert _allow_line_breaks("z" * 40).count("\u200b") == 39
+    assert allow_line_breaks("/cluster/config/smb/netbios_name") == "/cluster/config/smb/netbios_name"
+    assert allow_line_breaks("z" * 40).count("\u200b") == 39

@@ -4,18 +4,22 @@ from dataclasses import replace
 from pathlib import Path
 
 import pytest
-from PySide6.QtCore import QRectF, Qt
+from PySide6.QtCore import QPoint, QSize, Qt
 from PySide6.QtGui import QGuiApplication
-from PySide6.QtWidgets import QDialog
+from PySide6.QtWidgets import QDialog, QLabel
 from pytestqt.qtbot import QtBot
 
+from nasclustergui.cluster.maintenance.plans import plan_maintenance
 from nasclustergui.core.command import Command
 from nasclustergui.core.events import Severity
-from nasclustergui.core.plan import Consequence, Plan, Risk, Step
+from nasclustergui.core.plan import Consequence, FileChange, Plan, Risk, Step
 from nasclustergui.core.profile import Environment, NodeProfile, Profile
 from nasclustergui.ui.plans.dialog import PlanDialog
-from nasclustergui.ui.plans.steps import StepModel, code_rect, link_rect, undo_height
+from nasclustergui.ui.plans.diff_view import FileDiffView
+from nasclustergui.ui.plans.step_model import group_steps
+from nasclustergui.ui.plans.steps import StepList
 from nasclustergui.ui.theme import manager as theme
+from tests.unit.cluster.maintenance.test_plans import BOOTS, FACTS, REBOOT
 
 PROFILE = Profile("fra-storage", (NodeProfile("node1", "10.0.0.1"),))
 STOP = Step(
@@ -110,30 +114,104 @@ def test_exact_command_can_be_copied(qtbot: QtBot) -> None:
     assert QGuiApplication.clipboard().text() == "gluster --mode=script volume delete scratch"
 
 
+def click_summary(qtbot: QtBot, steps: StepList, row: int) -> None:
+    point = steps.visualRect(steps.step_model.index(row)).topLeft() + QPoint(100, 10)
+    qtbot.mouseClick(steps.viewport(), Qt.MouseButton.LeftButton, pos=point)
+
+
+def test_commands_unfold_by_click_and_key_and_all_at_once(qtbot: QtBot) -> None:
+    dialog = show_dialog(qtbot, PLAN)
+    model = dialog.steps.step_model
+    assert [model.command_text(0), model.command_text(1)] == ["", ""]
+    click_summary(qtbot, dialog.steps, 0)
+    assert model.command_text(0) == STOP.line
+    qtbot.keyClick(dialog.steps, Qt.Key.Key_Space)
+    assert model.command_text(0) == ""
+    dialog.all_commands_button.click()
+    assert [model.command_text(0), model.command_text(1)] == [STOP.line, DELETE.line]
+    assert dialog.all_commands_button.text() == "Hide all commands"
+    assert dialog.steps.height() == dialog.steps.content_height()
+
+
+def test_one_step_gets_a_small_dialog_that_shows_its_command(qtbot: QtBot) -> None:
+    dialog = show_dialog(qtbot, Plan("Heal data", "fra-storage", (replace(STOP, risk=Risk.SAFE, prompts=()),)))
+    assert dialog.steps.step_model.command_text(0) == STOP.line
+    assert dialog.width() <= 660
+    assert dialog.height() <= 420
+    qtbot.wait(10)
+    assert dialog.steps.visibleRegion().boundingRect() == dialog.steps.rect()
+
+
 def test_script_is_collapsed_until_expanded(qtbot: QtBot) -> None:
     command = Command(("sh", "-c", "keep() {\n    true\n}\n$1", "sh", "keep", "a b"))
-    steps = show_dialog(qtbot, replace(PLAN, steps=(STOP, replace(STOP, command=command)))).steps
-    row = steps.model().index(1, 0)
-    closed = steps.sizeHintForRow(1)
-    assert row.data() == "sh -c … keep 'a b'"
-    steps.setCurrentIndex(row)
-    qtbot.keyClick(steps, Qt.Key.Key_Space)
-    assert row.data().split("\u2028") == str(command).split("\n")
-    assert steps.sizeHintForRow(1) > closed
-    code = code_rect(QRectF(steps.visualRect(row)), row.data(StepModel.STEP_ROLE))
-    link = link_rect(code, row.data(StepModel.LINK_ROLE)).center().toPoint()
+    steps = show_dialog(qtbot, replace(PLAN, steps=(replace(STOP, command=command),))).steps
+    closed = steps.sizeHintForRow(0)
+    assert steps.step_model.command_text(0) == "sh -c … keep 'a b'"
+    qtbot.keyClick(steps, Qt.Key.Key_Right)
+    assert steps.step_model.command_text(0) == str(command)
+    assert steps.delegate.geometry(0).text.lineCount() == 4
+    assert steps.sizeHintForRow(0) > closed
+    link = steps.delegate.geometry(0).link.center().toPoint()
     qtbot.mouseClick(steps.viewport(), Qt.MouseButton.LeftButton, pos=link)
-    assert steps.sizeHintForRow(1) == closed
+    assert steps.sizeHintForRow(0) == closed
     qtbot.keyClick(steps, Qt.Key.Key_C, Qt.KeyboardModifier.ControlModifier)
     assert QGuiApplication.clipboard().text() == str(command)
 
 
 def test_long_input_is_truncated_until_expanded(qtbot: QtBot) -> None:
     step = replace(STOP, command=Command(("tee", "/etc/x"), stdin=b"line\n" * 500), args={"input": "shown"})
-    row = show_dialog(qtbot, replace(PLAN, steps=(step,))).steps.model().index(0, 0)
-    assert len(row.data()) < 500
-    row.model().toggle(row)
-    assert row.data().count("line") == 500
+    model = show_dialog(qtbot, replace(PLAN, steps=(step,))).steps.step_model
+    assert model.command_text(0).count("line") < 250
+    assert model.link_text(0) == "Show all"
+    model.toggle_full_command(model.index(0))
+    assert model.command_text(0).count("line\n") == 500
+
+
+def test_control_characters_stay_visible(qtbot: QtBot) -> None:
+    step = replace(STOP, command=Command(("touch", "a\rb\x1b\u202e\u2028\u200bc")))
+    model = show_dialog(qtbot, replace(PLAN, steps=(step,))).steps.step_model
+    assert model.command_text(0) == r"touch 'a\rb\x1b\u202e\u2028\u200bc'"
+
+
+def test_only_harmless_bookkeeping_is_grouped() -> None:
+    note = replace(STOP, risk=Risk.SAFE, bookkeeping=True)
+    risky = replace(note, risk=Risk.CAUTION)
+    assert list(group_steps([note, note, STOP, note, risky, note, note])) == [range(2), 2, 3, 4, range(5, 7)]
+    assert list(group_steps([note, note])) == [0, 1]
+
+
+@pytest.mark.parametrize("nodes", [["node1"], list(BOOTS)])
+def test_reboot_is_visible_without_scrolling(qtbot: QtBot, monkeypatch: pytest.MonkeyPatch, nodes: list[str]) -> None:
+    monkeypatch.setattr("nasclustergui.ui.plans.dialog.max_window_size", lambda _window: QSize(1350, 672))
+    dialog = show_dialog(qtbot, plan_maintenance(FACTS, nodes, REBOOT))
+    steps = dialog.steps
+    assert steps.currentIndex().data().startswith("Reboot node")
+    assert steps.verticalScrollBar().value() == 0
+    assert steps.viewport().rect().contains(steps.visualRect(steps.currentIndex()))
+    group = next(number for number, row in enumerate(steps.step_model.rows) if isinstance(row, range))
+    click_summary(qtbot, steps, group)
+    assert steps.step_model.index(group + 1).data().startswith("Record the pending maintenance")
+
+
+def test_decisive_step_of_a_long_plan_is_scrolled_into_view(qtbot: QtBot) -> None:
+    steps = show_dialog(qtbot, replace(PLAN, steps=(*[STOP] * 60, DELETE, STOP))).steps
+    assert steps.viewport().rect().contains(steps.visualRect(steps.index_of_step(60)))
+
+
+def test_file_changes_are_complete_diffs_without_secrets(qtbot: QtBot) -> None:
+    new = b"global\n  auth_pass hunter22\n" + b"".join(b"server s%d\n" % number for number in range(12_000))
+    change = FileChange("haproxy.cfg", old=b"global\nold\r\n", new=new)
+    steps = tuple(replace(STOP, node=node, file_change=change) for node in ("node1", "node2"))
+    (view,) = show_dialog(qtbot, replace(PLAN, steps=steps)).findChildren(FileDiffView)
+    lines = view.toPlainText().split("\n")
+    assert lines[1:4] == [" global", "-old\\r", "+  auth_pass ***"]
+    assert lines[-1] == "+server s11999"
+    assert view.verticalScrollBar().maximum() > 0
+
+
+def test_risky_plan_without_consequences_does_not_claim_to_be_harmless(qtbot: QtBot) -> None:
+    dialog = show_dialog(qtbot, replace(PLAN, consequences=()))
+    assert not any("Nothing is interrupted" in label.text() for label in dialog.findChildren(QLabel))
 
 
 @pytest.mark.parametrize("name", ["light", "dark"])
@@ -142,18 +220,10 @@ def test_screenshot(qtbot: QtBot, output: Path, name: str) -> None:
     dialog = show_dialog(qtbot, PLAN)
     assert dialog.confirm_field is not None
     qtbot.keyClicks(dialog.confirm_field, "scratch")
-    dialog.resize(1000, 780)
     assert dialog.grab().save(str(output / f"plan-{name}.png"))
 
 
-def test_undo_text_wraps_below_title_when_narrow(qtbot: QtBot) -> None:
-    long = replace(STOP, title="Migrate the files", undo_text="Undo: remove the bricks again, which moves the files")
-    assert undo_height(380, long) > 0
-    assert undo_height(900, long) == 0
-    assert undo_height(380, replace(long, undo_text="")) == 0
-    dialog = show_dialog(qtbot, replace(PLAN, steps=(long,)))
-    rows = []
-    for width in (420, 900):
-        dialog.steps.setFixedWidth(width)
-        rows.append(dialog.steps.sizeHintForRow(0))
-    assert rows[0] > rows[1]
+def test_long_titles_wrap_instead_of_being_cut(qtbot: QtBot) -> None:
+    long = replace(STOP, title="Migrate the files of the removed bricks to the others " * 4)
+    steps = show_dialog(qtbot, replace(PLAN, steps=(long, STOP))).steps
+    assert steps.sizeHintForRow(0) > steps.sizeHintForRow(1)

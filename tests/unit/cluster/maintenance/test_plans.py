@@ -88,9 +88,19 @@ def test_leaders_go_last_and_each_node_has_its_own_plan() -> None:
 def test_plan_shows_the_current_reboot_decisions() -> None:
     bad = replace(FACTS, state=cluster(gluster=state(volume(nodes=(1, 1, 2))), etcd=voters(True, True, True)))
     reported = plan_maintenance(replace(bad, live_check_effects={"node3": ()}), ["node1", "node3"], REBOOT).consequences
-    assert [(line.severity, line.title) for line in reported[:2]] == [
+    assert [(line.severity, line.title) for line in reported[:3]] == [
+        (Severity.UNKNOWN, "Taking a node down now would stop a service"),
         (Severity.WARN, "node1 now: NO"), (Severity.OK, "node3 now: GO"),
     ]  # fmt: skip
+
+
+@pytest.mark.parametrize("work", [REBOOT, MaintenanceWork(upgrade=True)])
+def test_plan_begins_with_the_effect_on_clients(work: MaintenanceWork) -> None:
+    fresh = cluster(gluster=state(with_backlogs(volume())), etcd=voters(True, True, True))
+    first = plan_maintenance(replace(FACTS, state=fresh), ["node3"], work).consequences[0]
+    assert (first.severity, first.title) == (Severity.OK, "Volumes and services stay available to clients")
+    assert "remains readable and writable" in first.text
+    assert "SMB or NFS" in first.text
 
 
 def test_the_plan_gives_a_go_only_for_nodes_whose_live_checks_passed() -> None:
@@ -99,7 +109,7 @@ def test_the_plan_gives_a_go_only_for_nodes_whose_live_checks_passed() -> None:
     reported = plan_maintenance(
         replace(FACTS, state=fresh, live_check_effects={"node2": (disabled,)}), ["node2", "node3"], REBOOT
     ).consequences
-    assert [(line.severity, line.title) for line in reported[:2]] == [
+    assert [(line.severity, line.title) for line in reported[1:3]] == [
         (Severity.WARN, "node2 now: NO"),
         (Severity.INFO, "node3 now: no obstacles so far"),
     ]

@@ -1,0 +1,170 @@
+"""The rows of a plan's step list: steps whose commands unfold, and groups of bookkeeping steps."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from enum import IntEnum
+from itertools import groupby
+from typing import Any
+
+from PySide6.QtCore import QAbstractListModel, QModelIndex, QObject, QPersistentModelIndex, Qt
+
+from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.plan import Risk, Step
+from nasclustergui.core.text import elide_scripts, printable_lines
+
+Index = QModelIndex | QPersistentModelIndex
+ListRow = int | range  # The position of a step in the plan, or the positions of a group's steps
+
+MAX_PREVIEW_LENGTH = 1200  # Characters of a command and its input that are shown until the user asks for all
+RISK_STATE = {Risk.SAFE: "ok", Risk.CAUTION: "warn", Risk.DESTRUCTIVE: "critical"}
+
+
+class Detail(IntEnum):
+    """How much of a step's command is shown."""
+
+    FOLDED = 0
+    PREVIEW = 1  # Without inline scripts and the end of long input
+    FULL = 2
+
+
+def risk_label(risk: Risk) -> str:
+    return {Risk.SAFE: _("Safe"), Risk.CAUTION: _("Caution"), Risk.DESTRUCTIVE: _("Destructive")}[risk]
+
+
+def undo_label(step: Step) -> str:
+    return step.undo_text or (_("Cannot be undone") if step.risk is Risk.DESTRUCTIVE else "")
+
+
+def command_preview(step: Step) -> str:
+    """Return the command with scripts collapsed and long input truncated."""
+    line = elide_scripts(step.line)
+    return line if len(line) <= MAX_PREVIEW_LENGTH else line[:MAX_PREVIEW_LENGTH] + "…"
+
+
+def group_steps(steps: Sequence[Step]) -> Iterator[ListRow]:
+    """Yield the top-level rows. Consecutive bookkeeping steps form a group, unless they are risky or the whole plan."""
+    start = 0
+    for is_bookkeeping, run in groupby(steps, key=lambda step: step.bookkeeping and step.risk is Risk.SAFE):
+        positions = range(start, start + len(list(run)))
+        if is_bookkeeping and 1 < len(positions) < len(steps):
+            yield positions
+        else:
+            yield from positions
+        start = positions.stop
+
+
+class StepModel(QAbstractListModel):
+    """A flat list in which the steps of an open group follow the group's row.
+
+    Attributes:
+        steps: All steps of the plan.
+        rows: The rows that are currently listed.
+    """
+
+    def __init__(self, steps: Sequence[Step], parent: QObject) -> None:
+        super().__init__(parent)
+        self.steps = steps
+        self._top_level_rows = tuple(group_steps(steps))
+        self._groups = [row for row in self._top_level_rows if isinstance(row, range)]
+        self._grouped_steps = {position for group in self._groups for position in group}
+        self._open_groups: set[range] = set()
+        self._details = [Detail.FOLDED] * len(steps)
+        self.rows: list[ListRow] = list(self._top_level_rows)
+
+    @property
+    def shows_all_commands(self) -> bool:
+        return len(self._open_groups) == len(self._groups) and Detail.FOLDED not in self._details
+
+    def is_grouped(self, position: int) -> bool:
+        return position in self._grouped_steps
+
+    def is_open(self, row: ListRow) -> bool:
+        return row in self._open_groups if isinstance(row, range) else self._details[row] is not Detail.FOLDED
+
+    def title(self, row: ListRow) -> str:
+        if isinstance(row, range):
+            return ngettext("{n} bookkeeping step", "{n} bookkeeping steps", len(row)).format(n=len(row))
+        return self.steps[row].title
+
+    def command_text(self, position: int) -> str:
+        """Return the command as currently shown, with control characters escaped, or "" while it is folded."""
+        detail = self._details[position]
+        if detail is Detail.FOLDED:
+            return ""
+        step = self.steps[position]
+        return printable_lines(step.line if detail is Detail.FULL else command_preview(step))
+
+    def link_text(self, position: int) -> str:
+        """Return the text of the link that switches between preview and full command, or "" if they are the same."""
+        step = self.steps[position]
+        if command_preview(step) == step.line:
+            return ""
+        is_full = self._details[position] is Detail.FULL
+        if elide_scripts(step.line) != step.line:
+            return _("Hide script") if is_full else _("Show script")
+        return _("Show less") if is_full else _("Show all")
+
+    def set_open(self, index: Index, is_open: bool) -> None:
+        """Unfold or fold a step's command, or a group's steps."""
+        row = self.rows[index.row()]
+        if is_open == self.is_open(row):
+            return
+        if isinstance(row, int):
+            self._set_detail(row, Detail.PREVIEW if is_open else Detail.FOLDED)
+            return
+        first = index.row() + 1
+        if is_open:
+            self.beginInsertRows(QModelIndex(), first, first + len(row) - 1)
+            self._open_groups.add(row)
+            self.rows[first:first] = row
+            self.endInsertRows()
+        else:
+            self.beginRemoveRows(QModelIndex(), first, first + len(row) - 1)
+            self._open_groups.remove(row)
+            del self.rows[first : first + len(row)]
+            self.endRemoveRows()
+
+    def toggle_full_command(self, index: Index) -> None:
+        row = self.rows[index.row()]
+        if isinstance(row, int):
+            self._set_detail(row, Detail.PREVIEW if self._details[row] is Detail.FULL else Detail.FULL)
+
+    def _set_detail(self, position: int, detail: Detail) -> None:
+        self.layoutAboutToBeChanged.emit()
+        self._details[position] = detail
+        self.layoutChanged.emit()
+
+    def set_all_open(self, is_open: bool) -> None:
+        self.beginResetModel()
+        self._open_groups = set(self._groups) if is_open else set()
+        self._details = [max(detail, Detail.PREVIEW) if is_open else Detail.FOLDED for detail in self._details]
+        self.rows = []
+        for row in self._top_level_rows:
+            self.rows.append(row)
+            if is_open and isinstance(row, range):
+                self.rows.extend(row)
+        self.endResetModel()
+
+    def rowCount(self, parent: Index = QModelIndex()) -> int:
+        return 0 if parent.isValid() else len(self.rows)
+
+    def data(self, index: Index, role: int = Qt.ItemDataRole.DisplayRole) -> Any:
+        row = self.rows[index.row()]
+        if role == Qt.ItemDataRole.DisplayRole:
+            return self.title(row)
+        if role == Qt.ItemDataRole.AccessibleTextRole:
+            return self._accessible_text(row)
+        return None
+
+    def _accessible_text(self, row: ListRow) -> str:
+        if isinstance(row, range):
+            return f"{self.title(row)}: " + ", ".join(map(self.title, row))
+        step = self.steps[row]
+        return _("Step {number}: {title} on {node}, {risk}, {command}").format(
+            number=row + 1,
+            title=step.title,
+            node=step.location,
+            risk=risk_label(step.risk),
+            command=self.command_text(row) or printable_lines(command_preview(step)),
+        )
