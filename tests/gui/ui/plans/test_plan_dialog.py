@@ -139,7 +139,7 @@ def test_one_step_gets_a_small_dialog_that_shows_its_command(qtbot: QtBot) -> No
     assert dialog.width() <= 660
     assert dialog.height() <= 420
     qtbot.wait(10)
-    assert dialog.steps.visibleRegion().boundingRect() == dialog.steps.rect()
+    assert dialog.steps.viewport().visibleRegion().boundingRect() == dialog.steps.viewport().rect()
 
 
 def test_script_is_collapsed_until_expanded(qtbot: QtBot) -> None:
