@@ -1,4 +1,4 @@
-"""The list of subsystems and pages, in sidebar order. A new subsystem needs one entry here.
+"""The list of subsystems and pages. A new subsystem needs one entry here.
 
 Subsystems are imported lazily, so that the window appears first and a command loads only what it uses.
 """
@@ -6,6 +6,7 @@ Subsystems are imported lazily, so that the window appears first and a command l
 from __future__ import annotations
 
 from collections.abc import Iterator
+from enum import StrEnum
 from functools import cache
 from importlib import import_module
 from typing import TYPE_CHECKING, Any, NamedTuple
@@ -16,6 +17,18 @@ from nasclustergui.core.i18n import _
 if TYPE_CHECKING:
     from nasclustergui.core.profile import Profile
     from nasclustergui.subsystem import Subsystem
+
+
+class Group(StrEnum):
+    """The built-in groups of the sidebar."""
+
+    CLUSTER = "cluster"
+    STORAGE = "storage"
+    CLIENT_ACCESS = "client-access"
+    CONTAINERS = "containers"
+    CONFIGURATION = "configuration"
+    OTHER = "other"
+    MONITORING = "monitoring"
 
 
 class Entry(NamedTuple):
@@ -29,6 +42,9 @@ class Entry(NamedTuple):
         commands: Help text for its command group, or "" if it has no commands.
         page: Whether it has a page.
         profile: Whether its `profile_form.py` defines a PART of the profile form.
+        group: A `Group`, or the heading of a sidebar group of its own.
+        tab_of: The ID of the page that shows this page as a tab. It then has no sidebar entry.
+        keywords: English words that find the page in the search, separated by spaces.
     """
 
     id: str
@@ -38,6 +54,9 @@ class Entry(NamedTuple):
     commands: str = ""
     page: bool = True
     profile: bool = False
+    group: str = Group.OTHER
+    tab_of: str = ""
+    keywords: str = ""
 
     @property
     def subsystem_id(self) -> str:
@@ -45,7 +64,7 @@ class Entry(NamedTuple):
         return self.package.rpartition(".")[2]
 
 
-SEPARATOR = Entry("")  # A separator in the sidebar.
+SEPARATOR = Entry("")  # Has no effect. Kept for third-party subsystems that add it to `MORE`.
 MORE: list[Entry] = []  # Third-party subsystems. Add them before the window opens.
 
 
@@ -57,14 +76,22 @@ def entries() -> tuple[Entry, ...]:
     monitoring_help = _("manage Prometheus: queries, alert rules, silences, Grafana dashboards …")
     balancer_help = _("manage load balancers: create, edit, drain servers, virtual IPs …")
     return (
-        Entry("overview", "layout-dashboard", _("Overview")),
-        Entry("nodes", "server", _("Nodes")),
+        Entry(
+            id="overview",
+            icon="layout-dashboard",
+            title=_("Overview"),
+            group=Group.CLUSTER,
+            keywords="overview dashboard status health topology capacity",
+        ),
+        Entry(id="nodes", icon="server", title=_("Nodes"), group=Group.CLUSTER, keywords="nodes hosts machines"),
         Entry(
             id="gluster",
             icon="database",
             title="GlusterFS",
             package=f"{package}.gluster",
             commands=gluster_help,
+            group=Group.STORAGE,
+            keywords="storage volumes bricks",
         ),
         Entry(
             id="balancer",
@@ -73,21 +100,34 @@ def entries() -> tuple[Entry, ...]:
             package=f"{package}.balancer",
             commands=balancer_help,
             profile=True,
+            group=Group.CLIENT_ACCESS,
+            keywords="load balancer haproxy keepalived virtual ip",
         ),
         Entry(
             id="docker",
             icon="container",
-            title="Docker Swarm",
+            title=_("Docker Swarm"),
             package=f"{package}.docker",
             commands=_("manage Docker services, stacks, containers …"),
+            group=Group.CONTAINERS,
+            keywords="containers services stacks orchestration",
         ),
         Entry(
             id="config",
-            icon="sliders-horizontal",
+            icon="key-round",
             title="etcd",
             package=f"{package}.etcd",
             commands=etcd_help,
             profile=True,
+            group=Group.CONFIGURATION,
+            keywords="configuration keys",
+        ),
+        Entry(
+            id="drift",
+            icon="git-compare",
+            title=_("Drift"),
+            group=Group.CONFIGURATION,
+            keywords="configuration drift differences",
         ),
         Entry(
             id="monitoring",
@@ -95,7 +135,10 @@ def entries() -> tuple[Entry, ...]:
             title=_("Metrics"),
             package=f"{package}.monitoring",
             commands=monitoring_help,
+            group=Group.MONITORING,
+            keywords="metrics monitoring charts performance prometheus",
         ),
+        Entry(id="alerts", icon="bell", title=_("Alerts"), group=Group.MONITORING, keywords="alerts problems warnings"),
         Entry("terminal", package=f"{package}.terminal", page=False),
         Entry(
             id="logs",
@@ -103,6 +146,22 @@ def entries() -> tuple[Entry, ...]:
             title=_("Logs"),
             package=f"{package}.logs",
             commands=_("collect the logs of all nodes on one node"),
+            group=Group.MONITORING,
+            keywords="logs journal syslog",
+        ),
+        Entry(
+            id="timeline",
+            icon="history",
+            title=_("Timeline"),
+            group=Group.MONITORING,
+            keywords="timeline events history what happened last night",
+        ),
+        Entry(
+            id="audit",
+            icon="list-checks",
+            title=_("Audit log"),
+            group=Group.MONITORING,
+            keywords="audit log changes undo",
         ),
         Entry(
             id="scaling",
@@ -110,13 +169,28 @@ def entries() -> tuple[Entry, ...]:
             title=_("Scaling"),
             package=f"{package}.scaling",
             commands=_("manage scaling policies and show scaling decisions"),
+            group=Group.CONTAINERS,
+            keywords="scaling autoscaling policies",
         ),
         *MORE,
-        SEPARATOR,
-        Entry("alerts", "bell", _("Alerts")),
-        Entry("timeline", "history", _("Timeline")),
-        Entry("audit", "list-checks", _("Audit log")),
     )
+
+
+def sidebar_groups() -> list[tuple[str, list[Entry]]]:
+    """Return the sidebar's groups in order, each with its heading and its pages. The first group has no heading."""
+    pages = [entry for entry in entries() if entry.id and entry.page and not entry.tab_of]
+    headings: dict[str, str] = {
+        Group.CLUSTER: "",
+        Group.STORAGE: _("Storage"),
+        Group.CLIENT_ACCESS: _("Client access"),
+        Group.CONTAINERS: _("Containers"),
+        Group.CONFIGURATION: _("Configuration"),
+        **{entry.group: entry.group for entry in pages if entry.group not in tuple(Group)},
+        Group.OTHER: _("Other services"),
+        Group.MONITORING: _("Monitoring"),
+    }
+    groups = ((heading, [entry for entry in pages if entry.group == group]) for group, heading in headings.items())
+    return [(heading, members) for heading, members in groups if members]
 
 
 def subsystem_entries() -> tuple[tuple[Entry, Subsystem[Any, Any]], ...]:

@@ -487,8 +487,11 @@ class OverviewHooks(Generic[S]):
         """Name the parts of the state that are stale, for the status bar."""
         return ""
 
-    def is_in_use(self, state: S) -> bool:
-        """Return whether the service is on any node that was read. If not, its page is left out of the sidebar."""
+    def is_in_use(self, state: S | None) -> bool:
+        """Return whether the service was found on a node. If not, its page is left out of the sidebar.
+
+        The state is None before the first reading.
+        """
         return True
 
     def sidebar_status(self, state: S, error: NasError | None) -> tuple[str, bool]:

@@ -19,6 +19,7 @@ from nasclustergui.local.settings_store import save_settings
 from nasclustergui.remote.updates import Release, UpdateChecker, update_channel
 from nasclustergui.ui.dialogs.errors import error_report, show_error
 from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.window.main_window import MainWindow
 
@@ -38,6 +39,8 @@ class AppFeatures(QObject):
         self._update_checker: UpdateChecker | None = None
         self._update_notifier: UpdateNotifier | None = None
         frame.settings_requested.connect(self.show_settings)
+        frame.about_requested.connect(self.show_about)
+        frame.text_size_requested.connect(self._change_text_size)
 
     def start(self) -> None:
         self._start_update_checks()
@@ -81,6 +84,11 @@ class AppFeatures(QObject):
         self.settings = settings
         if self._update_notifier is not None:
             self._update_notifier.set_enabled(settings.updates)
+
+    def _change_text_size(self, direction: int) -> None:
+        """Switch to the next larger (1) or smaller (-1) text size, or to the normal one (0)."""
+        scale = theme.step_text_scale(direction)
+        self.remember(text_scale=round(100 * scale))
 
     def show_about(self) -> None:
         from nasclustergui.window.about_dialog import AboutDialog

@@ -9,10 +9,10 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 
 from PySide6.QtCore import QObject, QTimer
-from PySide6.QtWidgets import QApplication
+from PySide6.QtWidgets import QApplication, QFileDialog
 
 from nasclustergui.core import clock
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
@@ -25,13 +25,16 @@ from nasclustergui.session.session import Session
 from nasclustergui.ui.charts import detail_chart
 from nasclustergui.ui.charts.detail_chart import DetailChartDialog
 from nasclustergui.ui.dialogs.errors import show_error
+from nasclustergui.ui.dialogs.frame import ConfirmationDialog
 from nasclustergui.ui.garbage import GarbageCollector
 from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.widgets.buttons import button
 from nasclustergui.window.app_features import AppFeatures
 from nasclustergui.window.credential_prompts import ClusterPrompts, CredentialPrompter
 from nasclustergui.window.history_window import open_history_window
 from nasclustergui.window.host_key_dialog import HostKeyPrompter
 from nasclustergui.window.main_window import MainWindow
+from nasclustergui.window.menu_bar import MenuBar
 from nasclustergui.window.player import OpenRecording, RecordingPlayer, load_recording
 from nasclustergui.window.welcome import WelcomePage
 from nasclustergui.window.workspace import Workspace
@@ -74,7 +77,15 @@ class ClusterOpener(QObject):
         frame.closing.connect(self.close)
         frame.chooser_requested.connect(self.choose_cluster)
         frame.history_requested.connect(self.open_history)
-        frame.sidebar.add_service_button.clicked.connect(self.add_service)
+        frame.add_service_requested.connect(self.add_service)
+        frame.discovery_requested.connect(self.extend_profile)
+        frame.new_cluster_requested.connect(self.new_cluster)
+        frame.edit_cluster_requested.connect(self._edit_open_cluster)
+        frame.open_file_requested.connect(self._choose_file)
+        frame.demo_requested.connect(partial(self.open_recording, DEMO))
+        frame.close_cluster_requested.connect(partial(self._leave_cluster, self._return_to_start_page))
+        frame.quit_requested.connect(partial(self._leave_cluster, frame.close))
+        self.menu_bar = MenuBar(frame)
 
     def start(self) -> None:
         """Open what the command line asks for, else the last cluster, else the start page."""
@@ -98,7 +109,34 @@ class ClusterOpener(QObject):
         else:
             self._replace_cluster(lambda: self._load(lambda: path))
 
-    def _replace_cluster(self, load: Callable[[], None]) -> None:
+    def _choose_file(self) -> None:
+        file_types = _("Profiles and recordings (*.toml *.nasrec)")
+        name, _file_type = QFileDialog.getOpenFileName(self.main_window, _("Open"), "", file_types)
+        if name:
+            self.open_file(Path(name))
+
+    def _leave_cluster(self, leave: Callable[[], object]) -> None:
+        """Call `leave`, after confirmation if that would interrupt jobs or programs in terminals."""
+        running = self.jobs.running()
+        if not running:
+            self._replace_cluster(leave)
+            return
+        ConfirmationDialog(
+            title=_("Jobs are still running"),
+            subtitle=summarize_names(job.title for job in running),
+            text=_("Closing interrupts them. Work that GlusterFS runs by itself, such as a rebalance, continues."),
+            confirm_button=button(_("Close anyway"), "danger"),
+            on_confirm=partial(self._replace_cluster, leave),
+            profile=self.main_window.profile,
+            parent=self.main_window,
+        ).open()
+
+    def _return_to_start_page(self) -> None:
+        self._close_cluster()
+        self._profile_path = None
+        self.show_welcome()
+
+    def _replace_cluster(self, load: Callable[[], object]) -> None:
         """Call `load` to replace the open cluster, after confirmation if programs are running in its terminals."""
         if self.workspace is None or self.workspace.may_close(load):
             load()
@@ -145,8 +183,7 @@ class ClusterOpener(QObject):
     def _close_recording(self) -> None:
         """Close the recording, and the window too if it was opened for that recording."""
         if self.launch_options.recording in ("", DEMO):
-            self._close_cluster()
-            self.show_welcome()
+            self._return_to_start_page()
         else:
             self.main_window.close()
 
@@ -272,9 +309,8 @@ class ClusterOpener(QObject):
     def add_service(self) -> None:
         from nasclustergui.window.services_dialog import ServicesDialog
 
-        if self.workspace is not None and (path := self._profile_path) is not None:
-            profile = self.workspace.session.profile
-            ServicesDialog(profile, lambda: self.edit_cluster(path), self.main_window, self.extend_profile).open()
+        if self.workspace is not None:
+            ServicesDialog(self.main_window).open()
 
     def extend_profile(self) -> None:
         """Open the current profile's form and discover what can be added to it."""
@@ -287,6 +323,10 @@ class ClusterOpener(QObject):
         self.jobs.submit_quiet(
             self, partial(profiles.read_profile, path), search, partial(show_error, self.main_window)
         )
+
+    def _edit_open_cluster(self) -> None:
+        if self._profile_path is not None:
+            self.edit_cluster(self._profile_path)
 
     def edit_cluster(self, path: Path) -> None:
         read = partial(profiles.read_profile, path)

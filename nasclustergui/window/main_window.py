@@ -5,18 +5,20 @@ It does not depend on any cluster code, so that it loads quickly.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Sequence
+import sys
+from collections.abc import Collection, Iterator, Sequence
 from functools import partial
 from typing import TYPE_CHECKING
 
-from PySide6.QtCore import QByteArray, QSize, Signal
-from PySide6.QtGui import QCloseEvent, QKeySequence, QPaintEvent, QResizeEvent, QShortcut
+from PySide6.QtCore import QByteArray, QSize, Qt, Signal
+from PySide6.QtGui import QCloseEvent, QPaintEvent, QResizeEvent
 from PySide6.QtWidgets import QLayout, QSizePolicy, QStackedWidget, QWidget
 
 from nasclustergui.core.i18n import _
-from nasclustergui.registry import Entry, entries
+from nasclustergui.registry import Entry, entries, sidebar_groups
 from nasclustergui.ui.focus import FocusRegions
 from nasclustergui.ui.pages.page import Page
+from nasclustergui.ui.qt_translations import native_shortcut_text
 from nasclustergui.ui.screen_size import max_window_size
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.buttons import Button, OverflowButtonRow, button
@@ -34,16 +36,17 @@ if TYPE_CHECKING:
 
 APP_NAME = "NAS Cluster GUI"
 MINIMUM_SIZE = (1024, 640)
+HISTORY_SHORTCUT = "Ctrl+Y" if sys.platform == "darwin" else "Ctrl+H"  # Cmd+H hides the application
 
 
 class PageHeader(QWidget):
     """A page's title, subtitle and actions. Buttons collapse when space is short; other widgets do not."""
 
-    def __init__(self, title: str, facts: str = "", actions: Sequence[QWidget] = ()) -> None:
+    def __init__(self, title: str, subtitle: str = "", actions: Sequence[QWidget] = ()) -> None:
         super().__init__()
-        self.facts = ElidedLabel(facts, "caption", "text3")
-        self.facts.setSizePolicy(QSizePolicy.Policy.Ignored, QSizePolicy.Policy.Fixed)  # shrinks first
-        texts = col(Label(title, "title"), self.facts, gap=1)
+        self.subtitle = ElidedLabel(subtitle, "caption", "text3")
+        self.subtitle.setSizePolicy(QSizePolicy.Policy.Ignored, QSizePolicy.Policy.Fixed)  # shrinks first
+        texts = col(Label(title, "title"), self.subtitle, gap=1)
         others = (action for action in actions if not isinstance(action, Button))
         buttons = OverflowButtonRow([action for action in actions if isinstance(action, Button)], small=False)
         self.setLayout(row((texts, 1), *others, buttons, gap=8, margins=(24, 12, 24, 10)))
@@ -52,44 +55,75 @@ class PageHeader(QWidget):
 class MainWindow(QWidget):
     """The top-level window that holds the pages. It is empty until `add_page` is called.
 
+    The signals that end in `_requested` stand for the commands in `window/commands.py`.
+
+    Attributes:
+        page_entries: All pages that a cluster can have, in sidebar order, followed by those that are tabs of others.
+        pages: The pages of the open cluster.
+        profile: The profile of the open cluster, or None.
+
     Signals:
-        page_changed: Carries the id of the page now shown.
+        page_changed: Carries the ID of the page now shown.
+        navigation_changed: Another cluster was opened, or the sidebar lists other pages.
         painted: Emitted once, when the window first becomes visible.
         closing: The user closed the window.
-        chooser_requested: The user wants to switch clusters.
-        jobs_requested: The user wants to see the jobs.
-        settings_requested: The user wants to open the settings.
-        refresh_requested: The user wants to refresh.
-        history_requested: The user wants to see an earlier state of the cluster.
+        action_requested: Carries an action ID for the open cluster, such as "nodes.add".
+        manual_requested: Carries the name of a page of the manual.
+        text_size_requested: Carries 1 for larger text, -1 for smaller text, or 0 for the normal size.
     """
 
     page_changed = Signal(str)
-    closing = Signal()
-    chooser_requested = Signal()
-    jobs_requested = Signal()
-    settings_requested = Signal()
-    refresh_requested = Signal()
-    history_requested = Signal()
+    navigation_changed = Signal()
     painted = Signal()
+    closing = Signal()
+    about_requested = Signal()
+    action_requested = Signal(str)
+    add_service_requested = Signal()
+    chooser_requested = Signal()
+    close_cluster_requested = Signal()
+    demo_requested = Signal()
+    discovery_requested = Signal()
+    edit_cluster_requested = Signal()
+    help_requested = Signal()
+    history_requested = Signal()
+    jobs_requested = Signal()
+    manual_requested = Signal(str)
+    new_cluster_requested = Signal()
+    new_window_requested = Signal()
+    open_file_requested = Signal()
+    quit_requested = Signal()
+    refresh_requested = Signal()
+    search_requested = Signal()
+    settings_requested = Signal()
+    shortcuts_requested = Signal()
+    text_size_requested = Signal(int)
 
     def __init__(self) -> None:
         super().__init__()
         self.setWindowTitle(APP_NAME)
         self.environment_stripe = EnvironmentStripe()
-        self.page_entries: dict[str, Entry] = {entry.id: entry for entry in entries() if entry.id and entry.page}
-        self.sidebar = Sidebar([PageEntry(*entry[:3]) for entry in entries() if entry.page])
+        groups = sidebar_groups()
+        self.page_entries = {entry.id: entry for _heading, members in groups for entry in members}
+        self.page_entries |= {entry.id: entry for entry in entries() if entry.tab_of}
+        self.profile: Profile | None = None
+        self.sidebar = Sidebar(list(_sidebar_entries(groups)))
         self.headers = QStackedWidget()
         self.stack = PageStack()
         self.status_bar = StatusBar()
         self.toasts = ToastManager(self)
         self.pages: dict[str, Page] = {}
         self._current_page_id = ""
-        self._painted = self._is_recording = False
+        self._painted = False
+        self._headers: dict[str, PageHeader] = {}
+        self._badges: dict[str, tuple[int, str]] = {}
+        self._listed_pages: set[str] = set()
+        self._unused_pages: frozenset[str] = frozenset()
         self._dock_layout = col()
         self._bar_layout = col()
         right = col((self.headers, 0), (PageScrollArea(self.stack), 1), self._dock_layout, self.status_bar, gap=0)
         below = row(self.sidebar, (Background("canvas", right), 1), gap=0)
-        self.setLayout(col(self.environment_stripe, self._bar_layout, (below, 1), gap=0))
+        self._layout = col(self.environment_stripe, self._bar_layout, (below, 1), gap=0)
+        self.setLayout(self._layout)
         self.setMinimumSize(
             QSize(theme.px(MINIMUM_SIZE[0]), theme.px(MINIMUM_SIZE[1])).boundedTo(max_window_size(self))
         )
@@ -97,40 +131,22 @@ class MainWindow(QWidget):
         signals_by_key = {"F5": self.refresh_requested, "Ctrl+J": self.jobs_requested}
         self.sidebar.current_changed.connect(self.show_page)
         self.sidebar.header.clicked.connect(self.chooser_requested)
+        self.sidebar.search_button.clicked.connect(self.search_requested)
+        self.sidebar.add_service_button.clicked.connect(self.add_service_requested)
         self.sidebar.settings_button.clicked.connect(self.settings_requested)
         self.status_bar.jobs_clicked.connect(self.jobs_requested)
         self.status_bar.hint_clicked.connect(lambda keys: signals_by_key[keys].emit())
-        self._add_shortcuts()
-
-    def _add_shortcuts(self) -> None:
-        for n, name in zip(range(1, 10), self.page_entries, strict=False):  # only the first nine pages have a shortcut
-            self.add_shortcut(f"Ctrl+{n}", partial(self.show_page, name))
-        self.add_shortcut("Ctrl+Shift+A", lambda: self.show_page("alerts"))
-        self.add_shortcut("Ctrl+T", lambda: self.show_page("timeline"))
-        self.add_shortcut("Ctrl+J", self.jobs_requested.emit)
-        self.add_shortcut("Ctrl+Shift+C", self.chooser_requested.emit)
-        self.add_shortcut("F5", self.refresh_requested.emit)
-        self.add_shortcut("Ctrl+H", self.history_requested.emit)
-        self.add_shortcut("Ctrl+,", self.settings_requested.emit)
-        self.add_shortcut("Ctrl+F", partial(self._with_current_page, lambda page: page.focus_filter()))
-        self.add_shortcut("Ctrl+N", partial(self._with_current_page, lambda page: page.create_new()))
-
-    def _with_current_page(self, callback: Callable[[Page], None]) -> None:
-        if (page := self.current_page()) is not None:
-            callback(page)
-
-    def add_shortcut(self, keys: str, callback: Callable[[], object]) -> None:
-        QShortcut(QKeySequence(keys), self).activated.connect(lambda: callback())
 
     def set_cluster(self, profile: Profile | None, facts: str = "") -> None:
         """Show the cluster in the title, environment stripe and sidebar. None means that no cluster is open."""
+        self.profile = profile
+        self.navigation_changed.emit()
         if profile is None:
             self.setWindowTitle(APP_NAME)
             self.status_bar.set_hints([])
             return
         name = _("Recording of {cluster}").format(cluster=profile.name) if profile.recorded else profile.name
         self.setWindowTitle(f"{name} — {APP_NAME}")
-        self._is_recording = bool(profile.recorded)
         self._set_navigation_visible(True)
         self.status_bar.set_hints([] if profile.recorded else [("F5", _("Refresh")), ("Ctrl+J", _("Jobs"))])
         self.environment_stripe.set_cluster(profile.environment, profile.colour, bool(profile.recorded))
@@ -141,18 +157,67 @@ class MainWindow(QWidget):
         self.sidebar.setVisible(visible)
         self.environment_stripe.setVisible(visible)
 
+    @property
+    def is_recording(self) -> bool:
+        return self.profile is not None and bool(self.profile.recorded)
+
     def add_page(self, page: Page) -> None:
-        actions = [*([] if self._is_recording else [self._history_button()]), *page.header_actions()]
-        header = PageHeader(self.page_entries[page.page_id].title, page.subtitle, actions)
+        """Add a page with its header, or as a tab of the page that its entry names."""
+        entry = self.page_entries[page.page_id]
+        self.pages[entry.id] = page
+        page.badge_changed.connect(partial(self._set_badge, entry.id))
+        if entry.tab_of:
+            self.pages[entry.tab_of].embed_page(page, entry.title)
+            return
+        actions = [*([] if self.is_recording else [self._history_button()]), *page.header_actions()]
+        header = PageHeader(entry.title, page.subtitle, actions)
+        self._headers[entry.id] = header
         self.headers.addWidget(header)
         self.stack.addWidget(page)
-        self.pages[page.page_id] = page
-        page.subtitle_changed.connect(header.facts.set_text)
-        page.badge_changed.connect(lambda n, state, name=page.page_id: self.sidebar.set_badge(name, n, state))
+        page.subtitle_changed.connect(header.subtitle.set_text)
 
     def _history_button(self) -> Button:
-        tip = _("Open an earlier state of the cluster in a separate window (Ctrl+H)")
+        tip = _("Open an earlier state of the cluster in a separate window ({shortcut})")
+        tip = tip.format(shortcut=native_shortcut_text(HISTORY_SHORTCUT))
         return button(_("History"), "quiet", "history", tip=tip, on_click=self.history_requested.emit)
+
+    def missing_services(self) -> list[Entry]:
+        """Return the services that the profile lacks or that were not found on any node."""
+        services = (entry for entry in self.page_entries.values() if entry.package)
+        return [entry for entry in services if entry.id not in self.pages or entry.id in self._unused_pages]
+
+    def _sidebar_id(self, page_id: str) -> str:
+        """Return the ID of the sidebar entry that leads to the page."""
+        return self.page_entries[page_id].tab_of or page_id
+
+    def _set_badge(self, page_id: str, count: int, state: str) -> None:
+        """Show a page's badge. The problems of embedded pages count towards the page that contains them."""
+        if self._badges.get(page_id) == (count, state):
+            return
+        self._badges[page_id] = (count, state)
+        sidebar_id = self._sidebar_id(page_id)
+        badges = [badge for name, badge in self._badges.items() if self._sidebar_id(name) == sidebar_id and badge[0]]
+        worst = min((state for _count, state in badges), key=theme.SEVERITY.__getitem__, default="ok")
+        self.sidebar.set_badge(sidebar_id, sum(count for count, _state in badges), worst)
+        self._update_sidebar()
+
+    def set_unused_pages(self, page_ids: Collection[str]) -> None:
+        """Leave the pages of these services out of the sidebar, except while they are shown or have problems."""
+        self._unused_pages = frozenset(page_ids)
+        self._update_sidebar()
+
+    def is_page_listed(self, page_id: str) -> bool:
+        """Return whether the cluster has the page and the sidebar leads to it."""
+        return page_id in self.pages and self._sidebar_id(page_id) in self._listed_pages
+
+    def _update_sidebar(self) -> None:
+        needed = {self._current_page_id, *(self._sidebar_id(name) for name, badge in self._badges.items() if badge[0])}
+        used = {name for name in self.pages if self._sidebar_id(name) not in self._unused_pages}
+        self.sidebar.offer_adding_services(bool(self.missing_services()) and not self.is_recording)
+        if used | needed != self._listed_pages:
+            self._listed_pages = used | needed
+            self.sidebar.show_only(self._listed_pages)
+            self.navigation_changed.emit()
 
     def restore_saved_geometry(self, geometry: str) -> bool:
         """Restore the geometry from base64, and return whether that worked. Qt corrects off-screen positions."""
@@ -176,6 +241,14 @@ class MainWindow(QWidget):
         for name in self.pages:
             self.sidebar.set_badge(name, 0, "ok")
         self.pages.clear()
+        self._headers.clear()
+        self._badges.clear()
+
+    def set_menu_bar(self, menu_bar: QWidget) -> None:
+        self._layout.setMenuBar(menu_bar)
+
+    def toggle_full_screen(self) -> None:
+        self.setWindowState(self.windowState() ^ Qt.WindowState.WindowFullScreen)
 
     def set_dock(self, dock: QWidget | None) -> None:
         _replace_widget(dock, self._dock_layout)
@@ -189,16 +262,22 @@ class MainWindow(QWidget):
         widget = self.stack.currentWidget()
         return widget if isinstance(widget, Page) else None
 
-    def show_page(self, name: str) -> None:
-        page = self.pages.get(name)
-        if page is None or (name == self._current_page_id and page is self.stack.currentWidget()):
+    def show_page(self, page_id: str) -> None:
+        """Show a page, or the tab that embeds it. Does nothing if the cluster has no such page."""
+        page = self.pages.get(page_id)
+        if page is None:
             return
-        self._current_page_id = name
-        self.stack.setCurrentWidget(page)
-        self.headers.setCurrentIndex(list(self.pages).index(name))
-        self.headers.setVisible(True)
-        self.sidebar.set_current(name)
-        self.page_changed.emit(name)
+        if host_id := self.page_entries[page_id].tab_of:
+            self.show_page(host_id)
+            self.pages[host_id].show_embedded_page(page)
+        elif page_id != self._current_page_id or page is not self.stack.currentWidget():
+            self._current_page_id = page_id
+            self.stack.setCurrentWidget(page)
+            self.headers.setCurrentWidget(self._headers[page_id])
+            self.headers.setVisible(True)
+            self._update_sidebar()
+            self.sidebar.set_current(page_id)
+            self.page_changed.emit(page_id)
 
     def resizeEvent(self, event: QResizeEvent) -> None:
         self.sidebar.adapt_to_width(self.width())
@@ -214,6 +293,14 @@ class MainWindow(QWidget):
     def closeEvent(self, event: QCloseEvent) -> None:
         self.closing.emit()
         event.accept()
+
+
+def _sidebar_entries(groups: Sequence[tuple[str, Sequence[Entry]]]) -> Iterator[PageEntry]:
+    for heading, members in groups:
+        if heading:
+            yield PageEntry(id="", title=heading)
+        for entry in members:
+            yield PageEntry(id=entry.id, icon=entry.icon, title=entry.title)
 
 
 def _replace_widget(widget: QWidget | None, layout: QLayout) -> None:

@@ -1,46 +1,54 @@
-"""The dialog that lists the supported services that this cluster's profile does not include."""
+"""The dialog that lists the supported services that this cluster does not have, and how to get them."""
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from functools import partial
 
 from PySide6.QtWidgets import QWidget
 
+from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.core.profile import Profile
-from nasclustergui.registry import subsystem_entries
+from nasclustergui.registry import Entry, subsystem_entries
 from nasclustergui.ui.dialogs.frame import SmallDialog
-from nasclustergui.ui.widgets.parts import Icon, Label, box, button, col, row
-
-
-def missing_services(profile: Profile) -> dict[str, tuple[str, str, str]]:
-    """Return the icon, title and setup hint of each missing service, by page id."""
-    candidates = ((entry, subsystem.absence_error(profile)) for entry, subsystem in subsystem_entries())
-    return {entry.id: (entry.icon, entry.title, absence.hint) for entry, absence in candidates if absence is not None}
+from nasclustergui.ui.widgets.parts import Button, Icon, Label, box, button, col, row
+from nasclustergui.window.main_window import MainWindow
 
 
 class ServicesDialog(SmallDialog):
-    """Shows one line per missing service and a button for the cluster settings."""
+    """Shows one line per missing service, and buttons for discovery and the cluster settings.
 
-    def __init__(
-        self,
-        profile: Profile,
-        edit: Callable[[], object],
-        parent: QWidget,
-        discover: Callable[[], object] | None = None,
-    ) -> None:
-        subtitle = _("These services are not in the profile of {cluster}.").format(cluster=profile.name)
-        super().__init__(_("Add service"), subtitle, profile, parent=parent)
-        lines = [_service_row(*service) for service in missing_services(profile).values()]
-        self.edit_button = button(_("Open cluster settings…"), "primary", on_click=edit)
-        self.edit_button.clicked.connect(self.accept)
-        self.discover_button = button(_("Discover services…"), icon="search", on_click=discover)
-        self.discover_button.clicked.connect(self.accept)
+    Attributes:
+        page_buttons: The buttons that show the page of a service that was not found on any node, by page ID.
+    """
+
+    def __init__(self, window: MainWindow) -> None:
+        profile = window.profile
+        assert profile is not None
+        missing = window.missing_services()
+        subtitle = _("These services are not in use yet.") if missing else _("All supported services are in use.")
+        super().__init__(_("Add service"), subtitle, profile, width=560, parent=window)
+        self._window = window
+        self.page_buttons: dict[str, Button] = {}
+        errors = {entry.id: subsystem.absence_error(profile) for entry, subsystem in subsystem_entries()}
+        lines = [self._service_row(entry, errors[entry.id]) for entry in missing]
+        self.edit_button = button(_("Open cluster settings…"), "primary", on_click=self.accept)
+        self.edit_button.clicked.connect(window.edit_cluster_requested)
+        self.discover_button = button(_("Discover services…"), icon="search", on_click=self.accept)
+        self.discover_button.clicked.connect(window.discovery_requested)
         close = button(_("Close"), on_click=self.reject)
         self.compose(col(*lines, gap=12), row(self.discover_button, None, close, self.edit_button))
-        self.discover_button.setVisible(discover is not None)
+        self.finished.connect(self.deleteLater)
 
+    def _service_row(self, entry: Entry, absence: InvalidInput | None) -> QWidget:
+        not_found = _("Not found on any node. Its page appears as soon as it is installed on one.")
+        hint = Label(not_found if absence is None else absence.hint, "caption", "text2", wrap=True)
+        layout = row(Icon(entry.icon, "text2", 16), (col(Label(entry.title, "strong"), hint, gap=2), 1), gap=10)
+        if absence is None:
+            show = button(_("Show page"), small=True, on_click=partial(self._show_page, entry.id))
+            self.page_buttons[entry.id] = show
+            layout.addWidget(show)
+        return box(layout)
 
-def _service_row(icon: str, title: str, hint: str) -> QWidget:
-    text = col(Label(title, "strong"), Label(hint, "caption", "text2", wrap=True), gap=2)
-    return box(row(Icon(icon, "text2", 16), (text, 1), gap=10))
+    def _show_page(self, page_id: str) -> None:
+        self.accept()
+        self._window.show_page(page_id)

@@ -109,9 +109,8 @@ class Workspace(QObject):
                 page.command.connect(self.run_action)
                 page.notice.connect(frame.toasts.show)
                 frame.add_page(page)
-        frame.sidebar.hide_service_pages(
-            [name for name in frame.page_entries if name not in by_id], not session.profile.recorded
-        )
+        self._unused_services = set(self.services)
+        self._update_unused_services(self.controller.state)
         self.dock.setVisible(False)
         frame.set_dock(self.dock)
         frame.focus_regions.order = (frame.sidebar, frame.headers, frame.stack, self.dock)
@@ -128,6 +127,7 @@ class Workspace(QObject):
         controller.plan_ended.connect(self._on_plan_ended)
         frame.page_changed.connect(self._on_page_changed)
         self.notifier.opened.connect(self._on_notification_clicked)
+        frame.action_requested.connect(self.run_action)
         frame.jobs_requested.connect(self.toggle_jobs)
         frame.refresh_requested.connect(self.read_now)
         self.nodes.reconnect_requested.connect(self._reconnect)
@@ -168,6 +168,7 @@ class Workspace(QObject):
         self.controller.stop()
         self.lock_watcher.close()
         self.machine_monitor.close()
+        self.main_window.action_requested.disconnect(self.run_action)
         self.main_window.status_bar.lock_clicked.disconnect(self._show_lock)
         self.plan_refresher.stop()
         for page in self.main_window.pages.values():
@@ -206,8 +207,15 @@ class Workspace(QObject):
                 page.set_state(state.states.get(name), state.errors.get(name))
             page.set_problems([problem for problem in controller.problems if problem.key.startswith(f"{name}/")])
         self.lock_watcher.refresh()
+        self._update_unused_services(state)
         self._show_freshness(state)
         self.main_window.sidebar.set_connection(*_connection_summary(state))
+
+    def _update_unused_services(self, state: ClusterState) -> None:
+        """Hide the services that were never found on a node. One that cannot be read may well be there."""
+        self._unused_services -= {item.id for item in subsystems() if item.is_in_use(state.of(item))}
+        hidden = (name for name in self._unused_services if name in state.states or name not in state.errors)
+        self.main_window.set_unused_pages([self.services[name].page_id for name in hidden])
 
     def _show_samples(self) -> None:
         self.overview.set_samples(self.controller.state)

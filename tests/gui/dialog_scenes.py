@@ -52,6 +52,8 @@ from nasclustergui.window.cluster_chooser import confirm_profile_removal
 from nasclustergui.window.cluster_opener import ClusterOpener
 from nasclustergui.window.credential_prompts import CredentialDialog
 from nasclustergui.window.host_key_dialog import HostKeyChangedDialog, HostKeyDialog
+from nasclustergui.window.services_dialog import ServicesDialog
+from nasclustergui.window.shortcuts_dialog import ShortcutsDialog
 from tests.recorded.docker_troubles import mostly_locked
 from tests.recorded.joining import inspection, verdict
 from tests.support import balancer_scenes, docker_states, monitoring_states
@@ -73,6 +75,8 @@ HOLDER = LockHolder(
 def unreachable_dialogs(opener: ClusterOpener, folder: Path) -> Iterator[QDialog]:
     """Yield the dialogs, not yet opened. Files are written to `folder`."""
     window = opener.main_window
+    yield ServicesDialog(window)
+    yield ShortcutsDialog(window)
     yield from _prompt_dialogs(window)
     changed = _changed_key_error(folder)
     unknown = [_unknown_key_error(n) for n in range(1, 6)]

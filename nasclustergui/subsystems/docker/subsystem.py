@@ -97,6 +97,9 @@ class DockerSubsystem(Subsystem[DockerState, "DockerManager"]):
             and all(tasks)
         )
 
+    def is_in_use(self, state: DockerState | None) -> bool:
+        return state is not None and (bool(state.members) or not all(engine.docker_missing for engine in state.engines))
+
     def setup_suggestion(self, state: DockerState, outside: Sequence[str]) -> tuple[str, str, Action] | None:
         """Suggest creating a swarm if Docker is installed on several nodes but runs no containers."""
         usable = [engine for engine in state.engines if engine.is_usable]

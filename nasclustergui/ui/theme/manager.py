@@ -260,6 +260,14 @@ def reapply_theme() -> None:
     apply_theme(_active.requested, _active.scale, _active.reduce_motion)
 
 
+def step_text_scale(direction: int) -> float:
+    """Apply and return the next larger (1) or smaller (-1) of `TEXT_SCALES`, or the normal scale (0)."""
+    further = [scale for scale in TEXT_SCALES if (scale - _active.scale) * direction > 0]
+    scale = min(further, key=lambda scale: abs(scale - _active.scale), default=_active.scale) if direction else 1.0
+    apply_theme(_active.requested, scale, _active.reduce_motion)
+    return scale
+
+
 def _restyle_widgets() -> None:
     for widget in QApplication.allWidgets():
         restyle = getattr(widget, "restyle", None)

@@ -74,7 +74,7 @@ RADIUS = {"badge": 4, "control": 6, "card": 10}
 SIZES = {
     "row": 30,
     "header": 30,
-    "nav": 34,
+    "nav": 30,
     "button": 32,
     "button_small": 26,
     "input": 32,

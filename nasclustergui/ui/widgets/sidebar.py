@@ -1,4 +1,4 @@
-"""The navigation sidebar: the cluster's name, the pages with their badges, and the connection status."""
+"""The navigation sidebar: the cluster's name, the search, the pages in groups, and the connection status."""
 
 from __future__ import annotations
 
@@ -19,6 +19,7 @@ from PySide6.QtWidgets import (
 )
 
 from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.ui.qt_translations import native_shortcut_text
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.manager import RADIUS, px, role_color
 from nasclustergui.ui.widgets.badge import Icon
@@ -31,6 +32,7 @@ if TYPE_CHECKING:
     from nasclustergui.core.profile import Environment
 
 NARROW_BELOW_WIDTH = 1180  # Window width in pixels
+SEARCH_SHORTCUT = "Ctrl+K"
 _FOOTER_MARGINS = {False: (18, 3, 8, 5), True: (5, 3, 1, 5)}  # Keyed by whether the sidebar is narrow
 Index = QModelIndex | QPersistentModelIndex
 _SELECTED = QStyle.StateFlag.State_Selected
@@ -42,7 +44,7 @@ _ACCESSIBLE = _ROLE.AccessibleTextRole.value
 
 
 class PageEntry(NamedTuple):
-    """A page in the sidebar. An entry without an ID is a separator."""
+    """A page in the sidebar. An entry without an ID is the heading of the pages that follow it."""
 
     id: str
     icon: str = ""
@@ -106,13 +108,15 @@ class PageDelegate(QStyledItemDelegate):
         self.narrow = False
 
     def sizeHint(self, _option: QStyleOptionViewItem, index: Index) -> QSize:
-        return QSize(40, theme.size("nav") if self._model.pages[index.row()].id else px(13))
+        if self._model.pages[index.row()].id:
+            return QSize(40, theme.size("nav"))
+        return QSize(40, px(9 if self.narrow else 26))
 
     def paint(self, painter: QPainter, option: QStyleOptionViewItem, index: Index) -> None:
         page = self._model.pages[index.row()]
         rect = QRectF(option.rect)
         if not page.id:
-            painter.fillRect(QRectF(rect.x() + 12, rect.center().y(), rect.width() - 24, 1), role_color("line"))
+            self._draw_heading(painter, rect, page.title)
             return
         painter.save()
         current = bool(option.state & _SELECTED)
@@ -135,12 +139,18 @@ class PageDelegate(QStyledItemDelegate):
             self._draw_title(painter, rect, page.title, right, current=current)
         painter.restore()
 
+    def _draw_heading(self, painter: QPainter, rect: QRectF, title: str) -> None:
+        if self.narrow:
+            painter.fillRect(QRectF(rect.x() + 12, rect.center().y(), rect.width() - 24, 1), role_color("button"))
+        else:
+            theme.draw_text(painter, rect.adjusted(20, px(7), -12, 0), title, style="label", role="text3", elide=True)
+
     def _draw_background(self, painter: QPainter, rect: QRectF, current: bool, is_hovered: bool) -> None:
         inner = rect.adjusted(8, 1, -8, -1)
         if current:
             theme.draw_round_rect(painter, inner, RADIUS["control"], role_color("selected"))
             theme.draw_round_rect(
-                painter, QRectF(rect.x() + 8, rect.y() + 9, 3, rect.height() - 18), 1.5, role_color("accent")
+                painter, QRectF(rect.x() + 8, rect.y() + 8, 3, rect.height() - 16), 1.5, role_color("accent")
             )
             by_keyboard = self._view.window().testAttribute(Qt.WidgetAttribute.WA_KeyboardFocusChange)
             if self._view.hasFocus() and by_keyboard:
@@ -256,6 +266,44 @@ class ClusterHeader(QAbstractButton):
         theme.draw_text(painter, rect=below, text=self._facts, style="caption", role="text3", elide=True)
 
 
+class SearchButton(QAbstractButton):
+    """A button that looks like a search field and opens the search. When narrow, only its icon."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.narrow = False
+        self._shortcut_text = native_shortcut_text(SEARCH_SHORTCUT)
+        self.setAccessibleName(_("Search or run…"))
+        self.setToolTip(_("Search or run a command ({shortcut})").format(shortcut=self._shortcut_text))
+        self.setFocusPolicy(Qt.FocusPolicy.TabFocus)
+        self.setAttribute(Qt.WidgetAttribute.WA_Hover)
+        self.restyle()
+
+    def restyle(self) -> None:
+        self.setFixedHeight(theme.size("input"))
+
+    def sizeHint(self) -> QSize:
+        """Return a nominal size; the sidebar determines the width."""
+        return QSize(px(32), theme.size("input"))
+
+    def paintEvent(self, _event: QPaintEvent) -> None:
+        painter = QPainter(self)
+        rect = QRectF(self.rect())
+        outline = role_color("control" if self.underMouse() else "button")
+        theme.draw_round_rect(painter, rect, RADIUS["control"], fill=role_color("surface"), line=outline)
+        icon_size = theme.size("icon")
+        x = rect.center().x() - icon_size / 2 if self.narrow else 12.0
+        y = rect.center().y() - icon_size / 2
+        theme.draw_icon(painter, name="search", color=role_color("text3"), x=x, y=y, size=icon_size)
+        if self.narrow:
+            return
+        shortcut_left = rect.right() - 10 - theme.text_width(self._shortcut_text, "caption")
+        theme.draw_text(painter, rect.adjusted(shortcut_left, 0, 0, 0), self._shortcut_text, "caption", "text3")
+        left = x + icon_size + 8
+        prompt_rect = QRectF(left, 0, shortcut_left - left - 4, rect.height())
+        theme.draw_text(painter, prompt_rect, self.accessibleName(), role="text3", elide=True)
+
+
 class Sidebar(QWidget):
     """The window's left sidebar. In a narrow window it shrinks to 56 px of icons.
 
@@ -270,11 +318,12 @@ class Sidebar(QWidget):
         self._model = PageModel(pages, self)
         self._narrow = False
         self.header = ClusterHeader()
+        self.search_button = SearchButton()
         self.view = self._make_view()
         self._delegate = PageDelegate(self._model, self.view)
         self.view.setItemDelegate(self._delegate)
         self.view.selectionModel().currentChanged.connect(self._on_current_changed)
-        self.add_service_button = button(_("Add service…"), "quiet", "plus", small=True)
+        self.add_service_button = button(_("Add service…"), "quiet", "plus", small=True, tip=_("Add service…"))
         self._add_service_row = box(row(self.add_service_button, None, margins=(12, 2, 8, 2)))
         self._add_service_row.hide()
         self.settings_button = button("", "quiet", "settings", small=True, tip=_("Settings (Ctrl+,)"))
@@ -285,7 +334,15 @@ class Sidebar(QWidget):
         )
         self._footer = box(self._footer_layout)
         self.setLayout(
-            col(self.header, (self.view, 1), self._add_service_row, self._footer, gap=0, margins=(0, 0, 1, 0))
+            col(
+                self.header,
+                row(self.search_button, margins=(8, 0, 8, 6)),
+                (self.view, 1),
+                self._add_service_row,
+                self._footer,
+                gap=0,
+                margins=(0, 0, 1, 0),
+            )
         )
         self.restyle()
 
@@ -296,6 +353,7 @@ class Sidebar(QWidget):
         view.setAccessibleName(_("Pages"))
         view.setMouseTracking(True)
         view.setHorizontalScrollBarPolicy(Qt.ScrollBarPolicy.ScrollBarAlwaysOff)
+        view.setVerticalScrollMode(QListView.ScrollMode.ScrollPerPixel)
         view.setEditTriggers(QListView.EditTrigger.NoEditTriggers)
         return view
 
@@ -304,14 +362,22 @@ class Sidebar(QWidget):
         self.setFixedWidth(theme.size("sidebar_narrow" if self._narrow else "sidebar"))
         self.view.doItemsLayout()
 
-    def hide_service_pages(self, page_ids: Collection[str], may_add: bool = True) -> None:
-        """Hide the pages of services that the cluster does not have, and offer one button to add a service instead."""
-        for position, page in enumerate(self._model.pages):
-            self.view.setRowHidden(position, page.id in page_ids)
-        self._can_add_service = bool(page_ids) and may_add
-        self._add_service_row.setVisible(self._can_add_service and not self._narrow)
+    def show_only(self, page_ids: Collection[str]) -> None:
+        """Hide all other pages, and the headings of groups that are left empty."""
+        group_has_pages = False
+        for position, entry in reversed(list(enumerate(self._model.pages))):
+            is_shown = entry.id in page_ids if entry.id else group_has_pages
+            group_has_pages = bool(entry.id) and (is_shown or group_has_pages)
+            if self.view.isRowHidden(position) == is_shown:
+                self.view.setRowHidden(position, not is_shown)
 
-    _can_add_service = False
+    def shown_pages(self) -> list[str]:
+        """Return the IDs of the pages that are not hidden, from top to bottom."""
+        entries = enumerate(self._model.pages)
+        return [entry.id for position, entry in entries if entry.id and not self.view.isRowHidden(position)]
+
+    def offer_adding_services(self, offered: bool) -> None:
+        self._add_service_row.setVisible(offered)
 
     def set_connection(self, text: str, state: str = "") -> None:
         """Show a text such as "SSH 6 of 7 · etcd 3 of 3" in the footer; `state` colours its icon."""
@@ -341,10 +407,12 @@ class Sidebar(QWidget):
 
     def set_narrow(self, narrow: bool) -> None:
         if narrow != self._narrow:
-            self._narrow = self._delegate.narrow = narrow
+            self._narrow = narrow
+            self._delegate.narrow = narrow
+            self.search_button.narrow = narrow
             self.header.set_narrow(narrow)
             self._connection.setVisible(not narrow)
-            self._add_service_row.setVisible(self._can_add_service and not narrow)
+            self.add_service_button.set_text("" if narrow else _("Add service…"))
             self._footer_layout.setContentsMargins(*_FOOTER_MARGINS[narrow])
             self.restyle()
 

@@ -19,6 +19,7 @@ from nasclustergui.ui.widgets.buttons import Button
 from nasclustergui.window import history_window as way
 from nasclustergui.window.history_window import open_history_window
 from nasclustergui.window.main_window import MainWindow
+from nasclustergui.window.menu_bar import MenuBar
 from tests.support.cluster_scenes import PROFILE
 from tests.support.recording_scenes import CLUSTER, recording
 
@@ -34,6 +35,7 @@ def history_buttons(frame: MainWindow) -> list[Button]:
 def test_history_is_requested_by_button_and_shortcut(qtbot: QtBot) -> None:
     frame = MainWindow()
     qtbot.addWidget(frame)
+    MenuBar(frame)
     frame.set_cluster(PROFILE)
     frame.add_page(Overview())
     frame.show_page("overview")

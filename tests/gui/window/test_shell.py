@@ -91,7 +91,7 @@ def test_page_header_updates_in_place_and_collapses_its_actions(qtbot: QtBot) ->
     head.show()
     assert create.isVisible()
     assert scan.isVisible()
-    head.facts.set_text("6 volumes")
+    head.subtitle.set_text("6 volumes")
     assert [w.text() for w in head.findChildren(ElidedLabel)] == ["6 volumes"]
     head.resize(head.minimumSizeHint())
     assert create.isVisible()
