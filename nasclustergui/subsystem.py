@@ -71,7 +71,7 @@ class Cluster(Protocol):
     def changed(self, subsystem: str) -> None:
         """Request an early refresh of the subsystem's state. Thread-safe."""
 
-    def keys(self) -> EtcdClient:
+    def etcd_client(self) -> EtcdClient:
         """Return the etcd client that stores data shared by all administrators (see `session.shared_settings`).
 
         May prompt for a password. Raises InvalidInput if the cluster has no etcd, and Cancelled.
@@ -85,12 +85,12 @@ class Manager(ABC, Generic[S]):
 
     Attributes:
         runs_locally: Whether its steps run on this workstation, so that they need not name a node.
-        states: Stores the results of `read` in recordings. Decorate `read` with `recorded` to use it.
+        state_recorder: Stores the results of `read` in recordings. Decorate `read` with `recorded` to use it.
         playback_fallback_state: The state to show for recordings from releases that did not support the service.
     """
 
     runs_locally = False
-    states: StateRecorder | None = None
+    state_recorder: StateRecorder | None = None
     playback_fallback_state: S | None = None
 
     @cached_property
@@ -134,7 +134,7 @@ class Manager(ABC, Generic[S]):
         """Return the events from before the window was opened, as far as the service keeps them."""
         return ()
 
-    def readers(self) -> Mapping[type, Reader]:
+    def plan_input_readers(self) -> Mapping[type, Reader]:
         """Return a function to re-read each type of state that plans are built from."""
         return {}
 
@@ -147,7 +147,7 @@ class Manager(ABC, Generic[S]):
     def apply_profile(self, profile: Profile) -> None:
         """Apply a profile that was edited while the cluster is open."""
 
-    def keys(self) -> EtcdClient:
+    def etcd_client(self) -> EtcdClient:
         """Return the etcd client. Only the subsystem that provides the cluster lock implements this."""
         raise NotImplementedError
 

@@ -73,13 +73,13 @@ def _code_and_status(error: BaseException) -> tuple[str, Exit]:
 
 
 def error_code(error: errors.NasError) -> str:
-    if isinstance(error, errors.StoreError) and error.login:
+    if isinstance(error, errors.StoreError) and error.login_failed:
         return "login-refused"
     return _code_and_status(error)[0]
 
 
 def exit_code(error: BaseException) -> Exit:
-    if isinstance(error, errors.StoreError) and error.refused:
+    if isinstance(error, errors.StoreError) and error.request_rejected:
         return Exit.FAILED
     return _code_and_status(error)[1]
 

@@ -8,7 +8,7 @@ from typing import Any
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.terminal import print_json, print_line
-from nasclustergui.core.stored import stored_fields
+from nasclustergui.core.stored import field_name
 from nasclustergui.core.text import escape_for_terminal
 
 
@@ -37,6 +37,4 @@ def print_result(options: Namespace, data: Any, table: Sequence[tuple[str, ...]]
 
 def pick_fields(source: object, names: str) -> dict[str, Any]:
     """Return attributes for JSON output. `names` are the space-separated JSON keys; see `core.stored.stored_as`."""
-    cls: type = type(source)
-    fields = stored_fields(cls) or {}
-    return {name: getattr(source, fields.get(name, name)) for name in names.split()}
+    return {name: getattr(source, field_name(type(source), name)) for name in names.split()}

@@ -10,7 +10,7 @@ from nasclustergui.core.stored import stored_as
 from nasclustergui.core.units import short_time
 
 
-@stored_as(user="who", instance_id="instance", resource_path="lane", plan_id="plan")
+@stored_as(other_plan_count="more", user="who", instance_id="instance", resource_path="lane", plan_id="plan")
 @dataclass(frozen=True)
 class LockHolder:
     """The holder of the cluster lock.
@@ -22,7 +22,7 @@ class LockHolder:
         resource_path: That plan's first resource path.
         plan_id: That plan's ID in the audit log.
         started: Unix time on the holder's clock, or 0.0 if unknown.
-        more: The number of other plans that the same process is running.
+        other_plan_count: The number of other plans that the same process is running.
         create_revision: The revision of the lock's etcd key, which distinguishes one acquisition from the next.
     """
 
@@ -32,7 +32,7 @@ class LockHolder:
     resource_path: str = ""
     plan_id: str = ""
     started: float = 0.0
-    more: int = 0
+    other_plan_count: int = 0
     create_revision: int = 0
 
     @property

@@ -19,7 +19,7 @@ class Disk:
         rack: The node's failure domain, or "" if none is set.
         kind: "SSD", "HDD", or "" if unknown.
         used_by: The volumes that have bricks on it.
-        problem: A clause on why it cannot hold a brick, or "".
+        unusable_reason: A clause on why it cannot hold a brick, or "".
         warning: A clause on why it is a poor choice, such as "it holds the operating system".
     """
 
@@ -32,7 +32,7 @@ class Disk:
     rack: str = ""
     kind: str = ""
     used_by: tuple[str, ...] = ()
-    problem: str = ""
+    unusable_reason: str = ""
     warning: str = ""
 
     @property
@@ -47,7 +47,7 @@ class Disk:
 
     @property
     def usable(self) -> bool:
-        return not self.problem
+        return not self.unusable_reason
 
 
 def find_mount_point(path: str, mounts: Iterable[str]) -> str | None:

@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, NamedTuple, TypeVar
 from nasclustergui import deprecated_names
 from nasclustergui.core.events import Action, Severity
 from nasclustergui.core.plan import Plan
+from nasclustergui.core.stored import stored_as
 
 H = TypeVar("H", bound=Hashable)
 DriftPlanner = Callable[[str], Plan]  # Takes the cluster's name. Raises NasError if the change is not possible now.
@@ -23,16 +24,17 @@ class Ignored(NamedTuple):
     values: tuple[str, ...] = ()
 
 
+@stored_as(setting="what", desired_value="wanted", file_value="file", running_value="running", explanation="why")
 class Drift(NamedTuple):
     """A setting on a node that differs from the desired state.
 
     Attributes:
         key: A stable identifier that starts with the subsystem's ID.
-        what: The setting or file, such as "haproxy.cfg".
-        wanted: A short form of the desired value, or "".
-        file: A short form of the value on disk, or "".
-        running: A short form of the running value, or "".
-        why: Why the difference matters.
+        setting: The setting or file, such as "haproxy.cfg".
+        desired_value: A short form of the desired value, or "".
+        file_value: A short form of the value on disk, or "".
+        running_value: A short form of the running value, or "".
+        explanation: Why the difference matters.
         enforce: Plans a change to the desired state, or None if that is not possible.
         adopt: Plans making this node's value the desired state, or None if that is not possible.
         repair_action: Opens another part of the application that can fix it.
@@ -40,12 +42,12 @@ class Drift(NamedTuple):
     """
 
     key: str
-    what: str
+    setting: str
     node: str = ""
-    wanted: str = ""
-    file: str = ""
-    running: str = ""
-    why: str = ""
+    desired_value: str = ""
+    file_value: str = ""
+    running_value: str = ""
+    explanation: str = ""
     severity: Severity = Severity.WARN
     enforce: DriftPlanner | None = None
     adopt: DriftPlanner | None = None
@@ -55,11 +57,11 @@ class Drift(NamedTuple):
 
     @property
     def name(self) -> str:
-        return ", ".join(filter(None, (self.what, self.node)))
+        return ", ".join(filter(None, (self.setting, self.node)))
 
     @property
     def values(self) -> tuple[str, ...]:
-        return self.wanted, self.file, self.running
+        return self.desired_value, self.file_value, self.running_value
 
 
 def most_common(values: Iterable[H]) -> H:

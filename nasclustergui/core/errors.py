@@ -186,9 +186,9 @@ class StoreError(NasError):
 
     Attributes:
         ambiguous: The change may or may not have been written. The message says so too.
-        login: The user name or password is missing or was rejected.
-        denied: The user is authenticated but may not administer etcd.
-        refused: etcd responded and rejected the request.
+        login_failed: The user name or password is missing or was rejected.
+        permission_denied: The user is authenticated but may not administer etcd.
+        request_rejected: etcd responded and rejected the request.
     """
 
     def __init__(
@@ -198,15 +198,15 @@ class StoreError(NasError):
         hint: str = "",
         details: str = "",
         ambiguous: bool = False,
-        login: bool = False,
-        denied: bool = False,
-        refused: bool = False,
+        login_failed: bool = False,
+        permission_denied: bool = False,
+        request_rejected: bool = False,
     ) -> None:
         super().__init__(message, hint=hint, details=details)
         self.ambiguous = ambiguous
-        self.login = login
-        self.denied = denied
-        self.refused = refused
+        self.login_failed = login_failed
+        self.permission_denied = permission_denied
+        self.request_rejected = request_rejected
 
 
 class InvalidInput(NasError):

@@ -17,6 +17,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.masking import mask_text
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.profile import Environment, Profile
+from nasclustergui.core.stored import stored_as
 from nasclustergui.core.text import printable_lines
 
 FRESH_SECONDS = 2.0  # Seconds for which a state that was read for a plan counts as fresh.
@@ -174,6 +175,7 @@ class Recipe:
         return bool(self.read_at) and time.monotonic() - self.read_at < FRESH_SECONDS
 
 
+@stored_as(confirmation_name="confirm", takes_cluster_lock="guarded")
 @dataclass(frozen=True)
 class Plan:
     """A change to the cluster: its steps, and everything the user must know before it runs.
@@ -184,17 +186,17 @@ class Plan:
         steps: Run in order until one fails.
         consequences: What the change means for data and clients, most severe first.
         undo: Sentences on how to reverse the change.
-        confirm: The name that the user must type to confirm a risky plan.
+        confirmation_name: The name that the user must type to confirm a risky plan.
         touches: The resource paths that it changes, such as "gluster/data/settings". Plans with overlapping paths run
             one after another.
         seconds: The estimated duration, or None if unknown.
         cancel_effect: What cancelling it partway leaves behind.
         rollback: Whether completed steps are undone, newest first, after a failure or cancellation.
-        guarded: Whether it takes the cluster lock. False for plans that only create keys of their own (such as a
+        takes_cluster_lock: False for plans that only create keys of their own (such as a
             possibly long wait for an etcd lock) and for breaking the cluster lock itself.
         recipe: How to rebuild it from fresh state. None for stored plans and for plans whose steps check their own
             assumptions.
-        then: A follow-up plan that is shown and confirmed together with this one. It is rebuilt from fresh state when
+        follow_up: A plan that is shown and confirmed together with this one. It is rebuilt from fresh state when
             its turn comes; others may change the cluster in between. See `recipe.with_follow_ups`.
     """
 
@@ -203,7 +205,7 @@ class Plan:
     steps: tuple[Step, ...]
     consequences: tuple[Consequence, ...] = ()
     undo: str = ""
-    confirm: str = ""
+    confirmation_name: str = ""
     touches: tuple[str, ...] = ()
     seconds: float | None = None
     cancel_effect: str = ""
@@ -211,9 +213,9 @@ class Plan:
     created: float = field(default_factory=time.time)
     by: str = ""
     rollback: bool = False
-    guarded: bool = True
+    takes_cluster_lock: bool = True
     recipe: Recipe | None = field(default=None, compare=False, repr=False)
-    then: Recipe | None = field(default=None, compare=False, repr=False)
+    follow_up: Recipe | None = field(default=None, compare=False, repr=False)
 
     @property
     def risk(self) -> Risk:
@@ -263,10 +265,10 @@ def required_confirmation(plan: Plan, profile: Profile) -> str:
     """Return the name that the user must type to confirm the plan, or "" if none is required.
 
     Destructive plans always require it; plans that interrupt a service only on production clusters. The name is the
-    plan's `confirm`, or else the cluster's name.
+    plan's `confirmation_name`, or else the cluster's name.
     """
     risky = plan.risk is Risk.DESTRUCTIVE or (plan.risk is Risk.CAUTION and profile.environment is Environment.PROD)
-    return (plan.confirm or profile.name) if risky else ""
+    return (plan.confirmation_name or profile.name) if risky else ""
 
 
 def is_confirmed(plan: Plan, profile: Profile, typed: str) -> bool:

@@ -15,6 +15,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.masking import mask_text
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
+from nasclustergui.core.stored import field_name
 from nasclustergui.core.undo import undo_plan
 
 FORMAT = 1
@@ -55,7 +56,8 @@ def _is_complete(step: Step) -> bool:
 
 
 def _pick(source: Plan | Step | Command, names: tuple[str, ...]) -> dict[str, Any]:
-    return {name: getattr(source, name) for name in names}
+    """Return the attributes with the given stored names."""
+    return {name: getattr(source, field_name(type(source), name)) for name in names}
 
 
 def stored_undo(plan: Plan) -> str:
@@ -127,7 +129,7 @@ def from_json(text: str) -> Plan:
 
 
 def _parse_plan(data: Mapping[str, Any]) -> Plan:
-    texts = {key: _get(data, key, str) for key in _PLAN_TEXTS}
+    texts = {field_name(Plan, key): _get(data, key, str) for key in _PLAN_TEXTS}
     steps = tuple(_parse_step(_as_dict(step)) for step in _get(data, "steps", list))
     if not steps:
         raise ValueError("steps")
@@ -140,7 +142,7 @@ def _parse_plan(data: Mapping[str, Any]) -> Plan:
         created=_parse_number(data["created"]),
         rollback=_get(data, "rollback", bool),
         # Missing in plans that predate the cluster lock.
-        guarded=_get(data, "guarded", bool) if "guarded" in data else True,
+        takes_cluster_lock=_get(data, "guarded", bool) if "guarded" in data else True,
     )
 
 
@@ -157,7 +159,7 @@ def _parse_consequence(data: Mapping[str, Any]) -> Consequence:
 
 
 def _parse_step(data: Mapping[str, Any]) -> Step:
-    texts = {key: _get(data, key, str) for key in _STEP_TEXTS}
+    texts = {field_name(Plan, key): _get(data, key, str) for key in _STEP_TEXTS}
     return Step(
         **texts,
         command=_parse_command(_as_dict(data["command"])),

@@ -94,7 +94,7 @@ class Profile:
         read_only: Whether the executor refuses all plans.
         location: Free text, such as "Frankfurt".
         balancers: The names of the HAProxy nodes.
-        recorded: For a recording, a sentence that says so. Empty for a real cluster.
+        recording_notice: For a recording, a sentence that says so. Empty for a real cluster.
     """
 
     name: str
@@ -106,13 +106,13 @@ class Profile:
     balancers: tuple[str, ...] = ()
     ssh: SshDefaults = field(default_factory=SshDefaults)
     etcd: EtcdProfile = field(default_factory=EtcdProfile)
-    recorded: str = ""
+    recording_notice: str = ""
 
     @property
     def read_only_reason(self) -> str:
         """A sentence on why changes are not allowed, or "" if they are."""
-        if self.recorded or not self.read_only:
-            return self.recorded
+        if self.recording_notice or not self.read_only:
+            return self.recording_notice
         return _("The profile of {cluster} is read-only.").format(cluster=self.name)
 
     def node(self, name: str) -> NodeProfile | None:

@@ -42,14 +42,14 @@ def with_follow_ups(plan: Plan) -> Plan:
     """Return the plan for display, extended by the steps of all follow-up plans as they would be built now."""
     steps = list(plan.steps)
     last = plan
-    while last.then is not None:
-        last = build_plan(last.then)
+    while last.follow_up is not None:
+        last = build_plan(last.follow_up)
         steps += last.steps
-    return replace(plan, steps=tuple(steps), then=None)
+    return replace(plan, steps=tuple(steps), follow_up=None)
 
 
-def planned(function: Callable[P, Plan]) -> Callable[P, Plan]:
-    """Decorate a pure planning function so that its plans carry their recipe."""
+def replannable(function: Callable[P, Plan]) -> Callable[P, Plan]:
+    """Decorate a pure planning function so that its plans carry their recipe and can be rebuilt from fresh state."""
 
     @wraps(function)
     def wrapper(*args: P.args, **kwargs: P.kwargs) -> Plan:

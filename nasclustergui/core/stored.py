@@ -33,3 +33,8 @@ def stored_fields(cls: type) -> Mapping[str, str] | None:
         return None
     declared = getattr(cls, _STORED_NAMES, {})
     return {declared.get(name, name): name for name in names}
+
+
+def field_name(cls: type, stored_name: str) -> str:
+    """Return the name of the attribute that is stored as `stored_name`."""
+    return (stored_fields(cls) or {}).get(stored_name, stored_name)

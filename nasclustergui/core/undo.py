@@ -41,11 +41,11 @@ def undo_plan(plan: Plan) -> Plan | None:
         steps=steps,
         consequences=_consequences(Risk.worst(*(step.risk for step in steps))),
         undo=undo,
-        confirm=plan.confirm,
+        confirmation_name=plan.confirmation_name,
         touches=plan.touches,
         seconds=plan.seconds,
         icon="undo-2",
-        guarded=plan.guarded,
+        takes_cluster_lock=plan.takes_cluster_lock,
     )
 
 

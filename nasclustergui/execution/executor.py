@@ -53,8 +53,8 @@ class Executor:
 
     def check(self, plan: Plan, *, confirmed: str = "") -> None:
         """Raise ReadOnly, InvalidInput or NotConfirmed if the plan may not run. Does no I/O."""
-        if self.profile.recorded:
-            raise ReadOnly(self.profile.recorded, hint=_("Connect to the cluster to make changes."))
+        if self.profile.recording_notice:
+            raise ReadOnly(self.profile.recording_notice, hint=_("Connect to the cluster to make changes."))
         if self.profile.read_only:
             text = _("The profile of {cluster} is read-only. Nothing was done.").format(cluster=self.profile.name)
             raise ReadOnly(text, hint=_("Allow changes in the cluster's settings first."))
@@ -128,13 +128,17 @@ class Executor:
     ) -> Recipe | None:
         """Take the lock, update the plan with `refresh`, run it, and return the recipe of any follow-up plan."""
         outcomes[:] = initial_outcomes(plan)
-        hold = self._guard.hold(plan, job, wait_lock) if self._guard is not None and plan.guarded else NoLockHold()
+        hold = (
+            self._guard.hold(plan, job, wait_lock)
+            if self._guard is not None and plan.takes_cluster_lock
+            else NoLockHold()
+        )
         try:
             plan = refresh(plan, job)
             self.check(plan, confirmed=confirmed)
             record = PlanRecord(plan=plan, job=job, profile=self.profile, audit=self._audit.write, outcomes=outcomes)
             PlanRun(record, self._drivers, self._shutting_down, hold).run(confirmed.strip())
-            return plan.then
+            return plan.follow_up
         finally:
             hold.release()
 

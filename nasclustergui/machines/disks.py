@@ -80,7 +80,7 @@ def parse_filesystems(result: Result, node: str, rack: str = "") -> tuple[Disk, 
             size=total,
             free=free,
             rack=rack,
-            problem=problem,
+            unusable_reason=problem,
             warning=warning,
         )
     return tuple(disks[mount] for mount in sorted(disks))
@@ -121,7 +121,7 @@ def parse_block_devices(result: Result, node: str, rack: str = "") -> tuple[Disk
                 free=total,
                 rack=rack,
                 kind=kind,
-                problem=_("it has no mounted file system"),
+                unusable_reason=_("it has no mounted file system"),
             )
         )
     return tuple(sorted(disks, key=lambda disk: disk.device))

@@ -33,6 +33,9 @@ _RENAMED_ERRORS: Mapping[str, type[NasError]] = {
     "Unfinished": errors.PartiallyCreated,
 }
 _STORED_ERROR_NAMES = {error_class: name for name, error_class in _RENAMED_ERRORS.items()}
+# The same applies to the attributes of errors.
+_RENAMED_ATTRIBUTES = {"denied": "permission_denied", "login": "login_failed", "refused": "request_rejected"}
+_STORED_ATTRIBUTE_NAMES = {attribute: name for name, attribute in _RENAMED_ATTRIBUTES.items()}
 
 
 def command_key(command: Command) -> str:
@@ -68,7 +71,11 @@ def read_result(body: bytes) -> Result:
 
 def write_error(error: NasError) -> dict[str, Any]:
     """Serialize an error's class, message and scalar attributes."""
-    attributes = {name: value for name, value in vars(error).items() if isinstance(value, str | int | float | None)}
+    attributes = {
+        _STORED_ATTRIBUTE_NAMES.get(name, name): value
+        for name, value in vars(error).items()
+        if isinstance(value, str | int | float | None)
+    }
     return {"class": _STORED_ERROR_NAMES.get(type(error), type(error).__name__), "said": str(error), "with": attributes}
 
 
@@ -83,7 +90,11 @@ def read_error(data: dict[str, Any]) -> NasError:
         kind = errors.NodeError if "node" in data["with"] else NasError
     error = kind.__new__(kind)
     error.args = (from_plain(str, data["said"]),)
-    attributes = {name: value for name, value in data["with"].items() if not callable(getattr(kind, name, None))}
+    attributes = {
+        _RENAMED_ATTRIBUTES.get(name, name): value
+        for name, value in data["with"].items()
+        if not callable(getattr(kind, name, None))
+    }
     error.__dict__ |= {"hint": "", "details": ""} | attributes
     for name in ("hint", "details", "node") if issubclass(kind, errors.NodeError) else ("hint", "details"):
         from_plain(str, getattr(error, name))

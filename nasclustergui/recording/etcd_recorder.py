@@ -114,7 +114,7 @@ class EtcdRecorder:
             total, revision = self._client.count(b"", job=self._job)
             readable: tuple[KeyRange, ...] = ((b"", None),)
         except StoreError as error:
-            if not error.denied:
+            if not error.permission_denied:
                 raise
             total = 0
             revision = 0

@@ -76,7 +76,7 @@ class Playback:
         self.clock = PlaybackClock(min(self._file_starts), max(last for _first, last in spans), at)
         self.clock.gaps = _gaps(span for file in self.files for span in file.spans())
         title = _("This is a recording from {day}.").format(day=day(self.clock.last))
-        self.profile: Profile = replace(profile, read_only=True, recorded=title)
+        self.profile: Profile = replace(profile, read_only=True, recording_notice=title)
         self.cleanup = ExitStack()
 
     def close(self) -> None:

@@ -75,7 +75,7 @@ class PlaybackEtcdClient(EtcdClient):
             text = _("{key} is not in the recording, or the user had no permission to read it.").format(
                 key=subject or "/"
             )
-            raise StoreError(text, details="permission denied", denied=True)
+            raise StoreError(text, details="permission denied", permission_denied=True)
         if request.revision and request.revision < store.first_revision:
             raise StoreError(_("The recording starts after that revision."), details="compacted")
         keys = store.range(start, end, request.revision or revision)

@@ -43,28 +43,33 @@ class StateRecorder:
 
     Args:
         name: The service's display name.
-        reads: The manager's `read` method, whose return annotation gives the state's type.
-        without: The state for recordings that lack this subsystem, or None if every recording has it.
+        read_method: The manager's `read` method, whose return annotation gives the state's type.
+        fallback_state: The state for recordings that lack this subsystem, or None if every recording has it.
 
     Attributes:
         last: After a failed playback read: the last good state and its time, or (None, 0.0).
     """
 
     def __init__(
-        self, subsystem: str, name: str, reads: Callable[..., Any], source: RecordingSource, without: Any = None
+        self,
+        subsystem: str,
+        name: str,
+        read_method: Callable[..., Any],
+        source: RecordingSource,
+        fallback_state: Any = None,
     ) -> None:
         self._id = subsystem
         self._name = name
-        self._read_method = reads
+        self._read_method = read_method
         self._source = source
-        self._unrecorded_state = without
+        self._fallback_state = fallback_state
         self.last: tuple[Any, float] = (None, 0.0)
         self._last_recorded: Any = None
         self._decoded: tuple[float, Any] = (0.0, None)  # The last decoded state and its start time; decoding is slow.
         self._fingerprint = 0
 
-    def read(self, ask: Callable[[], T]) -> T:
-        """Run `ask` and record its result or error. During playback, replay the recorded one instead."""
+    def read(self, read_live: Callable[[], T]) -> T:
+        """Run `read_live` and record its result or error. During playback, replay the recorded one instead."""
         if (playback := self._source.playback) is not None:
             try:
                 return self._replay(playback)  # type: ignore[no-any-return]
@@ -72,9 +77,9 @@ class StateRecorder:
                 self.last = self._last_good(playback)
                 raise
         if (recorder := self._source.recorder) is None:
-            return ask()
+            return read_live()
         try:
-            state = ask()
+            state = read_live()
         except NasError as error:
             data = {"error": write_error(error)}
             recorder.record_answer(self._id, ERROR, hash((type(error), str(error))), lambda: dump_masked(data))
@@ -93,8 +98,8 @@ class StateRecorder:
         if attempt is None or now - attempt.until > GAP_SECONDS:
             begin = playback.next_change_after(self._id, ERROR, now)
             if begin is None or begin - now > FRESH_SECONDS:
-                if attempt is None and self._unrecorded_state is not None:
-                    return self._unrecorded_state
+                if attempt is None and self._fallback_state is not None:
+                    return self._fallback_state
                 raise NasError(_("There is no recorded state of {service} at that time.").format(service=self._name))
             attempt = playback.answer(self._id, ERROR, begin)
             now = begin
@@ -133,7 +138,7 @@ def _shift_times(state: Any, to: float | None) -> Any:
 
 
 class HasStateRecorder(Protocol):
-    states: StateRecorder | None
+    state_recorder: StateRecorder | None
 
 
 K = TypeVar("K", bound=HasStateRecorder)
@@ -147,6 +152,6 @@ def recorded(read: Callable[Concatenate[K, P], T]) -> Callable[Concatenate[K, P]
         def read_live() -> T:
             return read(manager, *args, **options)
 
-        return read_live() if manager.states is None else manager.states.read(read_live)
+        return read_live() if manager.state_recorder is None else manager.state_recorder.read(read_live)
 
     return wrapper

@@ -81,8 +81,12 @@ class DiscoveryReader:
         self._cluster = cluster
         self._last_scans: dict[str, NodeDaemons] = {}
         self._last_dismissals: Mapping[str, Dismissal] = {}
-        self.states: StateRecorder | None = StateRecorder(
-            subsystem="discovery", name=_("Discovery"), reads=DiscoveryReader.read, source=cluster, without=UNAVAILABLE
+        self.state_recorder: StateRecorder | None = StateRecorder(
+            subsystem="discovery",
+            name=_("Discovery"),
+            read_method=DiscoveryReader.read,
+            source=cluster,
+            fallback_state=UNAVAILABLE,
         )
 
     @recorded

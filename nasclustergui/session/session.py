@@ -66,7 +66,7 @@ class Session:
         file: The profile's file, which plans may edit, or None.
         live: Whether the cluster is polled until the session is closed.
         drivers: The drivers for plan steps, by name.
-        readers: Re-read planning inputs that span several subsystems.
+        plan_input_readers: Re-read planning inputs that span several subsystems.
         on_change: Called from a background thread with a subsystem's ID when its state has changed. Set it before
             `start`.
         playback: The recording that is replayed, or None for a live cluster.
@@ -101,7 +101,7 @@ class Session:
         )
         self.guard: Guard = next(guards, NoGuard(_("No subsystem provides a cluster lock.")))
         self.drivers = SessionDrivers(self)
-        self.readers: dict[type, Reader] = {}
+        self.plan_input_readers: dict[type, Reader] = {}
         self.executor = Executor(
             drivers=self.drivers, audit=self.audit, profile=profile, guard=self.guard, replan=self.replan
         )
@@ -133,12 +133,12 @@ class Session:
                 manager = None if self._closed else subsystem.connect(self)
                 if manager is None:
                     raise Cancelled
-                manager.states = StateRecorder(
+                manager.state_recorder = StateRecorder(
                     subsystem=subsystem.id,
                     name=subsystem.name,
-                    reads=type(manager).read,
+                    read_method=type(manager).read,
                     source=self,
-                    without=manager.playback_fallback_state,
+                    fallback_state=manager.playback_fallback_state,
                 )
                 self._managers[subsystem.id] = manager
             return self._managers[subsystem.id]  # type: ignore[return-value]  # Created by this subsystem.
@@ -147,10 +147,10 @@ class Session:
         by_id = {subsystem.id: self.manager(subsystem) for subsystem in configured_subsystems(self.profile)}
         return {name: manager for name, manager in by_id.items() if manager is not None}
 
-    def keys(self) -> EtcdClient:
+    def etcd_client(self) -> EtcdClient:
         """Return the etcd client; see `subsystem.Cluster`."""
         provider: Manager[Any] = self.of(next(subsystem for subsystem in subsystems() if subsystem.has_cluster_lock))
-        return provider.keys()
+        return provider.etcd_client()
 
     def changed(self, subsystem: str) -> None:
         self.on_change(subsystem)
@@ -180,9 +180,9 @@ class Session:
 
         Raises InvalidInput if the plan is no longer possible, NasError if the cluster cannot be read, or Cancelled.
         """
-        readers = dict(self.readers)
+        readers = dict(self.plan_input_readers)
         for manager in self.managers().values():
-            readers |= manager.readers()
+            readers |= manager.plan_input_readers()
         return Replanner(readers, job).replan(plan)
 
     def expire(self, plan: Plan | None = None) -> None:

@@ -35,7 +35,7 @@ FILES = "files"  # The driver for steps that change the local files.
 def read(cluster: Cluster, prefix: str, job: Job) -> dict[str, str]:
     """Return the values under a prefix such as "/cluster/monitoring/", by the rest of their key. Raises NasError."""
     if cluster.profile.etcd.endpoints:
-        items = cluster.keys().get_prefix(prefix, job=job).items
+        items = cluster.etcd_client().get_prefix(prefix, job=job).items
         return {item.key[len(prefix.encode()) :].decode("utf-8", "replace"): item.text for item in items}
     try:
         files = {unquote(path.name): path for path in _folder(cluster.profile.name).glob("*")}
@@ -67,8 +67,8 @@ def parse(texts: Mapping[str, str], folder: str, kind: type[T]) -> tuple[dict[st
 def put(title: str, key: str, value: object, before: object = None, local_cluster: str = "") -> Step:
     """Return a step that writes a key, or deletes it if `value` is None. Its undo restores `before`.
 
-    For a cluster without etcd, pass its name as `local_cluster`. Use this in a `planned` function, so that rebuilding
-    the plan detects concurrent changes.
+    For a cluster without etcd, pass its name as `local_cluster`. Use this in a `replannable` function, so that
+    rebuilding the plan detects concurrent changes.
     """
     args = SHOW_STDIN if local_cluster else {}
     undo = _command(key, before, local_cluster)

@@ -177,7 +177,8 @@ class ClusterState:
         reason = _("its node is drained")
         used = (replace(disk, used_by=tuple(users.get((disk.node, disk.mount), ()))) for disk in disks)
         return tuple(
-            replace(disk, problem=reason) if disk.node in drained and not disk.problem else disk for disk in used
+            replace(disk, unusable_reason=reason) if disk.node in drained and not disk.unusable_reason else disk
+            for disk in used
         )
 
 

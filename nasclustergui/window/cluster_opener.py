@@ -219,7 +219,7 @@ class ClusterOpener(QObject):
         )
         workspace.notifier.min_severity = lambda: self.app_features.settings.notices
         workspace.nodes.chart_activated.connect(self._show_chart)
-        disabled_reason = session.profile.recorded or _("This cluster has no profile file.")
+        disabled_reason = session.profile.recording_notice or _("This cluster has no profile file.")
         workspace.nodes.add_button.set_enabled(session.file is not None, disabled_reason)
         return workspace
 

@@ -310,7 +310,7 @@ class ClusterController(QObject):
             states = dict(self.state.states)
             read_at = dict(self.state.read_at)
             del states[name], read_at[name]
-            recorded = self.session.managers()[name].states
+            recorded = self.session.managers()[name].state_recorder
             state, at = recorded.last if recorded is not None else (None, 0.0)
             if state is not None:  # show the last good state beside the error, as it was shown live
                 states[name] = state

@@ -145,11 +145,11 @@ class MainWindow(QWidget):
             self.setWindowTitle(APP_NAME)
             self.status_bar.set_hints([])
             return
-        name = _("Recording of {cluster}").format(cluster=profile.name) if profile.recorded else profile.name
+        name = _("Recording of {cluster}").format(cluster=profile.name) if profile.recording_notice else profile.name
         self.setWindowTitle(f"{name} — {APP_NAME}")
         self._set_navigation_visible(True)
-        self.status_bar.set_hints([] if profile.recorded else [("F5", _("Refresh")), ("Ctrl+J", _("Jobs"))])
-        self.environment_stripe.set_cluster(profile.environment, profile.colour, bool(profile.recorded))
+        self.status_bar.set_hints([] if profile.recording_notice else [("F5", _("Refresh")), ("Ctrl+J", _("Jobs"))])
+        self.environment_stripe.set_cluster(profile.environment, profile.colour, bool(profile.recording_notice))
         self.sidebar.header.set_cluster(profile.name, profile.environment, facts, profile.colour)
 
     def _set_navigation_visible(self, visible: bool) -> None:
@@ -159,7 +159,7 @@ class MainWindow(QWidget):
 
     @property
     def is_recording(self) -> bool:
-        return self.profile is not None and bool(self.profile.recorded)
+        return self.profile is not None and bool(self.profile.recording_notice)
 
     def add_page(self, page: Page) -> None:
         """Add a page with its header, or as a tab of the page that its entry names."""

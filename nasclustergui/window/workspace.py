@@ -73,7 +73,9 @@ class Workspace(QObject):
         self.jobs = jobs
         self.controller = ClusterController(session, jobs, self, interval_ms)
         self.polling = PollingRate(frame, tuple(self.controller.pollers.values()), self)
-        self.lock_watcher = ClusterLockWatcher(session.guard, frame.status_bar, self, bool(session.profile.recorded))
+        self.lock_watcher = ClusterLockWatcher(
+            session.guard, frame.status_bar, self, bool(session.profile.recording_notice)
+        )
         self.overview = OverviewPage(jobs)
         self.nodes = NodesPage(self.controller.series_store)
         self.machine_monitor = MachineMonitor(session.machines.details, jobs, self)
@@ -430,7 +432,7 @@ class Workspace(QObject):
 def _profile_summary(session: Session) -> str:
     n = len(session.profile.nodes)
     parts = [ngettext("{n} node", "{n} nodes", n).format(n=n), session.profile.location]
-    if session.profile.recorded:
+    if session.profile.recording_notice:
         parts.append(_("recording"))
     elif session.profile.read_only:
         parts.append(_("read-only"))

@@ -67,7 +67,7 @@ HOLDER = LockHolder(
     resource_path="gluster",
     plan_id="0123456789ab",
     started=1795452153.0,
-    more=0,
+    other_plan_count=0,
     create_revision=7,
 )
 
@@ -126,7 +126,7 @@ def docker_dialogs(window: QWidget, jobs: Jobs) -> Iterator[QDialog]:
     deploy.text.setPlainText("services:\n  web:\n    image: nginx:${TAG}\n    ports: ['127.0.0.1:80:80']\n")
     yield deploy
     yield forms.CreateSwarmDialog(here._replace(state=docker_states.no_swarm()))
-    outside = replace(state.engines[3], swarm="inactive")
+    outside = replace(state.engines[3], local_node_state="inactive")
     yield forms.JoinSwarmDialog(here._replace(state=replace(state, engines=(*state.engines[:3], outside))))
     yield access.RegistryLoginDialog(here)
     yield access.UnlockManagersDialog(here._replace(state=mostly_locked()))
@@ -214,7 +214,9 @@ def _plan_dialogs(window: QWidget) -> Iterator[PlanDialog]:
             prompts=("web",),
         )
         meaning = tuple(Consequence(severity, _("Nothing is interrupted and nothing is lost")) for severity in Severity)
-        plan = Plan("web", PROFILE.name, (step, step), meaning, undo="web", confirm="web", seconds=90, by="web")
+        plan = Plan(
+            "web", PROFILE.name, (step, step), meaning, undo="web", confirmation_name="web", seconds=90, by="web"
+        )
         dialog = PlanDialog(plan, profile, lambda _path, _text: None, window, changes=("web",))
         dialog.set_lock(lock)
         yield dialog

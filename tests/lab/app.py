@@ -121,7 +121,7 @@ class App:
         self.workspace.services["gluster"].show_table()
         self.page("overview")
 
-    def read_anew(self) -> None:
+    def read_for_planning(self) -> None:
         """Wait until volumes, etcd and daemons have all been read again after this call."""
         pollers = {name: poller for name, poller in self.controller.pollers.items() if name in ("gluster", "etcd")}
         for name in pollers:
@@ -270,7 +270,7 @@ class App:
         """Type the confirmation if the plan requires one, and run it."""
         if dialog.confirm_field is not None:
             assert not dialog.run_button.isEnabled()
-            self.type(dialog.confirm_field, dialog.plan.confirm or self.session.profile.name)
+            self.type(dialog.confirm_field, dialog.plan.confirmation_name or self.session.profile.name)
         before = {job.number for job in self.jobs.all}
         self.click(dialog.run_button)
         self.wait(lambda: {job.number for job in self.jobs.all} - before, "the job", 10)

@@ -124,7 +124,7 @@ def plan_dialog(window: FullWindow) -> PlanDialog:
 def confirm_plan(window: FullWindow, dialog: PlanDialog) -> Job:
     if dialog.confirm_field is not None:
         assert window.opener.workspace is not None
-        window.type(dialog.confirm_field, dialog.plan.confirm or window.opener.workspace.session.profile.name)
+        window.type(dialog.confirm_field, dialog.plan.confirmation_name or window.opener.workspace.session.profile.name)
     before = {job.number for job in window.opener.jobs.all}
     window.click(dialog.run_button)
     window.wait(lambda: {job.number for job in window.opener.jobs.all} - before, "the job", 10)

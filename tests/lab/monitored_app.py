@@ -74,12 +74,12 @@ class MonitoredApp(App):
         """Wait until the cluster is healthy, before a test injects a fault."""
         self.wait_healthy()
 
-    def read_anew(self) -> None:
+    def read_for_planning(self) -> None:
         """Reset the observations for the next test, then refresh."""
         self.longest_freeze = 0.0
         self.false_claims = set()
         self._last = None
-        super().read_anew()
+        super().read_for_planning()
 
     def close(self) -> None:
         """Stop the monitor and close the window."""

@@ -33,7 +33,7 @@ class SharedWindow:
         else:
             for name, folder in self._home.items():
                 patch.setenv(name, folder)
-            self._app.read_anew()
+            self._app.read_for_planning()
         failed = request.session.testsfailed
         yield self._app
         if request.session.testsfailed > failed or self._app.jobs.running():

@@ -58,7 +58,7 @@ class SwarmApp(App):
     def nodes_of(self, service: str) -> list[str]:
         """Return the sorted nodes on which the service's tasks run."""
         found = self.state.services_by_name.get(service)
-        return sorted(self.state.members_by_id[task.member].name for task in found.running) if found else []
+        return sorted(self.state.members_by_id[task.node_id].name for task in found.running) if found else []
 
     # ---- User actions
 

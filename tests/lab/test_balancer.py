@@ -45,7 +45,7 @@ def test_change_loses_no_request_and_preserves_drained_servers(cluster: Lab, ses
     run_plan(session, plans.plan_server_state, "web", "node3", "drain")
     with client_traffic(cluster, "10.77.0.11") as clients:
         state = run_plan(session, plans.plan_create, DAV)
-        assert all(host.trial and host.running and not host.stale for host in state.hosts)
+        assert all(host.pending_config and host.running and not host.stale for host in state.hosts)
         assert state.balancers[1].servers[0].check == "L7OK 200"
         state = run_plan(session, plans.plan_revert)
     assert clients.lost == []
@@ -58,7 +58,7 @@ def test_change_loses_no_request_and_preserves_drained_servers(cluster: Lab, ses
         ("node2", ServerStatus.UP, 7, {}),
         ("node3", ServerStatus.DRAIN, 1, {}),
     ]
-    assert not any(host.trial or host.reverted for host in state.hosts)
+    assert not any(host.pending_config or host.rollback_message for host in state.hosts)
     assert cluster.sh(1, f"stat -c %U:%G:%a {FILE}; ls {FILE}*").stdout.split() == ["root:haproxy:640", FILE]
     assert session.of(BALANCER).versions(Job("read", quiet=True))[0].title == "Create load balancer dav"
     run_plan(session, plans.plan_server_state, "web", "node3", "ready")
@@ -68,7 +68,7 @@ def test_last_balancer_can_be_deleted(session: Session) -> None:
     """HAProxy needs at least one listener; its stats socket, which is always required, is enough."""
     state = run_plan(session, plans.plan_delete, "web")
     assert state.balancers == ()
-    assert all(host.running and host.trial for host in state.hosts)
+    assert all(host.running and host.pending_config for host in state.hosts)
     state = run_plan(session, plans.plan_revert)
     assert [balancer.name for balancer in state.balancers] == ["web"]
 
@@ -113,7 +113,7 @@ def test_confirmed_configuration_persists(cluster: Lab, session: Session) -> Non
     assert wait_until(lambda: "Takes haproxy.cfg back" not in cluster.exec(1, "systemctl", "list-units").stdout, 9)
     assert "nascluster" not in cluster.exec(1, "find", "/etc/systemd").stdout
     host = first_host(session)
-    assert (host.text, host.trial, host.reverted) == (old + b"# gr\xfc\xdfe\r\n", None, "")
+    assert (host.text, host.pending_config, host.rollback_message) == (old + b"# gr\xfc\xdfe\r\n", None, "")
     version = session.of(BALANCER).versions(Job("read", quiet=True))[0]
     assert session.of(BALANCER).version(version.id, Job("read", quiet=True)) == old
 
@@ -130,7 +130,7 @@ def test_failed_reload_restores_old_file(session: Session) -> None:
     with pytest.raises(CommandFailed, match="Address already in use"):
         run_on_node1(session, commands.apply("Take a port", 60))
     host = first_host(session)
-    assert (host.text, host.running, host.stale, host.trial) == (old, True, False, None)
+    assert (host.text, host.running, host.stale, host.pending_config) == (old, True, False, None)
 
 
 def test_concurrently_edited_file_is_not_overwritten(cluster: Lab, session: Session) -> None:
@@ -172,15 +172,15 @@ def test_automatic_rollback_when_servers_go_down(session: Session) -> None:
     old = first_host(session).text
     run_on_node1(session, commands.stage(old.replace(b"12:8080", b"12:8081"), sha256(old).hexdigest()))
     run_on_node1(session, commands.apply("Wrong port", 60))
-    assert wait_until(lambda: first_host(session).trial is None, 15, pause=0.3)
-    assert first_host(session).reverted == "“Wrong port” was rolled back: it caused web/node2 to go down."
+    assert wait_until(lambda: first_host(session).pending_config is None, 15, pause=0.3)
+    assert first_host(session).rollback_message == "“Wrong port” was rolled back: it caused web/node2 to go down."
     assert first_host(session).text == old
 
 
 def test_automatic_rollback_when_unconfirmed_even_after_power_loss(cluster: Lab, session: Session) -> None:
     old = stage(session, b"# new\n")
     run_on_node1(session, commands.apply("Cut off", 5))
-    assert first_host(session).trial
+    assert first_host(session).pending_config
     session.close()
     cluster.poweroff(1)
     cluster.poweron(1)

@@ -60,7 +60,7 @@ def is_listening(cluster: Lab, node: int, port: int) -> bool:
 def no_trial_left(session: Session, monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
     monkeypatch.setattr(driver, "SETTLE_SECONDS", 0)
     yield
-    if any(host.trial for host in read_state(session).hosts):
+    if any(host.pending_config for host in read_state(session).hosts):
         run_plan(session, plans.plan_confirm)
 
 

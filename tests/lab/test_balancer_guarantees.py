@@ -37,7 +37,9 @@ def dav(*binds: str, certificate: str = "") -> BalancerSpec:
 def all_nodes_run(session: Session, text: bytes) -> bool:
     """Return whether all nodes run this configuration, confirmed, with all servers up."""
     state = read_state(session)
-    alike = all((host.text, host.running, host.stale, host.trial) == (text, True, False, None) for host in state.hosts)
+    alike = all(
+        (host.text, host.running, host.stale, host.pending_config) == (text, True, False, None) for host in state.hosts
+    )
     return alike and len(state.balancers[0].serving_servers) == 3
 
 
@@ -101,7 +103,7 @@ def test_concurrent_edit_on_second_node_rolls_back(
     with pytest.raises(NasError, match=r"node2.*Someone else has changed"):
         run_plan(session, plans.plan_create, dav())
     state = read_state(session)
-    assert [(host.text, host.trial) for host in state.hosts] == [(old, None), (old + b"# theirs\n", None)]
+    assert [(host.text, host.pending_config) for host in state.hosts] == [(old, None), (old + b"# theirs\n", None)]
     assert health.problems(state)[0].text.startswith("node2 differs from node1")
     run_plan(session, plans.plan_copy_config, "node1")
     run_plan(session, plans.plan_confirm)
@@ -127,13 +129,13 @@ def test_killed_application_leads_to_automatic_rollback(cluster: Lab, session: S
     words = ("balancer", "create", "dav", "--bind", ":8090", "--server", "node1=10.77.0.11:8080", "--yes")
     program = subprocess.Popen([sys.executable, "-c", main, *words, "--cluster", str(cluster.profile_path)])
     try:
-        assert wait_until(lambda: read_state(session).hosts[0].trial is not None, 30, pause=0.2)
+        assert wait_until(lambda: read_state(session).hosts[0].pending_config is not None, 30, pause=0.2)
     finally:
         program.kill()
         program.wait()
     assert wait_until(lambda: all_nodes_run(session, old), 40, pause=0.5)
     assert "“Create load balancer dav” was rolled back: it was not confirmed in time." in [
-        h.reverted for h in read_state(session).hosts
+        h.rollback_message for h in read_state(session).hosts
     ]
 
 

@@ -42,10 +42,10 @@ def set_up(cluster: Lab, session: Session, files_of: Callable[[int], dict[str, s
         cluster.sh(node, "systemctl reset-failed keepalived; systemctl start keepalived")
 
     def settled() -> bool:
-        found = {(health.holders(address), address.standby_nodes) for address in read_state(session).addresses}
+        found = {(health.holders(address), address.standby_nodes) for address in read_state(session).virtual_ips}
         return found == {(("node1",), ("node2",))}
 
-    assert wait_until(settled, 30, pause=0.5), read_state(session).addresses
+    assert wait_until(settled, 30, pause=0.5), read_state(session).virtual_ips
 
 
 def holds_ip(cluster: Lab, node: int, ip: str) -> bool:
@@ -67,7 +67,7 @@ def test_no_go_for_included_vip_without_standby(cluster: Lab, session: Session) 
         ("systemctl kill --signal=STOP keepalived", "systemctl kill --signal=CONT keepalived"),
         ("systemctl stop haproxy", "systemctl start haproxy"),
     ):
-        assert wait_until(lambda: read_state(session).addresses[0].standby_nodes == ("node2",), 30, pause=0.5)
+        assert wait_until(lambda: read_state(session).virtual_ips[0].standby_nodes == ("node2",), 30, pause=0.5)
         cluster.sh(2, take_away)
         answer = run_cli(cluster, "node", "may-reboot", "node1")
         cluster.sh(2, bring_back)
@@ -84,7 +84,7 @@ def test_vip_with_conditionals_and_parameters_can_be_moved(cluster: Lab, session
         return {MAIN: "# unused\n", "/srv/vrrp/own.conf": text, "/etc/default/keepalived": arguments}
 
     set_up(cluster, session, files)
-    (shared,) = read_state(session).addresses
+    (shared,) = read_state(session).virtual_ips
     assert (shared.addresses, shared.router_id) == (("10.77.0.151/24",), 77)
     done = run_cli(cluster, "balancer", "vip", "move", "shared", "node2", "--yes")
     assert done.returncode == Exit.OK, done.stderr
@@ -99,7 +99,7 @@ def test_included_vip_is_moved_and_deleted_in_its_own_file(cluster: Lab, session
     assert [holds_ip(cluster, node, "10.77.0.150") for node in (1, 2)] == [False, True]
     assert cluster.exec(2, "cat", MAIN).stdout == "include parts/*\n"
     assert cluster.exec(2, "ls", "/etc/keepalived/parts").stdout.split() == ["front"]
-    assert run_plan(session, plan_delete_vip, "local_1").addresses == ()
+    assert run_plan(session, plan_delete_vip, "local_1").virtual_ips == ()
     assert not holds_ip(cluster, 2, "10.77.0.150")
 
 
@@ -112,7 +112,7 @@ def test_sync_group_moves_as_whole(cluster: Lab, session: Session) -> None:
 
     set_up(cluster, session, files)
     state = run_plan(session, plan_move_vip, "inner", "node2")
-    assert [health.holders(address) for address in state.addresses] == [("node2",), ("node2",)]
+    assert [health.holders(address) for address in state.virtual_ips] == [("node2",), ("node2",)]
 
 
 @pytest.mark.long

@@ -56,12 +56,12 @@ class Client:
 
 
 def vip_holders(state: BalancerState) -> tuple[str, ...]:
-    return holders(state.addresses[0])
+    return holders(state.virtual_ips[0])
 
 
 def test_client_keeps_reaching_vip(cluster: Lab, session: Session) -> None:
     made = run_plan(session, plan_set_vip, VIP_SPEC)
-    assert [(router.node, router.state, router.priority) for router in made.addresses[0].routers] == [
+    assert [(router.node, router.state, router.priority) for router in made.virtual_ips[0].routers] == [
         ("node1", "master", 200),
         ("node2", "backup", 190),
     ]
@@ -80,7 +80,9 @@ def test_client_keeps_reaching_vip(cluster: Lab, session: Session) -> None:
 def wait_until_settled(session: Session) -> BalancerState:
     """Wait until node2 holds the virtual IP again and node1 is a standby."""
     assert wait_until(
-        lambda: vip_holders(read_state(session)) == ("node2",) and bool(read_state(session).addresses[0].standby_nodes),
+        lambda: (
+            vip_holders(read_state(session)) == ("node2",) and bool(read_state(session).virtual_ips[0].standby_nodes)
+        ),
         30,
         0.2,
     )
@@ -95,7 +97,11 @@ def test_failover_test_measures_outage(session: Session) -> None:
     assert 1.0 < float(str(job.facts["seconds"])) < 4.0
     assert job.facts["failed"]
     after = read_state(session)
-    assert (after.addresses, after.vrrp, after.links) == (before.addresses, before.vrrp, before.links)
+    assert (after.virtual_ips, after.keepalived_configs, after.interface_addresses) == (
+        before.virtual_ips,
+        before.keepalived_configs,
+        before.interface_addresses,
+    )
 
 
 def test_failover_test_ends_even_if_application_is_killed(cluster: Lab, session: Session) -> None:
@@ -105,7 +111,7 @@ def test_failover_test_ends_even_if_application_is_killed(cluster: Lab, session:
         moved = wait_until(lambda: vip_holders(read_state(session)) == ("node1",), 30, pause=0.2)
         program.kill()
     assert moved
-    assert wait_until(lambda: read_state(session).addresses == before.addresses, 20, pause=0.2)
+    assert wait_until(lambda: read_state(session).virtual_ips == before.virtual_ips, 20, pause=0.2)
     assert "nascluster-drill" not in cluster.exec(2, "systemctl", "list-units", "--all").stdout
 
 
@@ -117,11 +123,11 @@ def test_failed_change_is_rolled_back(cluster: Lab, session: Session) -> None:
     with pytest.raises(NasError, match="IP protocol 112"):
         run_plan(session, plan_set_vip, VirtualIpSpec("other", "10.77.0.101/24", 52, ("node1", "node2")))
     cluster.exec(1, "ip", "neigh", "del", cluster.address(2), "dev", "eth0")
-    assert read_state(session).vrrp == before.vrrp
+    assert read_state(session).keepalived_configs == before.keepalived_configs
 
 
 def test_deleted_vip_leaves_nothing_behind(cluster: Lab, session: Session) -> None:
     gone = run_plan(session, plan_delete_vip, "web")
-    assert gone.addresses == ()
-    assert set(gone.vrrp.values()) == {b""}
+    assert gone.virtual_ips == ()
+    assert set(gone.keepalived_configs.values()) == {b""}
     assert "10.77.0.100" not in cluster.exec(1, "ip", "addr").stdout + cluster.exec(2, "ip", "addr").stdout

@@ -151,7 +151,7 @@ def test_exported_script_has_same_effect(cluster: Lab, session: Session, tmp_pat
 def test_drained_node_has_no_tasks(session: Session) -> None:
     state = run_plan(session, swarm.plan_availability, "node2", "drain")
     assert not [
-        task for task in state.services_by_name["web"].running if state.members_by_id[task.member].name == "node2"
+        task for task in state.services_by_name["web"].running if state.members_by_id[task.node_id].name == "node2"
     ]
     run_plan(session, swarm.plan_availability, "node2", "active")
     run_plan(session, services.plan_remove, "web")
@@ -169,7 +169,7 @@ def test_container_is_converted_or_restored(cluster: Lab, session: Session) -> N
     assert "app" not in state.services_by_name
     assert [each.state for each in state.engines[1].standalone_containers] == ["running"]
     state = run_plan(session, services.plan_convert_container, "node2", "app", service_spec)
-    assert [state.members_by_id[task.member].name for task in state.services_by_name["app"].running] == ["node2"]
+    assert [state.members_by_id[task.node_id].name for task in state.services_by_name["app"].running] == ["node2"]
     assert [each.state for each in state.engines[1].standalone_containers] == ["exited"]
 
 
@@ -184,4 +184,4 @@ def test_new_cluster_is_forced_and_other_nodes_rejoin(cluster: Lab, session: Ses
     assert run_plan(session, swarm.plan_join, ("node2",), False).manager_count == 1
     state = run_plan(session, swarm.plan_leave, "node2")
     assert node_roles(state) == {"node1": "manager active"}
-    assert not run_plan(session, swarm.plan_leave, "node1").swarm
+    assert not run_plan(session, swarm.plan_leave, "node1").swarm_id

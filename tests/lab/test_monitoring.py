@@ -120,7 +120,7 @@ def test_shared_settings_are_read_from_etcd(manager: MonitoringManager, session:
     state = read(manager)
     assert rule in state.rules
     assert (state.acknowledgements, state.stored_in_etcd, state.invalid_keys) == ((seen,), True, ())
-    session.keys().put(key, "{}")
+    session.etcd_client().put(key, "{}")
     state = read(manager)
     assert rule not in state.rules
     assert state.invalid_keys == (key,)

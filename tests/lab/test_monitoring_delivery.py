@@ -62,7 +62,7 @@ def test_webhook_url_is_stored_only_on_central_node(cluster: Lab, session: Sessi
     assert "connection refused" in failed
     shown += failed + printed(cluster, "monitoring", "receiver", "set", "--sender", "nas@example.org", "--yes")
     shown += printed(cluster, "monitoring", "receivers", "--json")
-    shown += "".join(each.text for each in session.keys().get_prefix(KEY_PREFIX).items)
+    shown += "".join(each.text for each in session.etcd_client().get_prefix(KEY_PREFIX).items)
     assert "127.0.0.1:9999/***" in shown
     assert "Zq7" not in shown
     assert "pw4711" not in shown
@@ -135,11 +135,11 @@ def test_rule_that_prometheus_does_not_load_is_not_in_effect(cluster: Lab) -> No
 def test_plain_text_url_of_earlier_release_moves_to_central_node(cluster: Lab, session: Session) -> None:
     nas(cluster, "monitoring", "receiver", "set", "--hook", "", "--yes")
     assert cluster.sh(1, f"ls {WEBHOOKS_DIR}").stdout == ""
-    session.keys().put(RECEIVERS_KEY, json.dumps({"hooks": ["https://chat.example.org/hooks/0ld-t0ken"]}))
+    session.etcd_client().put(RECEIVERS_KEY, json.dumps({"hooks": ["https://chat.example.org/hooks/0ld-t0ken"]}))
     assert "0ld-t0ken" not in printed(cluster, "monitoring", "receivers")
     assert "0ld-t0ken" not in printed(cluster, "monitoring", "setup", "node2", "--yes")
     assert "'https://chat.example.org/hooks/0ld-t0ken'" in cluster.sh(2, f"cat {ALERTMANAGER_CONFIG_FILE}").stdout
-    assert "0ld-t0ken" not in session.keys().get_prefix(RECEIVERS_KEY).items[0].text
+    assert "0ld-t0ken" not in session.etcd_client().get_prefix(RECEIVERS_KEY).items[0].text
     nas(cluster, "monitoring", "setup", "--days", "20", "--yes")
     assert "0ld-t0ken" in cluster.sh(2, f"cat {ALERTMANAGER_CONFIG_FILE}").stdout
 

@@ -44,7 +44,7 @@ def spec(lab: Lab) -> Any:
 
 
 def scale_to(tasks: int, lab: Lab, session: Session) -> None:
-    policy = ScalingPolicy("locked", minimum=tasks, maximum=tasks, cooldown=0, observe=False)
+    policy = ScalingPolicy("locked", minimum=tasks, maximum=tasks, cooldown=0, observe_only=False)
     run(session, plans.plan_save_policy, policy)
     scaled = {"Replicated": {"Replicas": tasks}}
     assert wait_until(lambda: (spec(lab) or {}).get("Mode") == scaled, 120, pause=1.0), read(session)
@@ -67,7 +67,7 @@ def test_engine_works_with_daemon_that_rejects_old_api(cluster: Lab, session: Se
 
 
 def test_heartbeat_role_permission_is_verified(session: Session) -> None:
-    users.call_auth_method(session.keys(), "RoleAdd", name=plans.HEARTBEAT_ROLE)
+    users.call_auth_method(session.etcd_client(), "RoleAdd", name=plans.HEARTBEAT_ROLE)
     grant = plans._permission_step("grant")
     revoke = plans._permission_step("revoke")
     manager = session.drivers["scaling"]

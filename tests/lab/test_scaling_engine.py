@@ -72,7 +72,7 @@ def test_engine_is_installed_and_elects_leader(cluster: Lab, session: Session) -
 def test_scaling_follows_load_despite_leader_failure(cluster: Lab, session: Session) -> None:
     port = "--publish=mode=host,published=8081,target=80"
     cluster.exec(1, "docker", "service", "create", "-d", "--name=web", port, *LIMITS, "web:1", "sh", "-c", WEB)
-    policy = ScalingPolicy("web", high=20, low=5, seconds=3, cooldown=5, maximum=3, observe=False)
+    policy = ScalingPolicy("web", high=20, low=5, seconds=3, cooldown=5, maximum=3, observe_only=False)
     run(session, plans.plan_save_policy, policy)
     with generate_load(cluster):
         assert wait_until(lambda: tasks(cluster) == 2, 120, pause=0.3), read(session)

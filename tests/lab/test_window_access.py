@@ -109,7 +109,7 @@ def test_sign_in_is_requested_and_wrong_password_is_reported(app: App, cluster: 
     app.wait(lambda: section.access is not None and section.access.error is not None, "the refusal")
     assert section.access is not None
     assert section.access.error is not None
-    assert section.access.error.denied
+    assert section.access.error.permission_denied
     assert any("sign in as root" in each.text() for each in section.users.findChildren(QLabel))
     assert not section.add_button.isEnabled()
     app.shot(output, "lab-access-denied")
@@ -260,7 +260,7 @@ def test_auth_is_disabled_and_enabled_without_lockout(app: App, cluster: Lab, ou
     sign_in_as_root(app, cluster, section)
     app.click(section.header.toggle_button)
     plan = app.plan()
-    assert (plan.plan.risk, plan.plan.confirm) == (Risk.DESTRUCTIVE, "fra-storage")
+    assert (plan.plan.risk, plan.plan.confirmation_name) == (Risk.DESTRUCTIVE, "fra-storage")
     app.shot(output, "lab-access-disable", plan)
     app.finish(app.agree(plan))
     assert etcdctl(cluster.spec, "get", "/any", certificate="client").returncode == 0

@@ -49,7 +49,7 @@ def confirm_pending(app: App, shown: BalancerPage) -> None:
     """Press "Confirm…" in the banner."""
     app.wait(lambda: shown.banner.problem and shown.banner.problem.key == "balancer/trial", "the trial's banner")
     press(app, shown.banner._action_button)
-    app.wait(lambda: not any(host.trial for host in state(app).hosts), "the end of the trial")
+    app.wait(lambda: not any(host.pending_config for host in state(app).hosts), "the end of the trial")
 
 
 def test_server_is_drained_and_enabled_again(app: App) -> None:
@@ -138,8 +138,8 @@ def test_vip_is_created_and_moved(app: App, output: Path) -> None:
     app.finish(app.agree(app.plan()))
 
     def holder() -> str:
-        routers = state(app).addresses[0].routers if state(app).addresses else ()
-        return " ".join(router.node for router in routers if router.holds)
+        routers = state(app).virtual_ips[0].routers if state(app).virtual_ips else ()
+        return " ".join(router.node for router in routers if router.holds_address)
 
     app.wait(lambda: holder() == "node1", "the address on node1")
     (card,) = shown.vip_cards.values()

@@ -269,7 +269,7 @@ def test_export_delete_and_import_a_large_prefix(
     app.wait(lambda: file.exists() and view.stats is not None, "the file")
     app.click(view.delete_button)
     dialog = app.plan()
-    assert dialog.plan.confirm == prefix
+    assert dialog.plan.confirmation_name == prefix
     take_screenshots(app, output, "changes-ranges")
     app.shot(output, "lab-changes-delete-plan", dialog)
     job = app.agree(dialog)
@@ -335,7 +335,7 @@ def test_import_rejects_invalid_values_and_deletes_extra_keys(
     view.import_view.delete_extra.setChecked(True)
     app.click(view.import_view.review_button)
     dialog = app.plan()
-    assert dialog.plan.confirm == "/cluster/config/"
+    assert dialog.plan.confirmation_name == "/cluster/config/"
     app.finish(app.agree(dialog))
     keys = etcdctl(cluster.spec, "get", "--prefix", "--keys-only", "/cluster/config/").stdout.split()
     assert keys == ["/cluster/config/global/timezone", "/cluster/config/nfs/version"]

@@ -96,7 +96,7 @@ def test_mounts_are_separated_from_daemons_and_named_in_plans(
         app.wait(lambda: section.listing is not None and len(section.listing.without_daemons) == 2, "both mounts")
         assert section.listing is not None
         internal, external = sorted(section.listing.without_daemons, key=lambda client: client.host)
-        assert (internal.host, internal.kind, internal.where) == ("node2", ClientKind.MOUNT, POINT)
+        assert (internal.host, internal.kind, internal.mount_point) == ("node2", ClientKind.MOUNT, POINT)
         assert (external.host, external.kind, external.processes) == ("node4", ClientKind.OUTSIDE, 1)
         assert len(internal.bricks) == len(external.bricks) == 3
         assert internal.sent > 3 * 20 * 262_144 > 20 * internal.received  # three replicas

@@ -170,7 +170,7 @@ def test_force_release_requires_typing_the_name(app: App, cluster: Lab, output: 
         assert section.release_button.text() == "Force release…"
         app.click(section.release_button)
         plan = app.plan()
-        assert plan.plan.confirm == LOCK
+        assert plan.plan.confirmation_name == LOCK
         app.shot(output, "lab-coordination-take-away", plan)
         app.finish(app.agree(plan))
         app.finish(waiting)
@@ -246,7 +246,7 @@ def test_leases(app: App, cluster: Lab, output: Path) -> None:
     choose(app, section.leases, f"lease:{number}")
     app.click(section.revoke_button)
     dialog = app.plan()
-    assert dialog.plan.confirm == number
+    assert dialog.plan.confirmation_name == number
     assert "/cluster/config/test/a" in dialog.plan.consequences[0].text
     app.shot(output, "lab-coordination-revoke", dialog)
     ctl(cluster, "put", f"--lease={number}", "/cluster/config/test/b", "2")  # while the plan is being reviewed

@@ -57,7 +57,7 @@ def _no_dialog_is_left(app: SwarmApp) -> Iterator[None]:
 
 
 def test_nodes_form_swarm(app: SwarmApp) -> None:
-    assert not app.state.swarm
+    assert not app.state.swarm_id
     app.finish(app.agree(app.review(app.form(action="docker.init"))))
     app.wait(lambda: app.state.quorum and app.state.manager_count == 1, "a Swarm of one manager")
     app.finish(app.agree(app.fill(app.form(action="docker.join:node2"), manager=True)))

@@ -226,7 +226,7 @@ def drain(window: FullWindow, cluster: Lab, profile: Path, output: Path) -> None
 
 
 def disk_problem(window: FullWindow) -> str:
-    return next((disk.problem for disk in window.controller.disks if disk.node == "node5" and disk.mount), "")
+    return next((disk.unusable_reason for disk in window.controller.disks if disk.node == "node5" and disk.mount), "")
 
 
 def interrupt_removal(window: FullWindow, cluster: Lab, output: Path) -> None:

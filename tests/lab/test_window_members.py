@@ -336,7 +336,7 @@ def test_a_majority_that_is_gone_for_good(app: App, cluster: Lab, by_certificate
     press(app, section, "force")
     app.wait(lambda: app.workspace.plan_dialog is not None, "the plan", 60)
     plan = app.plan()
-    assert (plan.plan.risk, plan.plan.confirm) == (Risk.DESTRUCTIVE, "node1")
+    assert (plan.plan.risk, plan.plan.confirmation_name) == (Risk.DESTRUCTIVE, "node1")
     app.shot(output, "lab-members-force", plan)
     finish(app, app.agree(plan))
     assert "ETCD_FORCE_NEW_CLUSTER" not in cluster.sh(1, f"cat {SETTINGS}").stdout

@@ -218,7 +218,7 @@ def test_breaking_the_lock_requires_typing_the_holder(
     app.click(dialog.break_lock_button)
     app.wait(lambda: app.workspace.plan_dialog not in (None, dialog), "the plan to break the lock")
     breaking = app.plan()
-    assert breaking.plan.confirm.startswith("bert@")
+    assert breaking.plan.confirmation_name.startswith("bert@")
     assert other_admin_notice(breaking) == ""
     app.shot(output, "lab-oplock-break", breaking)
     app.finish(app.agree(breaking))

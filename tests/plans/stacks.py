@@ -21,5 +21,5 @@ def examples() -> Iterator[Plan]:
     yield plan_stack_remove(state, "wiki", "lab")
 
     (service,) = state.services
-    changed = replace(service, previous=service.spec.with_setting("image", "wiki:2"))
+    changed = replace(service, previous_spec=service.spec.with_setting("image", "wiki:2"))
     yield plan_stack_rollback(replace(state, services=(changed,)), "wiki", "lab")

@@ -19,7 +19,7 @@ def with_host(state: BalancerState, node: str, **overrides: object) -> BalancerS
 
 
 def _routers(*routers: VrrpRouter) -> BalancerState:
-    return replace(healthy(), addresses=(replace(address(), routers=routers),))
+    return replace(healthy(), virtual_ips=(replace(address(), routers=routers),))
 
 
 TROUBLES = {
@@ -31,7 +31,9 @@ TROUBLES = {
     "a configuration is on trial": pending_confirmation(0.0),
     "the balancers differ": drifted(),
     "a file was not read": with_host(healthy(), "node3", stale=True),
-    "a trial was taken back": with_host(healthy(), "node3", reverted="“Wrong port” was taken back: node2 went down."),
+    "a trial was taken back": with_host(
+        healthy(), "node3", rollback_message="“Wrong port” was taken back: node2 went down."
+    ),
     "a balancer listens nowhere": replace(
         healthy(), balancers=(replace(healthy().balancers[0], binds=("10.9.9.9:80",)),)
     ),
@@ -40,10 +42,10 @@ TROUBLES = {
     "nobody would take over the address": _routers(VrrpRouter("node1", "master", True), VrrpRouter("node2")),
     "no HAProxy is behind the address": with_host(healthy(), "node2", running=False),
     "the address does not follow HAProxy": _routers(
-        VrrpRouter("node1", "master", holds=True, failure_drop=0), VrrpRouter("node2", "backup", failure_drop=0)
+        VrrpRouter("node1", "master", holds_address=True, failure_drop=0), VrrpRouter("node2", "backup", failure_drop=0)
     ),
     "the nodes disagree about the address": _routers(
-        VrrpRouter("node1", "master", holds=True), VrrpRouter("node2", "backup", mismatched=True)
+        VrrpRouter("node1", "master", holds_address=True), VrrpRouter("node2", "backup", mismatched=True)
     ),
     "keepalived cannot be interpreted": replace(
         healthy(), vrrp_errors={"node3": "keepalived's files include each other."}

@@ -42,7 +42,7 @@ def all_unreachable() -> DockerState:
 
 def mostly_locked() -> DockerState:
     """Return a state in which two of three managers have restarted and are waiting for the unlock key."""
-    locked = (engine(n, swarm="locked", id="", manager=False) for n in (2, 3))
+    locked = (engine(n, local_node_state="locked", id="", manager=False) for n in (2, 3))
     engines = (engine(1, autolock=True), *locked, engine(4))
     state = with_member(3, with_member(2, **LOST), **LOST)
     return replace(state, engines=engines, quorum=False, reachable_managers=1, queried_manager="")
@@ -69,13 +69,13 @@ TROUBLES = {
     "a member is drained": with_member(4, availability="drain"),
     "a member is paused": with_member(4, availability="pause"),
     "Docker hangs": with_engine(4, error="node4: Docker is not responding."),
-    "a Swarm is locked": with_engine(3, swarm="locked"),
+    "a Swarm is locked": with_engine(3, local_node_state="locked"),
     "most managers are locked": mostly_locked(),
     "managers run without a leader": replace(healthy(), quorum=False, queried_manager=""),
     "a job failed": healthy(
         service("report", task(1, 2, "failed", error="task: non-zero exit (3)", container="c"), mode="replicated-job")
     ),
-    "a Swarm has an error": with_engine(3, swarm="error", swarm_error="certificate has expired"),
+    "a Swarm has an error": with_engine(3, local_node_state="error", swarm_error="certificate has expired"),
     "a manager is in another Swarm": with_engine(3, id="of another one"),
     "a container starts again and again": with_engine(1, container("db", "restarting", "Restarting (1) 5 seconds ago")),
     "a container is not healthy": with_engine(1, container("db", status_text="Up 3 hours (unhealthy)")),
@@ -86,7 +86,7 @@ TROUBLES = {
     "a task finds no place": _web(*_three, task(4, 0, "pending", error=NO_NODE)),
     "an image is missing": _web(*_three, task(4, 2, "rejected", error="No such image: web:9")),
     "an update is stuck": _web(
-        *_three, task(1, 0, "pending", error=NO_NODE), desired_tasks=3, update=UpdateStatus("updating")
+        *_three, task(1, 0, "pending", error=NO_NODE), desired_tasks=3, update_status=UpdateStatus("updating")
     ),
     "a container started before its data were mounted": with_engine(
         1,
@@ -102,5 +102,7 @@ TROUBLES = {
             ),
         ),
     ),
-    "an update stopped": _web(*_three, update=UpdateStatus("paused", "update paused due to failure"), previous=_before),
+    "an update stopped": _web(
+        *_three, update_status=UpdateStatus("paused", "update paused due to failure"), previous_spec=_before
+    ),
 }

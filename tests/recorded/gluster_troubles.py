@@ -14,5 +14,5 @@ TROUBLES = {
     "nothing heals the backlog": state(
         with_bricks(replace(DATA, options={"cluster.self-heal-daemon": "off"}), {"heal_pending": 3})
     ),
-    "each node is in a pool of its own": state(peers=[peer(1)], standalone=("node1", "node2", "node3")),
+    "each node is in a pool of its own": state(peers=[peer(1)], standalone_nodes=("node1", "node2", "node3")),
 }

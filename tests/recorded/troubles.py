@@ -158,7 +158,7 @@ def _machines() -> Iterator[tuple[str, ClusterState]]:
     yield "a disk with an only copy fails", disk("/bricks/d1", volume(VolumeType.DISTRIBUTE, (1, 2)))
     rebalancing = replace(TWO_SETS, tasks=(task(),))
     yield "a disk fails while files are moved", disk("/bricks/d1", rebalancing)
-    array = RaidArray("md0", "raid1", "active", lacks=1)
+    array = RaidArray("md0", "raid1", "active", missing_members=1)
     yield (
         "an array lacks a disk",
         replace(_pool(), machines={"node1": MachineDetails(MachineFacts(arrays=(array,)), 1.0)}),
@@ -233,11 +233,11 @@ def _etcd() -> Iterator[tuple[str, ClusterState]]:
         yield f"alarm {kind}", etcd(alarms=(MemberAlarm(kind, "node1"),))
     yield "alarms are for root only", etcd(alarms_hidden=True)
     yield "who belongs to etcd is for root only, and it has no leader", etcd(members=(), members_hidden=True)
-    yield "a node sends no heartbeat", etcd(registrations=(Registration("node1"),), expected=("node1", "node2"))
+    yield "a node sends no heartbeat", etcd(registrations=(Registration("node1"),), expected_nodes=("node1", "node2"))
     yield "heartbeats status is unavailable", etcd(registrations_error="not allowed")
     yield "a certificate ends", etcd(certificates=(("node1", known.read_at + 60),))
     yield "a node is drained", etcd(drains={"node2": Drain("node2")})
     yield (
         "a maintenance was interrupted",
-        etcd(maintained={"node2": Drain("node2", "anna@desk", 1000.0, "Reboot node2")}),
+        etcd(pending_maintenance={"node2": Drain("node2", "anna@desk", 1000.0, "Reboot node2")}),
     )

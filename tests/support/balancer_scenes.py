@@ -101,9 +101,9 @@ def api() -> Balancer:
 
 def address() -> VirtualIp:
     routers = (
-        VrrpRouter("node1", "backup", priority=190, base=190),
-        VrrpRouter("node2", "master", holds=True, priority=200, base=200),
-        VrrpRouter("node3", "backup", priority=80, base=180),
+        VrrpRouter("node1", "backup", priority=190, base_priority=190),
+        VrrpRouter("node2", "master", holds_address=True, priority=200, base_priority=200),
+        VrrpRouter("node3", "backup", priority=80, base_priority=180),
     )
     return VirtualIp("VI_51", ("10.20.0.100/24",), 51, "eth0", routers)
 
@@ -114,7 +114,7 @@ def busy() -> BalancerState:
     not_loaded = Balancer(
         "grafana", "grafana", ("10.20.0.100:3000",), servers=(BackendServer("node1", "10.20.0.11:3000"),)
     )
-    vrrp = {router.node: KEEPALIVED % router.base for router in address().routers}
+    vrrp = {router.node: KEEPALIVED % router.base_priority for router in address().routers}
     links = {f"node{n}": {"eth0": (f"10.20.0.{10 + n}/24",)} for n in (1, 2, 3)}
     return BalancerState(hosts, (web(), api(), smb(), nfs(), not_loaded), (address(),), vrrp, links)
 
@@ -122,7 +122,7 @@ def busy() -> BalancerState:
 def pending_confirmation(now: float, left: float = 102.0) -> BalancerState:
     state = busy()
     trial = PendingConfig("Change load balancer api", now + left - 180, now + left)
-    return replace(state, hosts=tuple(replace(host, trial=trial) for host in state.hosts))
+    return replace(state, hosts=tuple(replace(host, pending_config=trial) for host in state.hosts))
 
 
 def with_traffic(requests: int, errors: int = 0) -> BalancerState:

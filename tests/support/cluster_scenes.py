@@ -89,7 +89,7 @@ def etcd(leader: str = "node1") -> EtcdState:
         for n in (1, 2, 3)
     )
     alive = tuple(Registration(name) for name in NAMES)
-    return EtcdState(members, alive, read_at=time.time(), expected=NAMES)
+    return EtcdState(members, alive, read_at=time.time(), expected_nodes=NAMES)
 
 
 def cluster(gluster: GlusterState | None = None, **errors: NasError) -> ClusterState:

@@ -62,7 +62,7 @@ def task(slot: int, on: int, state: str = "running", ago: float = 11_000, **over
         SwarmTask(
             id="",
             slot=slot,
-            member=f"m{on}" if on else "",
+            node_id=f"m{on}" if on else "",
             desired_state=wanted,
             state=state,
             since=since,
@@ -78,7 +78,7 @@ def service(name: str, *tasks: SwarmTask, stack: str = "", desired_tasks: int = 
 
     By default, it has one replica per distinct slot. `flags` are added to its spec.
     """
-    slots = len({(each.slot, each.member if not each.slot else "") for each in tasks})
+    slots = len({(each.slot, each.node_id if not each.slot else "") for each in tasks})
     count = desired_tasks if desired_tasks >= 0 else slots
     defaults = {
         "image": f"{REGISTRY}/{name}:1.0",
@@ -105,7 +105,7 @@ def container(name: str, state: str = "running", said: str = "Up 3 hours", **ove
 
 def engine(n: int, *containers: Container, **overrides: Any) -> DockerEngine:
     """Return the engine of node{n}, which is in the swarm."""
-    defaults = {"version": "20.10.24", "swarm": "active", "id": f"m{n}", "address": f"10.20.0.{10 + n}"}
+    defaults = {"version": "20.10.24", "local_node_state": "active", "id": f"m{n}", "address": f"10.20.0.{10 + n}"}
     result = DockerEngine(f"node{n}", **defaults, manager=n <= 3, containers=containers)  # type: ignore[arg-type]
     return replace(result, **overrides)
 
@@ -132,8 +132,8 @@ def services() -> tuple[SwarmService, ...]:
     media = service("media", *(task(slot, 1 + slot % 4) for slot in range(1, 5)), reserve_cpu=2, reserve_memory="8G")
     media = replace(
         media,
-        previous=media.spec.with_setting("image", f"{REGISTRY}/media:0.9"),
-        update=UpdateStatus("updating", "update in progress"),
+        previous_spec=media.spec.with_setting("image", f"{REGISTRY}/media:0.9"),
+        update_status=UpdateStatus("updating", "update in progress"),
     )
     agent = service("agent", *(task(0, n) for n in (1, 2, 3, 4)), mode="global", replicas=1)
     reason = "no suitable node (scheduling constraints not satisfied on 4 nodes)"
@@ -180,13 +180,13 @@ def busy() -> DockerState:
             )
             for one in all_services
             for each in one.tasks
-            if each.member == f"m{n}" and each.container
+            if each.node_id == f"m{n}" and each.container
         )
         engines.append(engine(n, *standalone.get(n, ()), *of_tasks))
     members = (member(1, labels=(("disk", "ssd"),)), member(2), member(3), member(4))
     return DockerState(
         engines=tuple(engines),
-        swarm="swarm1",
+        swarm_id="swarm1",
         quorum=True,
         manager_count=3,
         reachable_managers=3,
@@ -215,7 +215,7 @@ def no_quorum() -> DockerState:
 def no_swarm() -> DockerState:
     """Return nodes that run Docker and standalone containers, but no swarm."""
     standalone = tuple(
-        replace(each, swarm="inactive", id="", manager=False, containers=each.standalone_containers)
+        replace(each, local_node_state="inactive", id="", manager=False, containers=each.standalone_containers)
         for each in busy().engines
     )
     things = (DockerObject(kind="volume", id="old", name="old", node="node2", driver="local", scope="local"),)
@@ -246,7 +246,7 @@ def large_swarm(count: int, tasks: int, turn: int = 0, changing: int = 0) -> Doc
             SwarmTask(
                 id=f"{name}.{slot}",
                 slot=slot,
-                member=f"m{1 + slot % 4}",
+                node_id=f"m{1 + slot % 4}",
                 desired_state="running",
                 state="running",
                 since=since,
@@ -262,7 +262,7 @@ def large_swarm(count: int, tasks: int, turn: int = 0, changing: int = 0) -> Doc
     at = 1_795_000_000.0 + turn
     return DockerState(
         engines=engines,
-        swarm="swarm1",
+        swarm_id="swarm1",
         quorum=True,
         manager_count=3,
         reachable_managers=3,

@@ -71,7 +71,7 @@ def swarm(*services: Any, reachable_managers: int = 3, **more: Any) -> DockerSta
     )
     made = DockerState(
         engines=tuple(engine(n) for n in range(1, 5)),
-        swarm="swarm1",
+        swarm_id="swarm1",
         quorum=2 * reachable_managers > 3,
         manager_count=3,
         reachable_managers=reachable_managers,

@@ -15,7 +15,7 @@ from nasclustergui.subsystems.scaling.model import (
     ServiceUsage,
 )
 
-WEB = ScalingPolicy("web", maximum=6, hours=(ScheduledLimits((0, 1, 2, 3, 4), 480, 1080, 2, 6),), observe=False)
+WEB = ScalingPolicy("web", maximum=6, hours=(ScheduledLimits((0, 1, 2, 3, 4), 480, 1080, 2, 6),), observe_only=False)
 
 
 def active_scaling() -> ScalingState:

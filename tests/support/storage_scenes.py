@@ -149,12 +149,12 @@ def disks() -> tuple[Disk, ...]:
         disk("node2", "sde"),
         disk("node2", "sdf"),
         disk("node3", "sde", 10.0),
-        disk("node3", "sdd", 12.0, problem="it has no file system yet"),
+        disk("node3", "sdd", 12.0, unusable_reason="it has no file system yet"),
         disk("node4", "sdc"),
         disk("node4", "nvme1", 2.0, kind="SSD"),
         disk("node5", "sdc"),
         disk("node6", "sdc"),
-        disk("node6", "sdg", 4.0, problem="ext4 lacks the extended attributes that GlusterFS needs"),
+        disk("node6", "sdg", 4.0, unusable_reason="ext4 lacks the extended attributes that GlusterFS needs"),
     )
 
 

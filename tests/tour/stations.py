@@ -200,7 +200,7 @@ def show_containers(guide: TourGuide) -> None:
         web = state.services_by_name.get("web") if state is not None else None
         if state is None or web is None or len(web.running) != 4:
             return set()
-        return {state.members_by_id[task.member].name for task in web.running}
+        return {state.members_by_id[task.node_id].name for task in web.running}
 
     lab.exec(1, "docker", "service", "create", "--detach", "--name=web", "--replicas=4", "--publish=8090:80", "web:1")
     app.page("docker")

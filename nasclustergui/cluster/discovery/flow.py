@@ -50,7 +50,7 @@ class DiscoveryFlow(Flow):
     def _extend_profile(self) -> None:
         if self._session.file is None:
             self.notice.emit(
-                DisplayState.INFO, self._session.profile.recorded or _("This cluster has no profile file.")
+                DisplayState.INFO, self._session.profile.recording_notice or _("This cluster has no profile file.")
             )
         else:
             self.profile_update_requested.emit()

@@ -82,7 +82,7 @@ def read_node_drift(session: Session, job: Job) -> Iterator[Drift]:
     """Yield the drift of all nodes, including an entry for each node that does not respond."""
     keys: dict[str, KeyValue] = {}
     if session.profile.etcd.endpoints:
-        keys = {item.name: item for item in session.keys().get_prefix(CONFIG_PREFIX, job=job).items}
+        keys = {item.name: item for item in session.etcd_client().get_prefix(CONFIG_PREFIX, job=job).items}
     command = shell(_READ_SETTINGS_SCRIPT, keys[TIMEZONE_KEY].text if TIMEZONE_KEY in keys else "", *PACKAGES)
     results = gather({name: partial(_read_settings, session, name, command) for name in session.nodes}, job)
     for name, answer in results.items():
@@ -99,7 +99,7 @@ def not_compared_drift(name: str, error: NasError) -> Drift:
     """Return the entry for something that could not be compared."""
     what = _("Not compared: {name}").format(name=name)
     reason = join_sentences(str(error), error.hint)
-    return Drift(f"unread/{name}", what, why=reason, severity=Severity.UNKNOWN)
+    return Drift(f"unread/{name}", what, explanation=reason, severity=Severity.UNKNOWN)
 
 
 def _read_settings(session: Session, name: str, command: Command, job: Job) -> NodeSettings:
@@ -136,11 +136,11 @@ def _timezone_drift(machines: Mapping[str, NodeSettings], key: KeyValue | None) 
         if machine.timezone_checksum != (desired_rules or most_common_checksum):
             yield Drift(
                 key=f"nodes/zone/{node}",
-                what=_("Time zone"),
+                setting=_("Time zone"),
                 node=node,
-                wanted=zone,
-                running=machine.timezone,
-                why=reason,
+                desired_value=zone,
+                running_value=machine.timezone,
+                explanation=reason,
                 enforce=partial(plan_set_timezone, node, zone, machine.timezone),
                 adopt=_adopt_planner(TIMEZONE_KEY, key, machine.timezone),
             )
@@ -213,12 +213,12 @@ def _version_drift(machines: Mapping[str, NodeSettings]) -> Iterator[Drift]:
             show = Action("nodes.software", node, _("Versions"))
             drift = Drift(
                 key=f"nodes/versions/{node}",
-                what=_("Package versions"),
+                setting=_("Package versions"),
                 node=node,
-                wanted=wanted,
-                file="",
-                running=installed,
-                why=reason,
+                desired_value=wanted,
+                file_value="",
+                running_value=installed,
+                explanation=reason,
             )
             yield drift._replace(severity=Severity.INFO, repair_action=show)
 
@@ -229,11 +229,11 @@ def _workgroup_drift(machines: Mapping[str, NodeSettings], key: KeyValue | None)
         if key and machine.workgroup and machine.workgroup.upper() != key.text.upper():
             yield Drift(
                 key=f"nodes/workgroup/{node}",
-                what=_("Windows workgroup"),
+                setting=_("Windows workgroup"),
                 node=node,
-                wanted=key.text,
-                file=machine.workgroup,
-                why=reason,
+                desired_value=key.text,
+                file_value=machine.workgroup,
+                explanation=reason,
                 enforce=partial(plan_set_workgroup, node, key.text),
                 adopt=_adopt_planner(WORKGROUP_KEY, key, machine.workgroup),
             )

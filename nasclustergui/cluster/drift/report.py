@@ -137,8 +137,8 @@ def plan_adopt(report: DriftReport, key: str, cluster: str) -> Plan:
 
 def _build_remedy(drift: Drift, build: Callable[[str], Plan] | None, cluster: str) -> Plan:
     if build is None:
-        text = _("The application cannot make this change automatically: {setting}.").format(setting=drift.what)
-        raise InvalidInput(text, field="key", hint=drift.why)
+        text = _("The application cannot make this change automatically: {setting}.").format(setting=drift.setting)
+        raise InvalidInput(text, field="key", hint=drift.explanation)
     return build(cluster)
 
 

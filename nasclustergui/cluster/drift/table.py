@@ -8,6 +8,7 @@ from typing import Any
 from nasclustergui.core.drift import Drift
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
+from nasclustergui.core.stored import field_name
 from nasclustergui.core.units import exact_time
 from nasclustergui.ui.tables.columns import Column, ColumnKind
 from nasclustergui.ui.theme.states import DisplayState
@@ -15,11 +16,11 @@ from nasclustergui.ui.theme.states import DisplayState
 
 def drift_columns() -> Sequence[Column[Drift]]:
     return (
-        Column(_("Setting"), lambda drift: drift.what, ColumnKind.NAME, width=-1, icon="file-diff"),
+        Column(_("Setting"), lambda drift: drift.setting, ColumnKind.NAME, width=-1, icon="file-diff"),
         Column(_("Node"), lambda drift: drift.node or None, width=90),
-        Column(_("Desired"), lambda drift: drift.wanted or None, width=190),
-        Column(_("On disk"), lambda drift: drift.file or None, width=130, hide_below=700),
-        Column(_("Running"), lambda drift: drift.running or None, width=190),
+        Column(_("Desired"), lambda drift: drift.desired_value or None, width=190),
+        Column(_("On disk"), lambda drift: drift.file_value or None, width=130, hide_below=700),
+        Column(_("Running"), lambda drift: drift.running_value or None, width=190),
         Column(
             _("Since"),
             lambda drift: exact_time(drift.since) if drift.since else None,
@@ -49,13 +50,15 @@ def drift_explanation(drift: Drift) -> str:
         if drift.ignored
         else ""
     )
-    return join_sentences(drift.why, ignored_by)
+    return join_sentences(drift.explanation, ignored_by)
 
 
 def drift_data(drift: Drift) -> dict[str, Any]:
     """Return the drift as JSON data. The field names are stable."""
     names = ("key", "what", "node", "wanted", "file", "running", "since", "why")
-    result = {name: getattr(drift, name) or None for name in names} | {"severity": drift.severity.name.lower()}
+    result = {name: getattr(drift, field_name(Drift, name)) or None for name in names} | {
+        "severity": drift.severity.name.lower()
+    }
     result["ways"] = [name for name, planner in (("enforce", drift.enforce), ("adopt", drift.adopt)) if planner]
     ignored = drift.ignored
     return result | {"ignored": ignored and {"by": ignored.by, "at": ignored.at, "reason": ignored.reason}}

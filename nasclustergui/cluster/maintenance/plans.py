@@ -32,7 +32,7 @@ from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.impact import Harm
 from nasclustergui.core.plan import Consequence, Plan, Recipe, Risk, Step, as_bookkeeping
 from nasclustergui.core.postcondition import Postcondition, observed_by_follow
-from nasclustergui.core.recipe import plan_time, planned
+from nasclustergui.core.recipe import plan_time, replannable
 from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.core.undo import cleanup_steps
 from nasclustergui.remote.etcd.txn import apply_atomically
@@ -85,7 +85,7 @@ def plan_maintenance(
         raise InvalidInput(_("Select at least one node."), field="names")
     if not (work.command.strip() or work.upgrade or work.reboot):
         raise InvalidInput(_("Select the work to do: a reboot, an upgrade or a command."), field="work")
-    return planned(_plan_next_node)(facts, nodes, work, pause, _Stage.START)
+    return replannable(_plan_next_node)(facts, nodes, work, pause, _Stage.START)
 
 
 def plan_resume_maintenance(facts: MaintenanceFacts, pause: bool = False) -> Plan:
@@ -99,10 +99,10 @@ def plan_resume_maintenance(facts: MaintenanceFacts, pause: bool = False) -> Pla
         text = _("The command is not stored. Enter it again for the remaining nodes: {nodes}.")
         raise InvalidInput(text.format(nodes=", ".join(ordered)), field="names")
     same_work = tuple(name for name in ordered if records[name].work == records[ordered[0]].work)
-    return planned(_plan_next_node)(facts, same_work, records[same_work[0]].work, pause, _Stage.RESUME)
+    return replannable(_plan_next_node)(facts, same_work, records[same_work[0]].work, pause, _Stage.RESUME)
 
 
-@planned
+@replannable
 def plan_end_maintenance(facts: MaintenanceFacts) -> Plan:
     """Plan to discard the pending maintenance and undrain the nodes that it drained. Raises AlreadyInEffect."""
     names = tuple(facts.records or ())
@@ -159,7 +159,7 @@ def _plan_next_node(
             "are changed."
         ),
         icon=ICON,
-        then=Recipe(
+        follow_up=Recipe(
             _plan_next_node,
             (replace(facts, live_check_effects={}), rest, work, pause, _Stage.NEXT_NODE),
             {},

@@ -36,7 +36,7 @@ def read_maintenance_facts(
         profile_node(session, name)
     if DRIVER not in session.drivers.builtin:
         session.drivers.builtin[DRIVER] = MaintenanceDriver(session)
-        session.readers[MaintenanceFacts] = partial(_reread_facts, session)
+        session.plan_input_readers[MaintenanceFacts] = partial(_reread_facts, session)
     session.expire()
     session.nodes.connect_all()
     tasks: dict[str, Callable[[Job], Any]] = {
@@ -44,7 +44,7 @@ def read_maintenance_facts(
     }
     tasks["state"] = session.read_in_full
     if session.has(ETCD):
-        tasks["keys"] = lambda inner: session.of(ETCD).keys().get_prefix(NODES_PREFIX, job=inner).items
+        tasks["keys"] = lambda inner: session.of(ETCD).etcd_client().get_prefix(NODES_PREFIX, job=inner).items
     results: dict[str, Any] = gather(tasks, job)
     for name in ("state", "keys"):
         if isinstance(answer := results.get(name), NasError):

@@ -66,7 +66,7 @@ def maintenance_unavailable_reason(_state: ClusterState, node: NodeState) -> str
 
 def end_maintenance_unavailable_reason(state: ClusterState, node: NodeState) -> str:
     etcd = state.of(ETCD)
-    is_pending = etcd is not None and node.name in etcd.maintained
+    is_pending = etcd is not None and node.name in etcd.pending_maintenance
     return _etcd_unavailable_reason(state) or (
         "" if is_pending else _("{node} has no pending maintenance.").format(node=node.name)
     )

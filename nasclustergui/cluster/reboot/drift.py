@@ -27,12 +27,12 @@ def unit_drifts(node: SshNode, state: ClusterState, job: Job) -> list[Drift]:
     return [
         Drift(
             key=f"nodes/boot/{node.name}/{unit}",
-            what=_("Autostart of {unit}").format(unit=unit),
+            setting=_("Autostart of {unit}").format(unit=unit),
             node=node.name,
-            wanted="enabled",
-            file=probe.units[unit].file_state,
-            running="active",
-            why=_("The service would not start after a reboot or power failure."),
+            desired_value="enabled",
+            file_value=probe.units[unit].file_state,
+            running_value="active",
+            explanation=_("The service would not start after a reboot or power failure."),
             enforce=partial(plan_enable_unit, node.name, unit) if can_be_enabled(probe, unit) else None,
         )
         for unit in units_not_enabled(probe)

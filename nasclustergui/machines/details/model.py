@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
+from nasclustergui.core.stored import stored_as
 from nasclustergui.machines.details.smart import Smart
 from nasclustergui.machines.joining.model import ClockOffset
 
@@ -100,15 +101,16 @@ class MountedFileSystem:
         return None if not self.inodes or self.inodes_used is None else 100.0 * self.inodes_used / self.inodes
 
 
+@stored_as(missing_members="lacks")
 @dataclass(frozen=True)
 class RaidArray:
-    """An MD RAID array from /proc/mdstat, or a ZFS pool. `lacks` counts missing or failed members; None if unknown."""
+    """An MD RAID array from /proc/mdstat, or a ZFS pool. `missing_members` includes failed ones; None if unknown."""
 
     name: str
     level: str
     state: str
     members: tuple[str, ...] = ()
-    lacks: int | None = None
+    missing_members: int | None = None
     progress: str = ""
 
 
@@ -159,6 +161,7 @@ class Bond:
     slaves: Mapping[str, str] = field(default_factory=dict)
 
 
+@stored_as(outdated_programs="replaced")
 @dataclass(frozen=True)
 class Software:
     """The installed and running software.
@@ -170,7 +173,7 @@ class Software:
         kernels: Installed kernel releases.
         kernel_packages: Package version of each installed release.
         packages: Installed versions of the packages relevant to a NAS.
-        replaced: Running programs whose executable has been replaced, so that they need a restart.
+        outdated_programs: Running programs whose executable has been replaced, so that they need a restart.
         failed_units: Failed systemd units; None if unknown.
         reboot: Whether the system requests a reboot.
         reboot_for: The packages that request it.
@@ -183,7 +186,7 @@ class Software:
     kernels: tuple[str, ...] = ()
     kernel_packages: Mapping[str, str] = field(default_factory=dict)
     packages: Mapping[str, str] = field(default_factory=dict)
-    replaced: tuple[str, ...] = ()
+    outdated_programs: tuple[str, ...] = ()
     failed_units: tuple[str, ...] | None = None
     reboot: bool = False
     reboot_for: tuple[str, ...] = ()
@@ -239,29 +242,30 @@ class PackageUpdate:
     security: bool
 
 
+@stored_as(held_back="held", queried_at="now", services_to_restart="restart")
 @dataclass(frozen=True)
 class AvailableUpdates:
     """What `apt-get -s upgrade` would do, based on the machine's current package lists.
 
     Attributes:
         updates: None if apt failed, in which case `error` gives the reason.
-        held: Number of packages that are held back.
+        held_back: Number of packages that are held back.
         lists_at: When the package lists were fetched (Unix time on the node); None if there are none.
-        now: When the query ran (Unix time on the node).
-        restart: Services that needrestart lists; None if needrestart is not installed.
+        queried_at: When the query ran (Unix time on the node).
+        services_to_restart: Services that needrestart lists; None if needrestart is not installed.
     """
 
     updates: tuple[PackageUpdate, ...] | None = None
-    held: int = 0
+    held_back: int = 0
     lists_at: float | None = None
-    now: float | None = None
+    queried_at: float | None = None
     error: str = ""
-    restart: tuple[str, ...] | None = None
+    services_to_restart: tuple[str, ...] | None = None
 
     @property
     def lists_age(self) -> float | None:
         """Age of the package lists in seconds, by the node's own clock."""
-        return None if self.lists_at is None or self.now is None else max(0.0, self.now - self.lists_at)
+        return None if self.lists_at is None or self.queried_at is None else max(0.0, self.queried_at - self.lists_at)
 
     @property
     def security(self) -> int | None:

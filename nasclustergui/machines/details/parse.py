@@ -139,7 +139,7 @@ def _parse_software(parts: Mapping[str, str]) -> Software:
         kernels=tuple(sorted(parts.get("kernels", "").split(), key=release_order)),
         kernel_packages=kernels,
         packages={name: v for name, v in installed.items() if not name.startswith("linux-image-")},
-        replaced=tuple(dict.fromkeys(parts.get("replaced", "").split())),
+        outdated_programs=tuple(dict.fromkeys(parts.get("replaced", "").split())),
         failed_units=_parse_failed_units(parts.get("units", "")),
         reboot="required" in reboot,
         reboot_for=tuple(dict.fromkeys(word for word in reboot if word != "required")),
@@ -205,14 +205,26 @@ def parse_updates(node: str, result: Result) -> AvailableUpdates:
     if summary is None:  # truncated output, interrupted dpkg or no apt: the updates are unknown
         error = next((line for line in text.splitlines() if line.startswith("E: ")), "")
         return AvailableUpdates(
-            updates=None, held=0, lists_at=lists_at, now=now, error=error.removeprefix("E: "), restart=restart
+            updates=None,
+            held_back=0,
+            lists_at=lists_at,
+            queried_at=now,
+            error=error.removeprefix("E: "),
+            services_to_restart=restart,
         )
     matches = [match for line in text.splitlines() if (match := _APT_INSTALL_LINE.match(line))]
     updates = tuple(PackageUpdate(m[1], m[2] or "", m[3], bool(_SECURITY.search(m[4]))) for m in matches)
     if len(updates) != int(summary[1]) + int(summary[2]):
-        return AvailableUpdates(updates=None, held=0, lists_at=lists_at, now=now, error="", restart=restart)
+        return AvailableUpdates(
+            updates=None, held_back=0, lists_at=lists_at, queried_at=now, error="", services_to_restart=restart
+        )
     return AvailableUpdates(
-        updates=updates, held=int(summary[4]), lists_at=lists_at, now=now, error="", restart=restart
+        updates=updates,
+        held_back=int(summary[4]),
+        lists_at=lists_at,
+        queried_at=now,
+        error="",
+        services_to_restart=restart,
     )
 
 
@@ -321,7 +333,7 @@ def parse_mdstat(text: str) -> tuple[RaidArray, ...]:
                 level=level or "",
                 state=state + (mark or ""),
                 members=names,
-                lacks=missing_members,
+                missing_members=missing_members,
                 progress=progress,
             )
         )

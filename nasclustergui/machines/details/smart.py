@@ -9,6 +9,7 @@ from dataclasses import dataclass, replace
 from enum import StrEnum
 from typing import Any
 
+from nasclustergui.core.stored import stored_as
 from nasclustergui.machines.details.sections import Row, as_bounded_int, as_rows, as_text, get_nested
 
 WORN_PERCENT = 90
@@ -53,16 +54,17 @@ class DiskHealth(StrEnum):
     UNKNOWN = "unknown"
 
 
+@stored_as(unavailable_reason="silence", uncertain_counters="doubted", logged_errors="logged", smartctl_message="said")
 @dataclass(frozen=True)
 class Smart:
     """The SMART data of one disk. A count is None if the disk has no such counter.
 
     Attributes:
         device: "/dev/sda", or "/dev/bus/0 -d megaraid,4" behind a RAID controller.
-        silence: Why the disk has no self-assessment.
+        unavailable_reason: Why the disk has no self-assessment.
         passed: The disk's overall self-assessment.
         reallocated, pending, uncorrectable: Sector counts. For SAS: grown defects, None, and uncorrected errors.
-        doubted: smartctl's names of non-zero counters whose meaning is uncertain for this model.
+        uncertain_counters: smartctl's names of non-zero counters whose meaning is uncertain for this model.
         at_limit: smartctl's names of attributes that have reached the vendor's threshold.
         media_errors: NVMe media errors.
         critical: Bits of NVMe's critical warning.
@@ -70,12 +72,12 @@ class Smart:
         spare, spare_limit: NVMe's available spare and its threshold, in percent.
         hours: Power-on hours.
         celsius: Temperature.
-        logged: Number of entries in the error log.
-        said: smartctl's message if it could not read the disk.
+        logged_errors: Number of entries in the error log.
+        smartctl_message: smartctl's message if it could not read the disk.
     """
 
     device: str
-    silence: SmartUnavailable = SmartUnavailable.NONE
+    unavailable_reason: SmartUnavailable = SmartUnavailable.NONE
     model: str = ""
     serial: str = ""
     protocol: str = ""
@@ -83,7 +85,7 @@ class Smart:
     reallocated: int | None = None
     pending: int | None = None
     uncorrectable: int | None = None
-    doubted: tuple[str, ...] = ()
+    uncertain_counters: tuple[str, ...] = ()
     at_limit: tuple[str, ...] = ()
     media_errors: int | None = None
     critical: int | None = None
@@ -92,8 +94,8 @@ class Smart:
     spare_limit: int | None = None
     hours: int | None = None
     celsius: int | None = None
-    logged: int | None = None
-    said: str = ""
+    logged_errors: int | None = None
+    smartctl_message: str = ""
 
     @property
     def health(self) -> DiskHealth:
@@ -101,9 +103,9 @@ class Smart:
         only_hot = self.critical == NVME_TEMPERATURE_BIT  # smartctl reports overheating as "failed" too
         if (self.passed is False and not only_hot) or (self.critical or 0) & ~NVME_TEMPERATURE_BIT:
             return DiskHealth.FAILING
-        if self.has_io_errors or self.reallocated or self.doubted or self.at_limit or self._is_worn:
+        if self.has_io_errors or self.reallocated or self.uncertain_counters or self.at_limit or self._is_worn:
             return DiskHealth.WATCH
-        return DiskHealth.GOOD if self.passed and not self.silence else DiskHealth.UNKNOWN
+        return DiskHealth.GOOD if self.passed and not self.unavailable_reason else DiskHealth.UNKNOWN
 
     @property
     def has_io_errors(self) -> bool:
@@ -133,7 +135,7 @@ def parse_smart(device: str, output: str) -> Smart:
     except (ValueError, RecursionError):
         return _from_plain_output(device, output)
     if not isinstance(data, dict) or not isinstance(data.get("smartctl"), dict):
-        return Smart(device, SmartUnavailable.UNREADABLE, said=output[:300])
+        return Smart(device, SmartUnavailable.UNREADABLE, smartctl_message=output[:300])
     messages = " ".join(as_text(row.get("string")) for row in as_rows(get_nested(data, "smartctl", "messages")))
     passed = get_nested(data, "smart_status", "passed")
     smart = Smart(
@@ -144,7 +146,7 @@ def parse_smart(device: str, output: str) -> Smart:
         passed=passed if isinstance(passed, bool) else None,
         hours=as_bounded_int(get_nested(data, "power_on_time", "hours")),
         celsius=as_bounded_int(get_nested(data, "temperature", "current")),
-        said=messages,
+        smartctl_message=messages,
     )
     counts = (
         _nvme_fields(data)
@@ -152,7 +154,7 @@ def parse_smart(device: str, output: str) -> Smart:
         else {**_ata_fields(data), **_scsi_fields(data)}
     )
     full = replace(smart, **counts)
-    return replace(full, silence=_unavailable_reason(full, data, messages))
+    return replace(full, unavailable_reason=_unavailable_reason(full, data, messages))
 
 
 def _from_plain_output(device: str, output: str) -> Smart:
@@ -162,7 +164,7 @@ def _from_plain_output(device: str, output: str) -> Smart:
         reason = SmartUnavailable.TOO_OLD
     elif "permission denied" in lowercase:
         reason = SmartUnavailable.NO_PERMISSION
-    return Smart(device, reason, said=output[:300])
+    return Smart(device, reason, smartctl_message=output[:300])
 
 
 def _unavailable_reason(smart: Smart, data: Mapping[str, Any], messages: str) -> SmartUnavailable:
@@ -196,7 +198,7 @@ def _nvme_fields(data: Mapping[str, Any]) -> dict[str, int | None]:
         "wear": as_bounded_int(log.get("percentage_used")),
         "spare": as_bounded_int(log.get("available_spare")),
         "spare_limit": as_bounded_int(log.get("available_spare_threshold")),
-        "logged": as_bounded_int(log.get("num_err_log_entries")),
+        "logged_errors": as_bounded_int(log.get("num_err_log_entries")),
     }
 
 
@@ -234,10 +236,10 @@ def _ata_fields(data: Mapping[str, Any]) -> dict[str, Any]:
         "reallocated": _sector_count(by_id.get(5), REALLOCATED),
         "pending": None if guessed and pending else pending,
         "uncorrectable": None if guessed and uncorrectable else uncorrectable,
-        "doubted": tuple(doubted),
+        "uncertain_counters": tuple(doubted),
         "at_limit": tuple(as_text(row.get("name")) for row in failing if row.get("id") not in TEMPERATURE_ATTRIBUTES),
         "wear": _ata_wear(data, () if guessed else table),
-        "logged": as_bounded_int(
+        "logged_errors": as_bounded_int(
             log if log is not None else get_nested(data, "ata_smart_error_log", "extended", "count")
         ),
     }

@@ -140,7 +140,7 @@ def to_store_error(failures: Sequence[RpcFailed], context: CallContext, *, maybe
         hint = _("Check the key's current value before you repeat the change.") + " " + hint
     login = final is not None and (final.retry_action is RetryAction.LOGIN or final.mentions(_WRONG_PASSWORD))
     denied = final is not None and not context.subject and "permission denied" in final.text
-    flags = {"login": login, "denied": denied, "refused": final is not None and not login}
+    flags = {"login_failed": login, "permission_denied": denied, "request_rejected": final is not None and not login}
     return StoreError(message, hint=hint, details=details, ambiguous=maybe_applied and context.write, **flags)
 
 

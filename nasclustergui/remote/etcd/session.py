@@ -300,7 +300,7 @@ class EtcdSession:
         try:
             reply = self._call("KV.Range", request, subject=subject, seconds=seconds, job=job)
         except StoreError as error:
-            if self.recorder is not None and not error.denied:
+            if self.recorder is not None and not error.permission_denied:
                 self.recorder.record_readable(error)
             raise
         if self.recorder is not None:

@@ -112,7 +112,7 @@ def auth_enabled(client: EtcdClient, job: Job | None = None) -> bool:
     except StoreError as error:
         if _AUTH_DISABLED_TEXT in error.details:
             return False
-        if error.login:
+        if error.login_failed:
             return True
         raise
     return True
@@ -127,10 +127,10 @@ def log_in(client: EtcdClient, user: str, password: Secret, job: Job | None = No
             text = _("Authentication is disabled in etcd, so there is no need to sign in.")
             hint = _("Anyone who can reach etcd has full access.")
             raise StoreError(text, hint=hint, details=error.details) from error
-        if error.login:
+        if error.login_failed:
             text = _("etcd rejected the user {user} with this password.").format(user=user)
             hint = _("Check the user name and the password.")
-            raise StoreError(text, hint=hint, details=error.details, login=True) from error
+            raise StoreError(text, hint=hint, details=error.details, login_failed=True) from error
         raise
 
 

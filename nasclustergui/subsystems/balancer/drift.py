@@ -31,7 +31,7 @@ def drifts(state: BalancerState, _manager: object, _cluster: Cluster, _job: Job)
     """Yield all drift; see `Subsystem`. Files may legitimately differ while a configuration is pending
     confirmation.
     """
-    if state.usable_hosts and not any(host.trial for host in state.hosts):
+    if state.usable_hosts and not any(host.pending_config for host in state.hosts):
         yield from _file_drift(state)
         if not state.differing_hosts:
             yield from _weight_drift(state)
@@ -49,7 +49,7 @@ def _file_drift(state: BalancerState) -> Iterator[Drift]:
             f"balancer/file/{host.node}", "haproxy.cfg", host.node, _("same as on {node}").format(node=source)
         )
         drift = drift._replace(
-            running=_("an older version of the file") if host.stale else "",
+            running_value=_("an older version of the file") if host.stale else "",
             enforce=partial(plan_copy_config, state, source),
         )
         if host.text != desired:
@@ -57,10 +57,12 @@ def _file_drift(state: BalancerState) -> Iterator[Drift]:
             n = max(signs.count("+"), signs.count("-"))  # a changed line appears with both signs
             summary = ngettext("{n} line differs", "{n} lines differ", n).format(n=count(n))
             reason = _("Clients are served differently depending on which HAProxy node they reach.")
-            yield drift._replace(file=summary, why=reason, adopt=partial(plan_copy_config, state, host.node))
+            yield drift._replace(
+                file_value=summary, explanation=reason, adopt=partial(plan_copy_config, state, host.node)
+            )
         elif host.stale:
             reason = _("The file was changed, but HAProxy was not reloaded.")
-            yield drift._replace(wanted=_("as in the file"), why=reason)
+            yield drift._replace(desired_value=_("as in the file"), explanation=reason)
 
 
 def _weight_drift(state: BalancerState) -> Iterator[Drift]:
@@ -97,9 +99,9 @@ def _server_address_drift(state: BalancerState) -> Iterator[Drift]:
             f"balancer/server-address/{name}",
             _("Address of {server}").format(server=name),
             server.node,
-            file=server.address,
-            running=server.resolved,
-            why=join_sentences(
+            file_value=server.address,
+            running_value=server.resolved,
+            explanation=join_sentences(
                 _("The address was set at runtime, or was carried over from before a reload."), state_file_advice()
             ),
         )
@@ -110,25 +112,27 @@ def _vrrp_setting_drift(state: BalancerState) -> Iterator[Drift]:
 
     `_vip_drift` compares the addresses themselves.
     """
-    for address in state.addresses:
+    for address in state.virtual_ips:
         first = next((router.node for router in address.routers if router.state), "")
-        for node, keywords in disagreements(state, address, first, state.vrrp.get(first, b"")):
+        for node, keywords in disagreements(state, address, first, state.keepalived_configs.get(first, b"")):
             if others := [keyword for keyword in keywords if keyword != "virtual_ipaddress"]:
                 yield Drift(
                     f"balancer/vrrp/{address.name}/{node}",
                     _("Virtual IP {name}").format(name=address.name),
                     node,
-                    wanted=_("same as on {node}").format(node=first),
-                    file=_("differs in: {keywords}").format(keywords=", ".join(others)),
-                    why=_("The nodes ignore each other's VRRP advertisements, so both claim the virtual IP."),
+                    desired_value=_("same as on {node}").format(node=first),
+                    file_value=_("differs in: {keywords}").format(keywords=", ".join(others)),
+                    explanation=_("The nodes ignore each other's VRRP advertisements, so both claim the virtual IP."),
                 )
 
 
 def _vip_drift(state: BalancerState) -> Iterator[Drift]:
     reason = _("The nodes ignore each other's VRRP advertisements, so both claim the virtual IP.")
     configured: dict[str, dict[str, VipIdentity]] = {}
-    names = {(router.node, vip.instance_on(router.node)): vip.name for vip in state.addresses for router in vip.routers}
-    for node, text in state.vrrp.items():
+    names = {
+        (router.node, vip.instance_on(router.node)): vip.name for vip in state.virtual_ips for router in vip.routers
+    }
+    for node, text in state.keepalived_configs.items():
         for instance in instances(text):
             if name := names.get((node, instance.name)):
                 configured.setdefault(name, {})[node] = ", ".join(instance.addresses), instance.router_id
@@ -140,11 +144,11 @@ def _vip_drift(state: BalancerState) -> Iterator[Drift]:
                 wanted, actual_text = ("{} ({})".format(*vip) for vip in (desired, actual))
                 drift = Drift(
                     key=f"balancer/address/{name}/{node}",
-                    what=subject,
+                    setting=subject,
                     node=node,
-                    wanted=wanted,
-                    file=actual_text,
-                    why=reason,
+                    desired_value=wanted,
+                    file_value=actual_text,
+                    explanation=reason,
                 )
                 yield drift._replace(
                     enforce=_vip_change_planner(state, name, desired), adopt=_vip_change_planner(state, name, actual)

@@ -29,8 +29,12 @@ def wait_until_serving(read: Callable[[Job], BalancerState], step: Step, job: Jo
     for _second in range(SETTLE_SECONDS):
         job.sleep(1.0)
         host = next(host for host in read(job).hosts if host.node == step.node)
-        if host.error or not host.running or host.trial is None:
-            reason = host.error or host.reverted or _("HAProxy on {node} is no longer running.").format(node=step.node)
+        if host.error or not host.running or host.pending_config is None:
+            reason = (
+                host.error
+                or host.rollback_message
+                or _("HAProxy on {node} is no longer running.").format(node=step.node)
+            )
             raise NasError(reason, hint=_("The other HAProxy nodes keep the old configuration."))
 
 
@@ -50,7 +54,7 @@ def measure_failover(read: Callable[[Job], BalancerState], step: Step, job: Job)
     args = step.args
     seconds = LEAD_SECONDS + int(step.args["seconds"]) + TRAIL_SECONDS
     outage = measure_outage(args["address"], int(args["port"]), args["path"], seconds, job)
-    holder_nodes = next((holders(vip) for vip in read(job).addresses if vip.name == args["name"]), ())
+    holder_nodes = next((holders(vip) for vip in read(job).virtual_ips if vip.name == args["name"]), ())
     text = _("Longest outage: {time}. {failed} of {tries} requests failed. {address} is now held by {node}.")
     failed = count(outage.failed)
     tries = count(outage.tries)

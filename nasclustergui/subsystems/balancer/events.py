@@ -50,14 +50,14 @@ def _host_changes(before: BalancerState, state: BalancerState) -> Iterator[Event
         if previous.running != host.running:
             title = _("HAProxy on {node} is running again") if host.running else _("HAProxy on {node} stopped")
             yield Severity.OK if host.running else Severity.WARN, title.format(node=host.node), "", host.node
-        if host.reverted and not previous.reverted:
+        if host.rollback_message and not previous.rollback_message:
             title = _("{node} rolled back its HAProxy configuration").format(node=host.node)
-            yield Severity.WARN, title, host.reverted, host.node
+            yield Severity.WARN, title, host.rollback_message, host.node
 
 
 def _address_changes(before: BalancerState, state: BalancerState) -> Iterator[EventFields]:
-    old = {address.name: holders(address) for address in before.addresses}
-    for address in state.addresses:
+    old = {address.name: holders(address) for address in before.virtual_ips}
+    for address in state.virtual_ips:
         holder_nodes = holders(address)
         previous = old.get(address.name)
         if holder_nodes and previous is not None and holder_nodes != previous:

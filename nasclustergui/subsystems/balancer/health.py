@@ -29,8 +29,8 @@ def problems(state: BalancerState) -> tuple[Problem, ...]:
     """Return all problems, most severe first."""
     result = shared_problems(state)
     result += [problem for balancer in state.balancers for problem in _balancer_problems(balancer)]
-    result += [problem for address in state.addresses for problem in _holder_problems(address)]
-    result += [problem for address in state.addresses for problem in _failover_problems(state, address)]
+    result += [problem for address in state.virtual_ips for problem in _holder_problems(address)]
+    result += [problem for address in state.virtual_ips for problem in _failover_problems(state, address)]
     result += [
         _unassigned_ip_problem(balancer, unassigned)
         for balancer in state.balancers
@@ -124,7 +124,7 @@ def _unassigned_ip_problem(balancer: Balancer, unassigned: str) -> Problem:
 def _host_problems(state: BalancerState) -> Iterator[Problem]:
     """Yield the problems of HAProxy nodes. A node that cannot be read is treated as if it were down."""
     running_nodes = [host.node for host in state.hosts if host.running]
-    stranded = {node for address in state.addresses for node in _holders_without_haproxy(state, address)}
+    stranded = {node for address in state.virtual_ips for node in _holders_without_haproxy(state, address)}
     for host in state.hosts:
         if host.running and not host.error:
             continue
@@ -175,9 +175,9 @@ def _configuration_problems(state: BalancerState) -> Iterator[Problem]:
     """Yield at most one configuration problem, since each of them explains the ones after it."""
     hosts = state.usable_hosts
     compare = Action("balancer.drift", subject="", label=_("Compare…"))
-    if pending := next((host.trial for host in hosts if host.trial), None):
+    if pending := next((host.pending_config for host in hosts if host.pending_config), None):
         title = _("A new HAProxy configuration is pending confirmation until {time}").format(
-            time=short_time(pending.ends)
+            time=short_time(pending.expires_at)
         )
         text = join_sentences(pending.title, _("After that, it is rolled back."))
         confirm = Action("balancer.confirm", subject="", label=_("Confirm…"))
@@ -196,7 +196,7 @@ def _configuration_problems(state: BalancerState) -> Iterator[Problem]:
         text = _(
             "{nodes} differs from {other_nodes}: clients are served differently depending on which node they reach."
         )
-        rollback_reason = next((host.reverted for host in hosts if host.reverted), "")
+        rollback_reason = next((host.rollback_message for host in hosts if host.rollback_message), "")
         text = join_sentences(text.format(nodes=differing[0].node, other_nodes=hosts[0].node), rollback_reason)
         yield Problem(
             key="balancer/drift", severity=WARN, title=title, text=text, todo=advice, action=compare, subject="HAProxy"
@@ -216,7 +216,7 @@ def _configuration_problems(state: BalancerState) -> Iterator[Problem]:
             action=compare,
             subject=stale_nodes[0],
         )
-    elif rollback_reason := next((host.reverted for host in hosts if host.reverted), ""):
+    elif rollback_reason := next((host.rollback_message for host in hosts if host.rollback_message), ""):
         title = _("The HAProxy configuration was rolled back")
         advice = (_("If the change was correct, apply it again."),)
         history = Action("balancer.versions", subject="", label=_("Configuration history…"))
@@ -232,7 +232,7 @@ def _configuration_problems(state: BalancerState) -> Iterator[Problem]:
 
 
 def holders(address: VirtualIp) -> tuple[str, ...]:
-    return tuple(router.node for router in address.routers if router.holds)
+    return tuple(router.node for router in address.routers if router.holds_address)
 
 
 def successor_without_haproxy(address: VirtualIp, node: str) -> str:
@@ -242,7 +242,7 @@ def successor_without_haproxy(address: VirtualIp, node: str) -> str:
     holder = next(router for router in address.routers if router.node == node)
     backups = [router for router in address.routers if router.state == "backup" and not router.mismatched]
     if holder.failure_drop != FAULT:
-        reduced_priority = max(holder.priority, holder.base) - holder.failure_drop
+        reduced_priority = max(holder.priority, holder.base_priority) - holder.failure_drop
         backups = [
             router
             for router in backups

@@ -17,7 +17,7 @@ def impact(state: BalancerState, scenario: FailureScenario) -> Iterator[Effect]:
     for node, reason in state.vrrp_errors.items():
         if node in scenario.nodes:
             yield Effect(Harm.UNKNOWN, _("The virtual IPs of {node} are unknown").format(node=node), reason)
-    for address in state.addresses:
+    for address in state.virtual_ips:
         yield from _vip_effects(state, address, scenario)
     still_served: list[str] = []
     for balancer in state.balancers:
@@ -99,7 +99,7 @@ def _host_effects(state: BalancerState, scenario: FailureScenario) -> Iterator[E
         title = _("No HAProxy node would remain")
         text = _("Clients of all load balancers would get no response.")
         yield Effect(Harm.OUTAGE, title, text, _("Start HAProxy on another node first."))
-    elif running and not state.addresses:
+    elif running and not state.virtual_ips:
         text = _("Clients that connect directly to {nodes} would get no response.").format(
             nodes=summarize_names(running)
         )
@@ -118,7 +118,7 @@ def _vip_effects(state: BalancerState, address: VirtualIp, scenario: FailureScen
         (node for node in address.standby_nodes if node not in scenario.offline_nodes),
         key=lambda node: -priorities[node],
     )
-    if any(router.mismatched and router.holds for router in address.routers):
+    if any(router.mismatched and router.holds_address for router in address.routers):
         yield Effect(Harm.UNKNOWN, _("Virtual IP {ip} is configured inconsistently").format(ip=ip))
     elif not remaining_holders and standby and not state.runs_on(standby[0]) and is_balanced(state, address):
         title = _("{node} would take over virtual IP {ip}, but is not running HAProxy").format(node=standby[0], ip=ip)
@@ -146,7 +146,7 @@ def _vip_effects(state: BalancerState, address: VirtualIp, scenario: FailureScen
 def breaking(state: BalancerState, losses: int) -> Iterator[frozenset[str]]:
     """See `Subsystem.critical_node_sets`."""
     groups = {frozenset(host.node for host in state.hosts if host.running and not host.error)}
-    for address in state.addresses:
+    for address in state.virtual_ips:
         candidates = frozenset((*holders(address), *address.standby_nodes))
         if is_balanced(state, address):
             candidates = frozenset(node for node in candidates if node in holders(address) or state.runs_on(node))

@@ -52,10 +52,10 @@ def _remaining_duties(state: BalancerState, node: str, target_state: AdminState 
     """Yield a note on what a node still does for clients until it is shut down."""
     held_ips = [
         ip
-        for vip in state.addresses
+        for vip in state.virtual_ips
         for ip in vip.addresses
         for router in vip.routers
-        if router.holds and router.node == node
+        if router.holds_address and router.node == node
     ]
     duties = ["HAProxy"] if any(host.node == node and host.running for host in state.hosts) else []
     duties += held_ips
@@ -98,7 +98,7 @@ def _leave_blockers(state: BalancerState, node: str) -> Iterator[Problem]:
         if balancer.servers and all(server.node == node for server in balancer.servers):
             title = _("{node} is the only server of load balancer {name}").format(node=node, name=balancer.name)
             yield _blocker(title, _("Add another server first, or delete the load balancer."))
-    for address in state.addresses:
+    for address in state.virtual_ips:
         if any(router.node == node for router in address.routers):
             title = _("{node} is assigned to virtual IP {ip}").format(node=node, ip=", ".join(address.addresses))
             yield _blocker(title, _("Assign other nodes to that virtual IP first."))

@@ -165,7 +165,7 @@ class BalancerManager(Manager[BalancerState]):
         readings = {name: self._read_node(name, fresh, job) for name in condition.args["nodes"].split()}
         return VERIFIERS[condition.verifier](build_state(readings, {}), condition.args)
 
-    def readers(self) -> Mapping[type, Reader]:
+    def plan_input_readers(self) -> Mapping[type, Reader]:
         return {BalancerState: lambda _old, replanner: replanner.read_once(BalancerState, self.read)}
 
 

@@ -201,18 +201,19 @@ class Certificate:
     subject: str = ""
 
 
+@stored_as(expires_at="ends")
 @dataclass(frozen=True)
 class PendingConfig:
     """A new configuration that is rolled back automatically unless it is confirmed.
 
     Attributes:
         title: A description of the change.
-        since, ends: Unix times, by the clock of the HAProxy node.
+        since, expires_at: Unix times, by the clock of the HAProxy node.
     """
 
     title: str
     since: float
-    ends: float
+    expires_at: float
 
 
 @dataclass(frozen=True)
@@ -226,6 +227,7 @@ class HaproxyLoad:
     idle: int
 
 
+@stored_as(pending_config="trial", rollback_message="reverted")
 @dataclass(frozen=True)
 class HaproxyNode:
     """A node that runs HAProxy.
@@ -238,8 +240,8 @@ class HaproxyNode:
         text: The configuration; b"" if it could not be read. If HAProxy loads several files, each file after the first
             begins with a line ".file PATH".
         stale: Whether the file was modified after HAProxy loaded it.
-        trial: The configuration that is pending confirmation, if any.
-        reverted: Why the node automatically rolled back the last unconfirmed configuration; "" if it did not.
+        pending_config: The configuration that is pending confirmation, if any.
+        rollback_message: Why the node automatically rolled back the last unconfirmed configuration; "" if it did not.
         load: None if HAProxy is not running.
         files: The paths that HAProxy loads, in order.
         variables: The environment variables that addresses in the files refer to.
@@ -254,8 +256,8 @@ class HaproxyNode:
     error: str = ""
     text: bytes = field(default=b"", repr=False)
     stale: bool = False
-    trial: PendingConfig | None = None
-    reverted: str = ""
+    pending_config: PendingConfig | None = None
+    rollback_message: str = ""
     load: HaproxyLoad | None = None
     files: tuple[str, ...] = ()
     variables: Mapping[str, str] = field(default_factory=dict, repr=False)
@@ -263,14 +265,15 @@ class HaproxyNode:
     listening: tuple[str, ...] = field(default=(), repr=False)
 
 
+@stored_as(holds_address="holds", base_priority="base")
 @dataclass(frozen=True)
 class VrrpRouter:
     """The VRRP router (keepalived) of one node for one virtual IP.
 
     Attributes:
         state: "master", "backup" or "fault"; "" if keepalived is not running.
-        holds: Whether the virtual IP is on this node.
-        priority, base: The effective and the configured priority.
+        holds_address: Whether the virtual IP is on this node.
+        priority, base_priority: The effective and the configured priority.
         instance: The name of its `vrrp_instance` on this node; "" if it is the name of the virtual IP.
         mismatched: Whether its router ID or addresses differ from those of the other nodes.
         nopreempt: Whether it takes over the virtual IP only from a node that has failed.
@@ -279,9 +282,9 @@ class VrrpRouter:
 
     node: str
     state: str = ""
-    holds: bool = False
+    holds_address: bool = False
     priority: int = 0
-    base: int = 0
+    base_priority: int = 0
     instance: str = ""
     mismatched: bool = False
     nopreempt: bool = False
@@ -307,8 +310,10 @@ class VirtualIp:
     @property
     def standby_nodes(self) -> tuple[str, ...]:
         """The backup nodes that could take over the virtual IP and keep it."""
-        backups = (router for router in self.routers if router.state == "backup" and not router.holds)
-        return tuple(router.node for router in backups if router.priority >= router.base and not router.mismatched)
+        backups = (router for router in self.routers if router.state == "backup" and not router.holds_address)
+        return tuple(
+            router.node for router in backups if router.priority >= router.base_priority and not router.mismatched
+        )
 
     @property
     def ips(self) -> tuple[str, ...]:
@@ -320,24 +325,24 @@ class VirtualIp:
         return next((router.instance for router in self.routers if router.node == node), "") or self.name
 
 
-@stored_as(vrrp_errors="vrrp_unknown")
+@stored_as(virtual_ips="addresses", keepalived_configs="vrrp", interface_addresses="links", vrrp_errors="vrrp_unknown")
 @dataclass(frozen=True)
 class BalancerState:
     """The state of all load balancers and virtual IPs at one point in time.
 
     Attributes:
         hosts: The HAProxy nodes, in profile order.
-        vrrp: Node → keepalived configuration (see `vrrp_source`); b"" if it has none.
-        links: Node → interface → the node's addresses on it, such as "10.0.0.11/24".
+        keepalived_configs: Node → keepalived configuration (see `vrrp_source`); b"" if it has none.
+        interface_addresses: Node → interface → the node's addresses on it, such as "10.0.0.11/24".
         vrrp_errors: Node → a sentence that says why its virtual IPs are unknown.
         certificates: The certificates that the running HAProxy processes use.
     """
 
     hosts: tuple[HaproxyNode, ...] = ()
     balancers: tuple[Balancer, ...] = ()
-    addresses: tuple[VirtualIp, ...] = ()
-    vrrp: Mapping[str, bytes] = field(default_factory=dict, repr=False)
-    links: Mapping[str, Mapping[str, tuple[str, ...]]] = field(default_factory=dict, repr=False)
+    virtual_ips: tuple[VirtualIp, ...] = ()
+    keepalived_configs: Mapping[str, bytes] = field(default_factory=dict, repr=False)
+    interface_addresses: Mapping[str, Mapping[str, tuple[str, ...]]] = field(default_factory=dict, repr=False)
     vrrp_errors: Mapping[str, str] = field(default_factory=dict)
     frontends: tuple[Frontend, ...] = ()
     certificates: tuple[Certificate, ...] = ()
@@ -357,13 +362,13 @@ class BalancerState:
 
         The result is empty while any HAProxy node cannot be read.
         """
-        links = [link_addresses for node in self.links.values() for link_addresses in node.values()]
+        links = [link_addresses for node in self.interface_addresses.values() for link_addresses in node.values()]
         assigned = {
             ip.partition("/")[0]
-            for addresses in (*links, *(vip.addresses for vip in self.addresses))
+            for addresses in (*links, *(vip.addresses for vip in self.virtual_ips))
             for ip in addresses
         }
-        all_known = bool(assigned) and self.links.keys() >= {host.node for host in self.hosts}
+        all_known = bool(assigned) and self.interface_addresses.keys() >= {host.node for host in self.hosts}
         ips = dict.fromkeys(re.findall(r"(?<![^\s])(?!0|127\.)[\d.]+(?=:)", " ".join(binds)))
         return tuple(ip for ip in ips if all_known and ip not in assigned)
 

@@ -23,7 +23,7 @@ _SET_AT_BOOT = """\
 
 def bound_virtual_ips(state: BalancerState, host: HaproxyNode) -> list[str]:
     """Return the virtual IPs that the node's HAProxy binds explicitly and without `transparent`."""
-    virtual = {canonical_ip(ip) for address in state.addresses for ip in address.ips}
+    virtual = {canonical_ip(ip) for address in state.virtual_ips for ip in address.ips}
     binds = (
         line
         for line in HaproxyConfig(host.text).active_lines

@@ -18,7 +18,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.core.plan import Consequence, FileChange, Plan, Risk, Step
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.recipe import planned
+from nasclustergui.core.recipe import replannable
 from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.core.units import count, duration, size
 from nasclustergui.subsystems.balancer import commands, consequences, edits, postconditions
@@ -63,7 +63,7 @@ def common_config(state: BalancerState) -> bytes:
 # ---- Configuration changes
 
 
-@planned
+@replannable
 def plan_config(state: BalancerState, new_config: bytes, title: str, cluster: str, *effects: Consequence) -> Plan:
     """Plan the deployment of a configuration to all HAProxy nodes. A warning among the consequences marks the plan as
     disruptive.
@@ -93,7 +93,7 @@ def plan_config(state: BalancerState, new_config: bytes, title: str, cluster: st
         steps=steps,
         consequences=tuple(notes),
         undo=undo,
-        confirm="",
+        confirmation_name="",
         touches=(CONFIG,),
         seconds=10.0,
         icon=ICON,
@@ -103,7 +103,7 @@ def plan_config(state: BalancerState, new_config: bytes, title: str, cluster: st
 
 def config_steps(state: BalancerState, new: bytes, title: str, risk: Risk = Risk.SAFE) -> tuple[Step, ...]:
     """Return the steps that stage and check a configuration on all nodes, then load it on one node at a time."""
-    if any(host.trial for host in state.hosts):
+    if any(host.pending_config for host in state.hosts):
         raise PartiallyCreated(
             _("Another configuration is still pending confirmation."), hint=_("Confirm it or roll it back first.")
         )
@@ -197,7 +197,7 @@ def _config_consequences(state: BalancerState, new: bytes) -> Iterator[Consequen
             yield Consequence(WARN, title, host.error or _("HAProxy is not installed there."))
 
 
-@planned
+@replannable
 def plan_create(
     state: BalancerState, spec: BalancerSpec, cluster: str, certificates: Sequence[Certificate] = ()
 ) -> Plan:
@@ -225,7 +225,7 @@ def plan_create(
     return plan_config(state, edits.create(raw, spec), title, cluster, note, *expiry_warnings(certificates))
 
 
-@planned
+@replannable
 def plan_change(
     state: BalancerState, name: str, spec: BalancerSpec, cluster: str, certificates: Sequence[Certificate] = ()
 ) -> Plan:
@@ -237,7 +237,7 @@ def plan_change(
     )
 
 
-@planned
+@replannable
 def plan_replace(
     state: BalancerState, old: bytes, new: bytes, cluster: str, certificates: Sequence[Certificate] = ()
 ) -> Plan:
@@ -259,7 +259,7 @@ def plan_replace(
     return plan_config(state, new, _("Edit the HAProxy configuration"), cluster, *notes)
 
 
-@planned
+@replannable
 def plan_delete(state: BalancerState, name: str, cluster: str) -> Plan:
     current = require_balancer(state, name)
     new = edits.delete(common_config(state), name)
@@ -270,7 +270,7 @@ def plan_delete(state: BalancerState, name: str, cluster: str) -> Plan:
     return plan_config(state, new, _("Delete load balancer {name}").format(name=name), cluster, *notes)
 
 
-@planned
+@replannable
 def plan_add_server(state: BalancerState, balancer: str, server: ServerSpec, cluster: str) -> Plan:
     new = edits.add_server(common_config(state), balancer, server)
     title = _("Add {server} to {balancer}").format(server=server.name, balancer=balancer)
@@ -278,7 +278,7 @@ def plan_add_server(state: BalancerState, balancer: str, server: ServerSpec, clu
     return plan_config(state, new, title, cluster, Consequence(INFO, note))
 
 
-@planned
+@replannable
 def plan_add_node(state: BalancerState, balancer: str, name: str, profile: Profile) -> Plan:
     """Plan adding a node of the profile as a server, with the port and weight of the existing servers.
 
@@ -298,7 +298,7 @@ def plan_add_node(state: BalancerState, balancer: str, name: str, profile: Profi
     return plan_add_server(state, balancer, spec, profile.name)
 
 
-@planned
+@replannable
 def plan_remove_server(state: BalancerState, balancer: str, server: str, cluster: str) -> Plan:
     target = require_server(state, balancer, server)
     new = edits.remove_server(common_config(state), balancer, server)
@@ -308,7 +308,7 @@ def plan_remove_server(state: BalancerState, balancer: str, server: str, cluster
     )
 
 
-@planned
+@replannable
 def plan_copy_config(state: BalancerState, source: str, cluster: str) -> Plan:
     """Plan copying the configuration of one node to all nodes. A manually edited file is loaded as well."""
     text = next((host.text for host in state.usable_hosts if host.node == source), None)
@@ -324,11 +324,11 @@ def plan_copy_config(state: BalancerState, source: str, cluster: str) -> Plan:
     return plan_config(state, text, title, cluster, *([overwritten] if others else []))
 
 
-@planned
+@replannable
 def plan_confirm(state: BalancerState, cluster: str) -> Plan:
     """Plan the confirmation of the pending configuration."""
     title = _("Confirm the new configuration")
-    steps = [confirm_step(title, host.node, host.text) for host in state.usable_hosts if host.trial]
+    steps = [confirm_step(title, host.node, host.text) for host in state.usable_hosts if host.pending_config]
     return _end_pending_plan(state, cluster, title, tuple(steps))
 
 
@@ -336,7 +336,7 @@ def confirm_step(title: str, node: str, text: bytes) -> Step:
     return Step(title, node, commands.confirm(), DRIVER).verified_by(postconditions.config_is_confirmed(node, text))
 
 
-@planned
+@replannable
 def plan_revert(state: BalancerState, cluster: str) -> Plan:
     """Plan an immediate rollback of the pending configuration."""
     title = _("Roll back to the old configuration")
@@ -345,13 +345,13 @@ def plan_revert(state: BalancerState, cluster: str) -> Plan:
             postconditions.config_is_rolled_back(host.node, running=True)
         )
         for host in state.usable_hosts
-        if host.trial
+        if host.pending_config
     ]
     return _end_pending_plan(state, cluster, title, tuple(steps))
 
 
 def _end_pending_plan(state: BalancerState, cluster: str, title: str, steps: tuple[Step, ...]) -> Plan:
-    pending = {host.node: host.trial.title for host in state.usable_hosts if host.trial}
+    pending = {host.node: host.pending_config.title for host in state.usable_hosts if host.pending_config}
     if not pending:
         raise AlreadyInEffect(_("No configuration is pending confirmation."))
     note = Consequence(INFO, _("Pending change: {change}").format(change=", ".join(dict.fromkeys(pending.values()))))
@@ -361,7 +361,7 @@ def _end_pending_plan(state: BalancerState, cluster: str, title: str, steps: tup
 # ---- Runtime changes to servers
 
 
-@planned
+@replannable
 def plan_server_state(state: BalancerState, balancer: str, server: str, admin_state_name: str, cluster: str) -> Plan:
     """Plan setting a server to ready, drain or maint. The target is given as the value of an `AdminState`."""
     target_state = AdminState(admin_state_name)
@@ -382,7 +382,7 @@ def plan_server_state(state: BalancerState, balancer: str, server: str, admin_st
     )
 
 
-@planned
+@replannable
 def plan_weight(state: BalancerState, balancer: str, server: str, weight: int, cluster: str) -> Plan:
     """Plan a change of a server's weight, which is its relative share of new clients. Weight 0 means none."""
     parent, current = require_server(state, balancer, server)

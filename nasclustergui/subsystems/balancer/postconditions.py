@@ -99,7 +99,7 @@ def _text_mismatch(host: HaproxyNode, args: Arguments) -> str:
     if args.get("checksum") in (None, checksum(host.text)):
         return ""
     text = _("HAProxy on {node} uses {files}, whose contents differ.")
-    return host.error or host.reverted or text.format(node=host.node, files=summarize_names(host.files))
+    return host.error or host.rollback_message or text.format(node=host.node, files=summarize_names(host.files))
 
 
 def _verify_configuration(state: BalancerState, args: Arguments) -> str:
@@ -144,8 +144,10 @@ def _loaded_servers(state: BalancerState) -> dict[str, BackendServer]:
 
 def _verify_not_pending(state: BalancerState, args: Arguments) -> str:
     (host,) = state.hosts
-    if host.trial:
-        return _("“{title}” is still pending confirmation on {node}.").format(title=host.trial.title, node=host.node)
+    if host.pending_config:
+        return _("“{title}” is still pending confirmation on {node}.").format(
+            title=host.pending_config.title, node=host.node
+        )
     return _text_mismatch(host, args)
 
 
@@ -186,9 +188,9 @@ def _verify_keepalived(state: BalancerState, args: Arguments) -> str:
     node = args["nodes"]
     if node in state.vrrp_errors:
         return state.vrrp_errors[node]
-    if text_checksum(state.vrrp[node]) != args["checksum"]:
+    if text_checksum(state.keepalived_configs[node]) != args["checksum"]:
         return _("keepalived on {node} uses a different configuration.").format(node=node)
-    for address in state.addresses:
+    for address in state.virtual_ips:
         if args["ip"] in address.ips and any(router.mismatched or not router.state for router in address.routers):
             return _("keepalived on {node} does not run {name} as configured.").format(node=node, name=address.name)
     return ""
@@ -198,7 +200,7 @@ def _holders(state: BalancerState, ip: str) -> list[str]:
     """Return the nodes that have the address on an interface, regardless of what keepalived reports."""
     return [
         node
-        for node, links in state.links.items()
+        for node, links in state.interface_addresses.items()
         if any(address.partition("/")[0] == canonical_ip(ip) for addresses in links.values() for address in addresses)
     ]
 

@@ -66,7 +66,7 @@ def _free_port(state: BalancerState, address: str, wanted: int) -> int:
 
 def free_router_id(state: BalancerState) -> int:
     """Return an unused virtual router ID, starting at 51 like keepalived's own examples."""
-    taken = {address.router_id for address in state.addresses}
+    taken = {address.router_id for address in state.virtual_ips}
     return next((n for n in (*range(51, 256), *range(1, 51)) if n not in taken), 51)
 
 

@@ -128,7 +128,7 @@ def _binds_at_boot(state: BalancerState, host: HaproxyNode, cluster: Cluster, jo
 def _keepalived_at_boot(state: BalancerState, node: str, cluster: Cluster, job: Job) -> Iterator[Effect]:
     running = [
         address
-        for address in state.addresses
+        for address in state.virtual_ips
         if any(router.node == node and router.state for router in address.routers)
     ]
     if not running:
@@ -194,9 +194,9 @@ def _available_vips(state: BalancerState, node: str, *, configured: bool = False
     """
     return {
         ", ".join(address.ips)
-        for address in state.addresses
+        for address in state.virtual_ips
         for router in address.routers
-        if router.node == node and (configured or router.holds or node in address.standby_nodes)
+        if router.node == node and (configured or router.holds_address or node in address.standby_nodes)
     }
 
 

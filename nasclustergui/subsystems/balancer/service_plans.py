@@ -8,7 +8,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NotFound, P
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.recipe import planned
+from nasclustergui.core.recipe import replannable
 from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.subsystems.balancer import commands
 from nasclustergui.subsystems.balancer.health import holders, successor_without_haproxy
@@ -19,7 +19,7 @@ from nasclustergui.subsystems.balancer.postconditions import ADMIN_STATES, DRIVE
 TOUCHES = (resource_path(DRIVER),)
 
 
-@planned
+@replannable
 def plan_start(state: BalancerState, node: str, cluster: str) -> Plan:
     host = _require_host(state, node)
     if host.running:
@@ -60,20 +60,20 @@ def _start_consequences(state: BalancerState, host: HaproxyNode) -> Iterator[Con
             title,
             _("A newly started HAProxy does not know which servers are drained or in maintenance."),
         )
-    for address in state.addresses:
-        preferred = max(address.routers, key=lambda router: router.base, default=None)
+    for address in state.virtual_ips:
+        preferred = max(address.routers, key=lambda router: router.base_priority, default=None)
         if preferred and preferred.node == host.node and preferred.state == "backup" and not preferred.nopreempt:
             title = _("{node} takes over virtual IP {ip}").format(node=host.node, ip=", ".join(address.addresses))
             yield Consequence(Severity.WARN, title, _("Open connections are dropped once."))
     yield Consequence(Severity.INFO, _("{node} accepts clients again").format(node=host.node))
 
 
-@planned
+@replannable
 def plan_stop(state: BalancerState, node: str, cluster: str) -> Plan:
     host = _require_host(state, node)
     if not host.running:
         raise AlreadyInEffect(_("HAProxy is already stopped on {node}.").format(node=node))
-    if host.trial:
+    if host.pending_config:
         raise PartiallyCreated(
             _("Another configuration is still pending confirmation."), hint=_("Confirm it or roll it back first.")
         )
@@ -101,7 +101,7 @@ def _stop_consequences(state: BalancerState, node: str) -> Iterator[Consequence]
         )
     if reason := state.vrrp_errors.get(node):
         yield Consequence(Severity.WARN, _("The virtual IPs of {node} are unknown").format(node=node), reason)
-    for address in state.addresses:
+    for address in state.virtual_ips:
         if node not in holders(address) or not is_balanced(state, address):
             continue
         ip = ", ".join(address.addresses)

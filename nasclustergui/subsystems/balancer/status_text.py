@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
-from dataclasses import asdict
 from typing import Any
 
 from nasclustergui.console.table import print_table
 from nasclustergui.console.terminal import print_line
+from nasclustergui.core.codec import to_plain
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import DASH, count
@@ -20,27 +20,18 @@ from nasclustergui.subsystems.balancer.model import (
     VirtualIp,
 )
 
-# Fields of a backend server whose released JSON name is different.
-_SERVER_JSON_NAMES = {"status": "standing", "differing_statuses": "elsewhere"}
-
 
 def status_json(state: BalancerState | None) -> dict[str, Any]:
     """Return the JSON data. The values are null if the state could not be read or the cluster has no load
     balancers.
     """
-    names = {"balancers": "balancers", "balancer_hosts": "hosts", "virtual_addresses": "addresses"}
+    names = {"balancers": "balancers", "balancer_hosts": "hosts", "virtual_addresses": "virtual_ips"}
     return {name: state and [to_json(item) for item in getattr(state, attribute)] for name, attribute in names.items()}
 
 
 def to_json(item: Balancer | Certificate | Frontend | HaproxyNode | VirtualIp) -> dict[str, Any]:
     """Convert an object to a dict, without file contents and the fields that only plans need."""
-    fields = {name: value for name, value in asdict(item).items() if name not in ("text", "variables", "listening")}
-    if isinstance(item, Balancer):
-        fields["servers"] = tuple(
-            {_SERVER_JSON_NAMES.get(name, name): value for name, value in server.items()}
-            for server in fields["servers"]
-        )
-    return fields
+    return {name: value for name, value in to_plain(item).items() if name not in ("text", "variables", "listening")}
 
 
 def print_status(state: BalancerState | None, error: NasError | None) -> None:

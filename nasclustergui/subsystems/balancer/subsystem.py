@@ -70,7 +70,7 @@ class BalancerSubsystem(Subsystem[BalancerState, "BalancerManager"]):
             for server in balancer.servers
             if server.node
         )
-        for address in state.addresses:
+        for address in state.virtual_ips:
             for node in health.holders(address):
                 ip = ", ".join(address.addresses)
                 row = ("ok", _("Active here"), "")
@@ -81,7 +81,7 @@ class BalancerSubsystem(Subsystem[BalancerState, "BalancerManager"]):
         nodes.
         """
         nodes = {server.node for balancer in state.balancers for server in balancer.serving_servers if server.node}
-        holder_nodes = {node for address in state.addresses for node in health.holders(address)}
+        holder_nodes = {node for address in state.virtual_ips for node in health.holders(address)}
         hosts = [host.node for host in state.hosts if host.running and (host.node in holder_nodes or not holder_nodes)]
         return (Edge(host, node, EdgeKind.BALANCES) for host in hosts for node in sorted(nodes - {host}))
 

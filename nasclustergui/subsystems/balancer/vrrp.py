@@ -139,7 +139,7 @@ def _parse_instance(
     addresses = tuple(entry.words[0] for entry in entries)
     router = VrrpRouter(
         "",
-        base=block.number("priority", 100),
+        base_priority=block.number("priority", 100),
         instance=name,
         nopreempt=block.child("nopreempt") is not None,
         failure_drop=_failure_drop(block, trackers, group),
@@ -204,7 +204,7 @@ def write_instance(raw: bytes, spec: VrrpInstanceSpec) -> bytes:
     new = _change_instance(raw, existing, spec)
     written = _require_only_changed(raw, new, spec.name)
     wanted = (set(spec.addresses), spec.router_id, spec.priority)
-    if written is None or (set(written.addresses), written.router_id, written.routers[0].base) != wanted:
+    if written is None or (set(written.addresses), written.router_id, written.routers[0].base_priority) != wanted:
         raise _manual_edit_error(spec.name)
     return new
 
@@ -217,7 +217,7 @@ def with_priority(raw: bytes, name: str, priority: int) -> bytes:
         _set_option(draft, existing, "priority", str(priority))
     new = draft.render()
     written = _require_only_changed(raw, new, name)
-    if written is None or written.routers[0].base != priority:
+    if written is None or written.routers[0].base_priority != priority:
         raise _manual_edit_error(name)
     return new
 

@@ -23,7 +23,7 @@ def disagreements(state: BalancerState, address: VirtualIp, node: str, text: byt
     own_settings = _shared_settings(text, address)
     for router in address.routers:
         if own_settings and router.node != node and router.state:
-            peer_settings = _shared_settings(state.vrrp.get(router.node, b""), address)
+            peer_settings = _shared_settings(state.keepalived_configs.get(router.node, b""), address)
             if keywords := [
                 keyword
                 for keyword in own_settings

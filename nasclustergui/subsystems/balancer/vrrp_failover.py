@@ -10,7 +10,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import observed_by_follow
-from nasclustergui.core.recipe import planned
+from nasclustergui.core.recipe import replannable
 from nasclustergui.core.units import duration
 from nasclustergui.subsystems.balancer import vrrp
 from nasclustergui.subsystems.balancer.health import holders
@@ -31,7 +31,7 @@ sleep "$0"
 """
 
 
-@planned
+@replannable
 def plan_failover_test(state: BalancerState, name: str, cluster: str) -> Plan:
     """Plan a failover test.
 
@@ -43,19 +43,26 @@ def plan_failover_test(state: BalancerState, name: str, cluster: str) -> Plan:
             _("{name} must be held by exactly one node, but is held by {n}.").format(name=name, n=len(holder_nodes))
         )
     node = holder_nodes[0]
-    moving_vips = [vip for vip in state.addresses if holder_nodes[0] in holders(vip)]
+    moving_vips = [vip for vip in state.virtual_ips if holder_nodes[0] in holders(vip)]
     if without_standby := [
         vip.name for vip in moving_vips if not any(runs_haproxy(state, other) for other in vip.standby_nodes)
     ]:
         hint = _("Check whether keepalived and HAProxy are running on the other nodes.")
         raise InvalidInput(_("No other node is ready to take over {name}.").format(name=without_standby[0]), hint=hint)
-    blocks = [block for vip in moving_vips if (block := vrrp.instance_block(state.vrrp[node], vip.instance_on(node)))]
+    blocks = [
+        block
+        for vip in moving_vips
+        if (block := vrrp.instance_block(state.keepalived_configs[node], vip.instance_on(node)))
+    ]
     # A backup takes over after a little more than three missed advertisements; then let it serve for a while.
     seconds = 2 + 4 * (1 + max((block.number("advert_int", 1) for block in blocks), default=1))
     address, port, path = _probe_target(state, require_vip(state, name))
     ips = [strip_prefix_length(ip) for vip in moving_vips for ip in vip.addresses]
     links = [
-        f"{ip} dev {link}" for link, own in state.links[node].items() for ip in own if strip_prefix_length(ip) in ips
+        f"{ip} dev {link}"
+        for link, own in state.interface_addresses[node].items()
+        for ip in own
+        if strip_prefix_length(ip) in ips
     ]
     resume_option = f"--property=ExecStopPost=/usr/bin/{_RESUME_KEEPALIVED}"
     fail_argv = (

@@ -117,7 +117,7 @@ def _parse_dump(dump: bytes) -> tuple[dict[str, tuple[str, int]], tuple[VirtualI
             routers[name] = (_STATES.get(data["state"], ""), int(data["effective_priority"]))
             addresses = tuple(line.split()[0] for line in (*data.get("vips", ()), *data.get("evips", ())))
             router = VrrpRouter(
-                "", base=int(data["base_priority"]), instance=name, nopreempt=bool(data.get("nopreempt"))
+                "", base_priority=int(data["base_priority"]), instance=name, nopreempt=bool(data.get("nopreempt"))
             )
             running.append(
                 VirtualIp(
@@ -197,7 +197,12 @@ def virtual_ips(nodes: Mapping[str, KeepalivedReading]) -> tuple[VirtualIp, ...]
                 state = "master" if holds else "backup"
             mismatched = actual.router_id != known.router_id or not _ips(known) <= _ips(actual)
             router = replace(
-                instance.routers[0], node=node, state=state, holds=holds, priority=priority, mismatched=mismatched
+                instance.routers[0],
+                node=node,
+                state=state,
+                holds_address=holds,
+                priority=priority,
+                mismatched=mismatched,
             )
             by_name[name] = replace(known, routers=(*known.routers, router))
     return tuple(by_name.values())

@@ -16,7 +16,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import SHOW_STDIN, Consequence, FileChange, Plan, Risk, Step
-from nasclustergui.core.recipe import planned
+from nasclustergui.core.recipe import replannable
 from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.subsystems.balancer import postconditions, vrrp, vrrp_nodes
 from nasclustergui.subsystems.balancer.model import BalancerState, VirtualIp
@@ -32,7 +32,7 @@ TOP_PRIORITY = 200
 PRIORITY_STEP = 10
 
 
-@planned
+@replannable
 def plan_set_vip(state: BalancerState, spec: VirtualIpSpec, cluster: str) -> Plan:
     """Plan the creation or change of a virtual IP. Raise InvalidInput whose `field` names a field of the spec."""
     steps = tuple(_change_steps(state, spec))
@@ -70,11 +70,11 @@ def _sync_group_peers(state: BalancerState, address: VirtualIp | None) -> list[V
     grouped = {
         (router.node, name)
         for router in address.routers
-        for name in vrrp.sync_group(state.vrrp[router.node], address.instance_on(router.node))[1]
+        for name in vrrp.sync_group(state.keepalived_configs[router.node], address.instance_on(router.node))[1]
     }
     return [
         other
-        for other in state.addresses
+        for other in state.virtual_ips
         if any((router.node, other.instance_on(router.node)) in grouped for router in other.routers)
     ]
 
@@ -89,7 +89,7 @@ def _sync_group_warnings(state: BalancerState, address: VirtualIp | None) -> Ite
 
 def _reject_sync_group_member(state: BalancerState, address: VirtualIp) -> None:
     for router in address.routers:
-        group, _others = vrrp.sync_group(state.vrrp[router.node], address.instance_on(router.node))
+        group, _others = vrrp.sync_group(state.keepalived_configs[router.node], address.instance_on(router.node))
         if group:
             text = _("{name} is in sync group {group} on {node}.")
             hint = _("Remove it from that group in the keepalived configuration first.")
@@ -119,11 +119,14 @@ def _vip_consequences(spec: VirtualIpSpec) -> Iterator[Consequence]:
     yield Consequence(Severity.INFO, _("Processes on these nodes may bind non-local addresses"), text)
 
 
-@planned
+@replannable
 def plan_delete_vip(state: BalancerState, name: str, cluster: str) -> Plan:
     old = require_vip(state, name)
     _reject_sync_group_member(state, old)
-    files = {router.node: state.vrrp[router.node] for router in sorted(old.routers, key=attrgetter("holds"))}
+    files = {
+        router.node: state.keepalived_configs[router.node]
+        for router in sorted(old.routers, key=attrgetter("holds_address"))
+    }
     steps = (
         _write_step(
             node,
@@ -140,7 +143,7 @@ def plan_delete_vip(state: BalancerState, name: str, cluster: str) -> Plan:
     return plan.verified_by(postconditions.address_is_released(old.ips, files))
 
 
-@planned
+@replannable
 def plan_move_vip(state: BalancerState, name: str, node: str, cluster: str) -> Plan:
     """Plan moving a virtual IP to another node, which becomes its preferred node."""
     old = require_vip(state, name)
@@ -148,7 +151,7 @@ def plan_move_vip(state: BalancerState, name: str, node: str, cluster: str) -> P
     router = next((router for router in old.routers if router.node == node), None)
     if router is None:
         raise NotFound(_("{node} is not assigned to {name}.").format(node=node, name=name))
-    if router.holds:
+    if router.holds_address:
         raise AlreadyInEffect(_("{node} already holds {name}.").format(node=node, name=name))
     if router.state != "backup" or not runs_haproxy(state, node):
         hint = _("Check whether keepalived and HAProxy are running on the other nodes.")
@@ -179,12 +182,12 @@ def plan_move_vip(state: BalancerState, name: str, node: str, cluster: str) -> P
 def read_vip_spec(state: BalancerState, name: str) -> VirtualIpSpec:
     """Return the current spec of a virtual IP, as the starting point for a change."""
     old = require_vip(state, name)
-    nodes = tuple(router.node for router in sorted(old.routers, key=lambda router: -router.base))
+    nodes = tuple(router.node for router in sorted(old.routers, key=lambda router: -router.base_priority))
     return VirtualIpSpec(name, ", ".join(old.addresses), old.router_id, nodes)
 
 
 def _find_vip(state: BalancerState, name: str) -> VirtualIp | None:
-    return next((address for address in state.addresses if address.name == name), None)
+    return next((address for address in state.virtual_ips if address.name == name), None)
 
 
 def require_vip(state: BalancerState, name: str) -> VirtualIp:
@@ -226,7 +229,7 @@ def _change_steps(state: BalancerState, spec: VirtualIpSpec) -> Iterator[Step]:
     """
     old = _find_vip(state, spec.name)
     files = _new_configs(state, spec, old)
-    current = dict(state.vrrp)
+    current = dict(state.keepalived_configs)
     addresses = _split_addresses(spec.address)
     first = spec.nodes[0]
     changed_nodes = [node for node in files if files[node] != current[node]]
@@ -238,8 +241,8 @@ def _change_steps(state: BalancerState, spec: VirtualIpSpec) -> Iterator[Step]:
             files[node], current[node], WriteMode.CHECK_ADDRESS_FREE if new_address else WriteMode.CHECK, new_address
         )
         yield Step(_("Check the new keepalived.conf on {node}").format(node=node), node, check_command, "balancer")
-    routers = sorted(old.routers, key=attrgetter("holds")) if old else []
-    holder = next((router.node for router in routers if router.holds and router.node in spec.nodes), first)
+    routers = sorted(old.routers, key=attrgetter("holds_address")) if old else []
+    holder = next((router.node for router in routers if router.holds_address and router.node in spec.nodes), first)
     identity_changes = old is not None and (addresses, spec.router_id) != (old.addresses, old.router_id)
     for node in (router.node for router in routers):
         if node not in spec.nodes or (identity_changes and node != holder):
@@ -317,12 +320,14 @@ def _new_configs(state: BalancerState, spec: VirtualIpSpec, old: VirtualIp | Non
     """Return the new keepalived.conf of each node that is or was assigned to the virtual IP."""
     _validate_spec(state, spec)
     existing = (
-        vrrp.instance_block(state.vrrp[old.routers[0].node], old.instance_on(old.routers[0].node)) if old else None
+        vrrp.instance_block(state.keepalived_configs[old.routers[0].node], old.instance_on(old.routers[0].node))
+        if old
+        else None
     )
-    names = {node: _instance_name(old, spec, node) for node in state.vrrp}
+    names = {node: _instance_name(old, spec, node) for node in state.keepalived_configs}
     shared = _shared_instance_spec(spec, existing)
     links = {node: _choose_interface(state, node, spec, names[node]) for node in spec.nodes}
-    files = {router.node: state.vrrp[router.node] for router in old.routers} if old else {}
+    files = {router.node: state.keepalived_configs[router.node] for router in old.routers} if old else {}
     if old and (
         files.keys() != set(spec.nodes) or (shared.addresses, shared.router_id) != (old.addresses, old.router_id)
     ):
@@ -330,7 +335,7 @@ def _new_configs(state: BalancerState, spec: VirtualIpSpec, old: VirtualIp | Non
     for node in files.keys() - set(spec.nodes):
         files[node] = vrrp.remove_instance(files[node], names[node])
     for node, priority in zip(spec.nodes, _priorities(old, len(spec.nodes)), strict=True):
-        if node not in files and vrrp.instance_block(state.vrrp[node], names[node]):
+        if node not in files and vrrp.instance_block(state.keepalived_configs[node], names[node]):
             text = _("{node} already has another instance named {name}.").format(node=node, name=names[node])
             raise NameTaken(text, field="name")
         interface, source_ip = links[node]
@@ -347,7 +352,7 @@ def _new_configs(state: BalancerState, spec: VirtualIpSpec, old: VirtualIp | Non
             unicast_source_ip=source_ip,
             unicast_peers=peers,
         )
-        files[node] = vrrp.write_instance(state.vrrp[node], instance_spec)
+        files[node] = vrrp.write_instance(state.keepalived_configs[node], instance_spec)
     for other_vip in _sync_group_peers(state, old):
         if {router.node for router in other_vip.routers} != set(spec.nodes):
             _reject_sync_group_member(state, other_vip)
@@ -377,7 +382,7 @@ def _priorities(old: VirtualIp | None, count: int) -> list[int]:
 
     Existing ones are reused, as the track scripts are tuned to them, and extended in equal steps.
     """
-    priorities = sorted({router.base for router in old.routers}, reverse=True) if old else []
+    priorities = sorted({router.base_priority for router in old.routers}, reverse=True) if old else []
     priorities = priorities or [TOP_PRIORITY]
     gap = priorities[0] - priorities[1] if len(priorities) > 1 else PRIORITY_STEP
     priorities += [priorities[-1] - gap * n for n in range(1, count)]
@@ -395,7 +400,7 @@ def _choose_interface(state: BalancerState, node: str, spec: VirtualIpSpec, inst
     stays on its configured interface.
     """
     wanted = ip_interface(_split_addresses(spec.address)[0])
-    existing = vrrp.instance_block(state.vrrp[node], instance)
+    existing = vrrp.instance_block(state.keepalived_configs[node], instance)
     configured = [entry.words[0] for entry in existing.entries("virtual_ipaddress")] if existing else []
     configured_interface = (
         existing.value("interface") if existing and _split_addresses(spec.address)[0] in configured else ""
@@ -416,8 +421,8 @@ def _choose_interface(state: BalancerState, node: str, spec: VirtualIpSpec, inst
 
 def _static_addresses(state: BalancerState, node: str) -> Iterator[tuple[str, IPv4Interface | IPv6Interface]]:
     """Yield a node's interfaces and addresses, without virtual IPs."""
-    virtual = {strip_prefix_length(entry) for vip in state.addresses for entry in vip.addresses}
-    for name, addresses in state.links[node].items():
+    virtual = {strip_prefix_length(entry) for vip in state.virtual_ips for entry in vip.addresses}
+    for name, addresses in state.interface_addresses[node].items():
         yield from ((name, ip_interface(entry)) for entry in addresses if strip_prefix_length(entry) not in virtual)
 
 
@@ -432,7 +437,7 @@ def _validate_spec(state: BalancerState, spec: VirtualIpSpec) -> None:
         raise InvalidInput(_("The name may contain letters, digits, “.”, “_” and “-”."), field="name")
     if not spec.nodes:
         raise InvalidInput(_("Select the nodes that may hold the virtual IP."), field="nodes")
-    if unavailable := [node for node in spec.nodes if node not in state.links]:
+    if unavailable := [node for node in spec.nodes if node not in state.interface_addresses]:
         raise InvalidInput(_("{node} is currently unavailable.").format(node=unavailable[0]), field="nodes")
     try:
         addresses = [str(ip_interface(entry).ip) for entry in _split_addresses(spec.address)]
@@ -440,8 +445,8 @@ def _validate_spec(state: BalancerState, spec: VirtualIpSpec) -> None:
         addresses = []
     if not addresses:
         raise InvalidInput(_("Enter an address such as 10.0.0.100/24."), field="address")
-    others = [vip for vip in state.addresses if vip.name != spec.name]
-    taken = {str(ip.ip): node for node in state.links for _name, ip in _static_addresses(state, node)}
+    others = [vip for vip in state.virtual_ips if vip.name != spec.name]
+    taken = {str(ip.ip): node for node in state.interface_addresses for _name, ip in _static_addresses(state, node)}
     taken |= {strip_prefix_length(entry): vip.name for vip in others for entry in vip.addresses}
     if duplicate := next((ip for ip in addresses if ip in taken), None):
         text = _("{address} is already used by {owner}.").format(owner=taken[duplicate], address=duplicate)

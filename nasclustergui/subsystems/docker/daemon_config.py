@@ -65,7 +65,9 @@ def evaluate_daemon_config(engine: DockerEngine, output: str) -> Iterator[Effect
         yield refusal(validation_error or _("It is not a JSON object."))
     elif duplicates := sorted(flags.keys() & settings.keys()):
         yield refusal(_("The systemd unit's command line also sets {keys}.").format(keys=summarize_names(duplicates)))
-    elif engine.swarm != "inactive" and (settings.get("live-restore") or flags.get("live-restore") in ("", "true")):
+    elif engine.local_node_state != "inactive" and (
+        settings.get("live-restore") or flags.get("live-restore") in ("", "true")
+    ):
         yield refusal(_("“live-restore” is incompatible with swarm mode."))
     else:
         yield from _moved_data_root(engine, settings | flags)

@@ -60,7 +60,7 @@ def _belongs_to_unread_swarm(engine: DockerEngine, state: DockerState) -> bool:
 
     Unresponsive managers are reported as problems instead.
     """
-    if not engine.is_usable or engine.swarm != "active" or engine.manager:
+    if not engine.is_usable or engine.local_node_state != "active" or engine.manager:
         return False
     if state.queried_manager:
         return engine.id not in state.members_by_id

@@ -41,7 +41,7 @@ def _poll_states(read: StateReader, job: Job, seconds: float = float("inf")) -> 
         except (ServiceDown, NodeError) as error:
             job.report(str(error))
         else:
-            last_response_at = now if state.queried_manager or not state.swarm else last_response_at
+            last_response_at = now if state.queried_manager or not state.swarm_id else last_response_at
             yield state
         job.sleep(1.0)
     text = _("Timed out ({state}).")
@@ -85,13 +85,13 @@ class _ServiceMonitor:
         if reason := self._failure_reason(state, service, is_job):
             text, hint = explain_error(reason)
             aftermath = _("Tasks that have started are left in place: {state}.")
-            if service.update.state == "rollback_completed":
+            if service.update_status.state == "rollback_completed":
                 aftermath = _("Docker rolled the change back automatically: {state}.")
             hint = " ".join((hint, aftermath.format(state=progress))).strip()
             node_names = {
-                state.members_by_id[task.member].name
+                state.members_by_id[task.node_id].name
                 for task in service.tasks
-                if task.error == reason and task.member in state.members_by_id
+                if task.error == reason and task.node_id in state.members_by_id
             }
             names = f"{self._name} ({', '.join(sorted(node_names))})" if node_names else self._name
             raise NasError(f"{names}: {text}", hint=hint, details=reason)
@@ -101,7 +101,7 @@ class _ServiceMonitor:
                 n=count(updated), desired=count(service.desired_tasks)
             )
         job.report(f"{self._name}: {progress}", updated / service.desired_tasks if service.desired_tasks else None)
-        done = service.update.state in ("completed", "rollback_completed")
+        done = service.update_status.state in ("completed", "rollback_completed")
         active_tasks = [
             task
             for task in service.tasks
@@ -110,7 +110,7 @@ class _ServiceMonitor:
         is_converged = (
             len(tasks_up) == service.desired_tasks
             and (is_job or len(active_tasks) == len(tasks_up))
-            and (done or not service.update.state)
+            and (done or not service.update_status.state)
         )
         # a task that exits is replaced by one with a new ID
         stable_seconds = self._duration_of(" ".join(task.id for task in tasks_up), is_converged)
@@ -129,11 +129,13 @@ class _ServiceMonitor:
 
     def _failure_reason(self, state: DockerState, service: SwarmService, is_job: bool) -> str:
         """Return why the service cannot converge, in Docker's words; "" if it still can."""
-        update = service.update
+        update = service.update_status
         tasks = sorted(service.current_tasks, key=lambda task: -task.since)
         scheduling_error = next((task.error for task in tasks if task.state == "pending" and task.error), "")
         stopping_on = {
-            task.member for task in tasks if task.desired_state == "shutdown" and task.state not in TERMINAL_TASK_STATES
+            task.node_id
+            for task in tasks
+            if task.desired_state == "shutdown" and task.state not in TERMINAL_TASK_STATES
         }
         if any(state.members_by_id[member].ready for member in stopping_on & {*state.members_by_id}):
             scheduling_error = ""  # a task that is shutting down will free its port, memory and so on
@@ -156,7 +158,7 @@ class _ServiceMonitor:
 def wait_until_drained(read: StateReader, step: Step, job: Job) -> None:
     """Wait until the node has no tasks left, or is down and cannot stop them."""
     for state in _poll_states(read, job):
-        tasks = [task for service in state.services for task in service.tasks if task.member == step.args["member"]]
+        tasks = [task for service in state.services for task in service.tasks if task.node_id == step.args["member"]]
         remaining = [task for task in tasks if task.state not in TERMINAL_TASK_STATES]
         member = state.members_by_id.get(step.args["member"])
         if state.queried_manager and (not remaining or member is None or not member.ready):
@@ -172,9 +174,9 @@ def wait_for_swarm_node(read: StateReader, step: Step, job: Job) -> None:
         if engine is None or not engine.is_usable:
             job.report(engine.error if engine else step.title)
             continue
-        is_active = engine.swarm == "active" and member is not None and member.ready
+        is_active = engine.local_node_state == "active" and member is not None and member.ready
         is_reached = {
-            "gone": engine.swarm == "inactive",
+            "gone": engine.local_node_state == "inactive",
             "active": is_active,
             "manager": is_active and engine.manager and state.quorum,
             "worker": is_active and not engine.manager,

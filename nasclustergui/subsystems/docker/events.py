@@ -21,7 +21,7 @@ def changes(before: DockerState, state: DockerState) -> tuple[Event, ...]:
 
     If no engine responds, the connection is assumed to be at fault.
     """
-    if not state.swarm or before.swarm != state.swarm or not any(engine.is_usable for engine in state.engines):
+    if not state.swarm_id or before.swarm_id != state.swarm_id or not any(engine.is_usable for engine in state.engines):
         return ()
     events = (*_member_changes(before, state), *_service_changes(before, state))
     return tuple(
@@ -74,7 +74,7 @@ def _service_changes(before: DockerState, state: DockerState) -> Iterator[EventF
             yield Severity.INFO, _("Service {name} was removed"), "", name
         old = _slot_nodes(previous)
         n = service.spec.replicas
-        update_state = service.update.state
+        update_state = service.update_status.state
         changed = differences(previous.spec, service.spec) if previous.spec != service.spec else ()
         if changed and n != previous.spec.replicas and len(changed) == 1:
             title = ngettext("{name}: {old} → {n} replica", "{name}: {old} → {n} replicas", n)
@@ -84,9 +84,14 @@ def _service_changes(before: DockerState, state: DockerState) -> Iterator[EventF
                 f"{difference.setting}: {difference.old or DASH} → {difference.new or DASH}" for difference in changed
             )
             yield Severity.INFO, _("Service {name} was changed"), text, name
-        if previous.update.state != update_state and update_state in updates:
+        if previous.update_status.state != update_state and update_state in updates:
             severity, title = updates[update_state]
-            yield severity, title, explain_error(service.update.message)[0] if severity is Severity.WARN else "", name
+            yield (
+                severity,
+                title,
+                explain_error(service.update_status.message)[0] if severity is Severity.WARN else "",
+                name,
+            )
         moved = [member_id for slot, member_id in _slot_nodes(service).items() if old.get(slot, member_id) != member_id]
         if (
             moved
@@ -101,4 +106,4 @@ def _service_changes(before: DockerState, state: DockerState) -> Iterator[EventF
 
 def _slot_nodes(service: SwarmService) -> dict[int, str]:
     """Map each slot to the node of its newest task."""
-    return {task.slot: task.member for task in reversed(service.tasks) if task.slot and task.member}
+    return {task.slot: task.node_id for task in reversed(service.tasks) if task.slot and task.node_id}

@@ -65,11 +65,11 @@ def task_failure_reason(service: SwarmService) -> str:
     """Return why tasks are not running, in Docker's words: the newest error of any slot since its last task
     that ran.
     """
-    healthy_slots = {task.slot or task.member for task in service.running}
+    healthy_slots = {task.slot or task.node_id for task in service.running}
     if service.spec.is_job:
-        healthy_slots |= {task.slot or task.member for task in service.completed}
+        healthy_slots |= {task.slot or task.node_id for task in service.completed}
     for task in service.current_tasks:
-        if (slot := task.slot or task.member) in healthy_slots:
+        if (slot := task.slot or task.node_id) in healthy_slots:
             continue
         if task.error:
             return task.error
@@ -96,11 +96,11 @@ def _engine_problems(state: DockerState, engine: DockerEngine) -> Iterator[Probl
     node = engine.node
     key = f"docker/engine/{engine.node}"
     member = state.member_on(engine.node)
-    if engine.is_usable and engine.swarm in ("locked", "error"):
+    if engine.is_usable and engine.local_node_state in ("locked", "error"):
         title = _("Swarm mode has failed on {node}")
         advice = _("Check the Docker log: journalctl -u docker")
         action = Action("terminal.open", node, _("Open terminal"))
-        if engine.swarm == "locked":
+        if engine.local_node_state == "locked":
             title = _("The swarm is locked on {node}")
             advice = _("Unlock it with the swarm's unlock key.")
             action = Action("docker.unlock", node, _("Unlock…"))
@@ -173,7 +173,7 @@ def _quorum_problems(state: DockerState) -> Iterator[Problem]:
     usable_managers = [engine.node for engine in state.engines if engine.is_usable and engine.manager]
     key = "docker/swarm"
     refresh = Action("docker.read", subject="", label=_("Refresh"))
-    if state.swarm and state.quorum and not state.queried_manager:
+    if state.swarm_id and state.quorum and not state.queried_manager:
         text = _("Services are unaffected. The managers will elect a leader within seconds.")
         yield Problem(
             key=key,
@@ -184,7 +184,7 @@ def _quorum_problems(state: DockerState) -> Iterator[Problem]:
             action=refresh,
             subject="Swarm",
         )
-    elif state.swarm and not state.quorum and state.locked_nodes:
+    elif state.swarm_id and not state.quorum and state.locked_nodes:
         title = _("The swarm cannot be changed while its managers are locked")
         text = _(
             "Running tasks are unaffected, but failed tasks are not rescheduled and no changes are possible. "
@@ -219,7 +219,7 @@ def _quorum_problems(state: DockerState) -> Iterator[Problem]:
             subject="Swarm",
             urgency=2,
         )
-    elif state.swarm and not state.quorum and usable_managers:
+    elif state.swarm_id and not state.quorum and usable_managers:
         unreachable = summarize_names(
             member.name for member in state.members if member.manager and not is_reachable(member)
         )
@@ -247,7 +247,7 @@ def _quorum_problems(state: DockerState) -> Iterator[Problem]:
         yield Problem(
             key=key, severity=CRITICAL, title=title, text=text, todo=todo, action=action, subject="Swarm", urgency=2
         )
-    elif state.swarm and not state.quorum:
+    elif state.swarm_id and not state.quorum:
         title = _("No Swarm manager is responding")
         text = _("It is unknown whether the services are running.")
         yield Problem(
@@ -260,7 +260,7 @@ def _quorum_problems(state: DockerState) -> Iterator[Problem]:
             subject="Swarm",
             urgency=2,
         )
-    elif state.swarm and state.reachable_managers == state.manager_count and spare_managers(state) < 1:
+    elif state.swarm_id and state.reachable_managers == state.manager_count and spare_managers(state) < 1:
         workers = [
             member.name
             for member in state.members
@@ -282,7 +282,7 @@ def _member_problems(state: DockerState, member: SwarmNode) -> Iterator[Problem]
     engine = state.engine(member.node)
     is_last_spare = member.manager and spare_managers(state) < 1
     if not is_reachable(member) and (is_last_spare or member.availability != "drain"):
-        if engine is not None and engine.is_usable and engine.swarm in ("locked", "error"):
+        if engine is not None and engine.is_usable and engine.local_node_state in ("locked", "error"):
             return
         title = _("Swarm node {node} is unreachable")
         advice = _("Check whether Docker is running on the node: systemctl status docker")
@@ -312,7 +312,7 @@ def _member_problems(state: DockerState, member: SwarmNode) -> Iterator[Problem]
 
 def _service_problems(state: DockerState, service: SwarmService) -> Iterator[Problem]:
     """Report missing tasks or a paused update as one problem, with Docker's reason."""
-    paused = service.update.state in ("paused", "rollback_paused")
+    paused = service.update_status.state in ("paused", "rollback_paused")
     if not missing_task_count(service) and not paused:
         yield from stuck_update_problems(service)
         return
@@ -331,7 +331,7 @@ def _service_problems(state: DockerState, service: SwarmService) -> Iterator[Pro
         title = _("Service {service} is down")
     elif paused:
         title = _("The update of service {service} is paused")
-        reason = reason or service.update.message
+        reason = reason or service.update_status.message
     advice, action = _remedy(service, reason)
     unreachable_nodes = [member.node for member in state.members if not is_reachable(member)]
     is_rescheduling = running and not paused and (not reason or reason.startswith(NO_SUITABLE_NODE))
@@ -356,13 +356,13 @@ def _service_problems(state: DockerState, service: SwarmService) -> Iterator[Pro
 
 def _is_new(state: DockerState, service: SwarmService) -> bool:
     """Return whether the service was created recently and has never run, so that nothing depends on it yet."""
-    ran = service.previous or any(task.container for task in service.tasks)
+    ran = service.previous_spec or any(task.container for task in service.tasks)
     return not ran and state.swarm_read_at - service.updated < NEW_SERVICE_SECONDS
 
 
 def _remedy(service: SwarmService, reason: str) -> tuple[str, Action]:
     show = Action("docker.service", service.name, _("Show service"))
-    if service.update.state == "paused" and service.previous is not None:
+    if service.update_status.state == "paused" and service.previous_spec is not None:
         advice = _("Roll back to the previous version, or fix the cause and update again.")
         return advice, Action("docker.rollback", service.name, _("Roll back…"))
     if reason.startswith(NO_SUITABLE_NODE) or "image" in reason.lower():

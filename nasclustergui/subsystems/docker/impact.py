@@ -118,7 +118,7 @@ def _task_effects(state: DockerState, scenario: FailureScenario) -> Iterator[Eff
         {member.id for member in state.members if member.node in nodes}
         for nodes in (scenario.nodes, scenario.offline_nodes)
     )
-    affected = [service for service in state.services if any(task.member in failing_ids for task in service.running)]
+    affected = [service for service in state.services if any(task.node_id in failing_ids for task in service.running)]
     moves_by_service: dict[str, list[TaskMove]] = {service.name: [] for service in affected}
     # without quorum, no task can be started elsewhere
     loses_quorum = spare_managers(state, len(_lost_managers(state, scenario))) < 0
@@ -131,7 +131,7 @@ def _task_effects(state: DockerState, scenario: FailureScenario) -> Iterator[Eff
     for service in affected:
         if service.spec.is_job:
             yield _interrupted_job(service)
-        elif all(task.member in offline_ids for task in service.running):
+        elif all(task.node_id in offline_ids for task in service.running):
             yield from _outage_effects(state, service, moves_by_service[service.name])
         else:
             yield from _unschedulable_effects(service, moves_by_service[service.name])
@@ -233,7 +233,7 @@ def critical_node_sets(state: DockerState, losses: int) -> Iterator[frozenset[st
     managers = [member.node for member in state.members if member.manager and is_reachable(member)]
     yield from quorum_breaking_sets(managers, spare_managers(state), losses)
     node_sets = (
-        {state.members_by_id[task.member].node for task in item.running if task.member in state.members_by_id}
+        {state.members_by_id[task.node_id].node for task in item.running if task.node_id in state.members_by_id}
         for item in state.services
     )
     for group in {frozenset(nodes) for nodes in node_sets}:

@@ -18,7 +18,12 @@ def lifecycle_steps(state: DockerState, node: str, event: LifecycleEvent) -> Lif
     """
     member = state.member_on(node)
     engine = state.engine(node)
-    if not state.swarm or (member is None) != (event == LifecycleEvent.JOIN) or engine is None or engine.docker_missing:
+    if (
+        not state.swarm_id
+        or (member is None) != (event == LifecycleEvent.JOIN)
+        or engine is None
+        or engine.docker_missing
+    ):
         return LifecycleSteps()
     try:
         if member is None:

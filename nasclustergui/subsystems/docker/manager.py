@@ -263,7 +263,7 @@ class DockerManager(Manager[DockerState]):
         """Read the swarm from the manager with the best view of it. Return None if no manager responds."""
 
         def rank(snapshot: EngineSnapshot) -> tuple[bool, bool, bool, int]:
-            known = snapshot.swarm_id == self._state.swarm
+            known = snapshot.swarm_id == self._state.swarm_id
             is_current = snapshot.engine.node == self._state.queried_manager
             # after a forced new cluster, the old managers have the same swarm ID
             return known, snapshot.quorum, is_current, len(snapshot.nodes)
@@ -434,5 +434,5 @@ class DockerManager(Manager[DockerState]):
         """Return the shared file systems of the nodes; see `machines.disks.read_gluster_mounts`."""
         return read_gluster_mounts({node.name: self._nodes[node.name] for node in self._profile.nodes}, job)
 
-    def readers(self) -> Mapping[type, Reader]:
+    def plan_input_readers(self) -> Mapping[type, Reader]:
         return {DockerState: lambda _old, replanner: replanner.read_once(DockerState, self.read)}

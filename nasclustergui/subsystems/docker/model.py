@@ -170,14 +170,14 @@ class ServiceSpec:
 # ---- The swarm
 
 
-@stored_as(desired_state="wanted", spec_hash="made")
+@stored_as(node_id="member", desired_state="wanted", spec_hash="made")
 @dataclass(frozen=True)
 class SwarmTask:
     """A task: one container of a service, or an attempt to start one.
 
     Attributes:
         slot: Its number in a replicated service; 0 in a global one.
-        member: The ID of its node; "" until it is assigned.
+        node_id: The ID of its node; "" until it is assigned.
         desired_state, state: The desired and the current state in Docker's terms ("running", "preparing", "rejected",
             "shutdown" …).
         since: When it entered the current state.
@@ -190,7 +190,7 @@ class SwarmTask:
 
     id: str
     slot: int = api_field("Slot", 0)
-    member: str = api_field("NodeID")
+    node_id: str = api_field("NodeID")
     desired_state: str = api_field("DesiredState")
     state: str = api_field("Status.State", "new")
     since: float = 0.0
@@ -219,14 +219,14 @@ class UpdateStatus:
     message: str = api_field("Message")
 
 
-@stored_as(desired_tasks="wanted", spec_hash="made")
+@stored_as(previous_spec="previous", update_status="update", desired_tasks="wanted", spec_hash="made")
 @dataclass(frozen=True)
 class SwarmService:
     """A swarm service.
 
     Attributes:
         version: Increases with every change.
-        previous: The spec before the last change, which `docker service rollback` restores.
+        previous_spec: The spec before the last change, which `docker service rollback` restores.
         desired_tasks: The desired number of tasks; for a global service, the number of eligible nodes.
         tasks: Ordered by slot, newest first within a slot, including earlier failed ones.
         ports: The published ports, including those that Docker assigned.
@@ -239,8 +239,8 @@ class SwarmService:
     id: str
     version: int
     spec: ServiceSpec
-    previous: ServiceSpec | None = None
-    update: UpdateStatus = UpdateStatus()
+    previous_spec: ServiceSpec | None = None
+    update_status: UpdateStatus = UpdateStatus()
     desired_tasks: int = 0
     tasks: tuple[SwarmTask, ...] = ()
     updated: float = 0.0
@@ -419,7 +419,7 @@ class BindMount:
     sees_hidden_directory: bool = False
 
 
-@stored_as(docker_missing="missing", swarm_error="said")
+@stored_as(local_node_state="swarm", docker_missing="missing", swarm_error="said")
 @dataclass(frozen=True)
 class DockerEngine:
     """The Docker engine on one node of the profile.
@@ -427,7 +427,7 @@ class DockerEngine:
     Attributes:
         error: A sentence that says why it cannot be queried. The other fields then hold the last known values.
         docker_missing: Whether the node has no Docker, or is unreachable and has never been seen with it.
-        swarm: "inactive", "pending", "active", "locked" or "error".
+        local_node_state: "inactive", "pending", "active", "locked" or "error".
         swarm_error: Docker's error message about the swarm state.
         id: Its node ID in the swarm.
         manager: Whether it can answer queries about the swarm.
@@ -439,7 +439,7 @@ class DockerEngine:
     error: str = ""
     docker_missing: bool = False
     version: str = api_field("ServerVersion")
-    swarm: str = api_field("Swarm.LocalNodeState", "inactive")
+    local_node_state: str = api_field("Swarm.LocalNodeState", "inactive")
     swarm_error: str = api_field("Swarm.Error")
     id: str = api_field("Swarm.NodeID")
     address: str = api_field("Swarm.NodeAddr")
@@ -458,13 +458,15 @@ class DockerEngine:
         return tuple(container for container in self.containers if not container.service)
 
 
-@stored_as(manager_count="managers", reachable_managers="heard", queried_manager="asked", objects="things")
+@stored_as(
+    swarm_id="swarm", manager_count="managers", reachable_managers="heard", queried_manager="asked", objects="things"
+)
 @dataclass(frozen=True)
 class DockerState:
     """The state of Docker on all nodes at one point in time.
 
     Attributes:
-        swarm: The swarm's ID; "" if no node is in a swarm.
+        swarm_id: The swarm's ID; "" if no node is in a swarm.
         quorum: Whether the managers have quorum, so that changes are possible. Reading works without it, but returns
             old data.
         manager_count, reachable_managers: The total number of managers, and the number of reachable ones.
@@ -474,7 +476,7 @@ class DockerState:
     """
 
     engines: tuple[DockerEngine, ...] = ()
-    swarm: str = ""
+    swarm_id: str = ""
     quorum: bool = False
     manager_count: int = 0
     reachable_managers: int = 0
@@ -509,7 +511,7 @@ class DockerState:
     @property
     def locked_nodes(self) -> tuple[str, ...]:
         """The managers that are waiting for the unlock key."""
-        return tuple(engine.node for engine in self.engines if engine.is_usable and engine.swarm == "locked")
+        return tuple(engine.node for engine in self.engines if engine.is_usable and engine.local_node_state == "locked")
 
     @property
     def is_leaderless(self) -> bool:
@@ -545,5 +547,5 @@ class DockerState:
         """Yield the tasks that should be running on the swarm node with this ID."""
         for service in self.services:
             yield from (
-                (service, task) for task in service.tasks if task.member == node_id and task.desired_state == "running"
+                (service, task) for task in service.tasks if task.node_id == node_id and task.desired_state == "running"
             )

@@ -190,7 +190,7 @@ def parse_tasks(raw: Iterable[ApiObject]) -> dict[str, tuple[SwarmTask, ...]]:
     for item in sorted(raw, key=lambda task: parse_timestamp(task["CreatedAt"]), reverse=True):
         by_service.setdefault(item.get("ServiceID") or "", []).append(parse_task(item))
     for tasks in by_service.values():
-        tasks.sort(key=lambda task: (task.slot, "" if task.slot else task.member))
+        tasks.sort(key=lambda task: (task.slot, "" if task.slot else task.node_id))
     return {service: tuple(tasks) for service, tasks in by_service.items()}
 
 
@@ -202,8 +202,8 @@ def parse_service(raw: ApiObject, networks: Mapping[str, str]) -> SwarmService:
         id=raw["ID"],
         version=raw["Version"]["Index"],
         spec=spec_from_api(raw["Spec"], networks),
-        previous=spec_from_api(before, networks) if before else None,
-        update=from_api(UpdateStatus, raw.get("UpdateStatus") or {}),
+        previous_spec=spec_from_api(before, networks) if before else None,
+        update_status=from_api(UpdateStatus, raw.get("UpdateStatus") or {}),
         updated=parse_timestamp(raw.get("UpdatedAt")),
         ports=tuple(sorted(format_values(get_path(raw, "Endpoint.Ports"), port_from_api))),
         spec_hash=_template_hash(get_path(raw, "Spec.TaskTemplate") or {}),
@@ -228,16 +228,16 @@ def with_tasks(service: SwarmService, tasks: tuple[SwarmTask, ...]) -> SwarmServ
     """
     service = replace(service, tasks=tasks)
     if service.spec.is_job:
-        member_ids = {task.member for task in service.current_tasks}
+        member_ids = {task.node_id for task in service.current_tasks}
     else:
-        member_ids = {task.member for task in tasks if task.desired_state in ("running", "ready", "complete")}
+        member_ids = {task.node_id for task in tasks if task.desired_state in ("running", "ready", "complete")}
     desired_tasks = len(member_ids) if service.spec.is_global else service.spec.replicas
-    update = service.update
+    update = service.update_status
     start_times = [task.since for task in tasks if task.is_running and task.spec_hash == service.spec_hash]
     if update.state.endswith("paused") and len(start_times) >= desired_tasks > 0:
         is_stable = wall_time() - max(start_times) > parse_seconds(service.spec.value("update-monitor"))
         update = UpdateStatus(update.state.replace("paused", "completed")) if is_stable else update
-    return replace(service, desired_tasks=desired_tasks, update=update)
+    return replace(service, desired_tasks=desired_tasks, update_status=update)
 
 
 def parse_members(
@@ -317,7 +317,7 @@ def build_state(
         reachable, managers = swarm.reporting_manager.manager_counts
         return replace(
             state,
-            swarm=swarm.reporting_manager.swarm_id,
+            swarm_id=swarm.reporting_manager.swarm_id,
             quorum=swarm.reporting_manager.quorum,
             manager_count=managers,
             reachable_managers=reachable,
@@ -327,7 +327,7 @@ def build_state(
             objects=reuse_unchanged((*swarm.objects, *volumes), before.objects),
             swarm_read_at=state.read_at,
         )
-    if all(engine.swarm == "inactive" for engine in engines):
+    if all(engine.local_node_state == "inactive" for engine in engines):
         return state
     members = tuple(
         _without_leader(member, engines) for member in before.members or _members_from_engines(snapshots, hosts)
@@ -339,8 +339,8 @@ def build_state(
     )
     return replace(
         state,
-        swarm=before.swarm or "?",
-        quorum=not lost and (before.quorum or not before.swarm),
+        swarm_id=before.swarm_id or "?",
+        quorum=not lost and (before.quorum or not before.swarm_id),
         manager_count=managers,
         reachable_managers=reachable,
         members=reuse_unchanged(members, before.members),

@@ -116,8 +116,8 @@ def why_not_restarted(service: SwarmService, task: SwarmTask, now: float) -> str
     if not max_attempts:
         return ""
     window = parse_seconds(spec.value("restart-window"))
-    slot = task.slot or task.member
-    earlier = [item for item in service.tasks if (item.slot or item.member) == slot and item is not task]
+    slot = task.slot or task.node_id
+    earlier = [item for item in service.tasks if (item.slot or item.node_id) == slot and item is not task]
     attempts = [
         item for item in earlier if item.spec_hash == task.spec_hash and (not window or now - item.since < window)
     ]
@@ -135,8 +135,8 @@ def predict_moves(state: DockerState, lost_ids: Collection[str]) -> tuple[TaskMo
     tasks_by_node: dict[str, list[ServiceSpec]] = {member.id: [] for member in remaining}
     for service in state.services:
         for task in service.tasks:
-            if task.member in tasks_by_node and task.desired_state == "running":
-                tasks_by_node[task.member].append(service.spec)
+            if task.node_id in tasks_by_node and task.desired_state == "running":
+                tasks_by_node[task.node_id].append(service.spec)
     return tuple(
         move
         for service in state.services
@@ -154,7 +154,7 @@ def _service_moves(
     spec = service.spec
     targets: list[str] = []
     reason = ""
-    leaving = [task for task in service.tasks if task.member in lost_ids and task.desired_state == "running"]
+    leaving = [task for task in service.tasks if task.node_id in lost_ids and task.desired_state == "running"]
     if spec.is_global or not leaving:
         return
     refusals = [refusal for task in leaving if (refusal := why_not_restarted(service, task, now))]

@@ -11,7 +11,7 @@ from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.impact import Effect, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
-from nasclustergui.core.recipe import planned
+from nasclustergui.core.recipe import replannable
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.docker.boot_mounts import check_boot_mounts
 from nasclustergui.subsystems.docker.daemon_config import check_daemon_config
@@ -88,7 +88,7 @@ def _restart_policy_effects(state: DockerState, nodes: frozenset[str], cluster: 
     """
     members = {member.id for member in state.members if member.node in nodes}
     for service in state.services:
-        tasks = [task for task in service.running if task.member in members]
+        tasks = [task for task in service.running if task.node_id in members]
         reasons = [reason for task in tasks if (reason := why_not_restarted(service, task, state.read_at))]
         if reasons and not service.spec.is_job:
             yield Effect(
@@ -100,7 +100,7 @@ def _restart_policy_effects(state: DockerState, nodes: frozenset[str], cluster: 
             )
 
 
-@planned
+@replannable
 def plan_always_restart(state: DockerState, name: str, cluster: str) -> Plan:
     """Plan a restart policy under which every task that exits is replaced."""
     spec = require_service(state, name).spec.with_setting("restart-condition").with_setting("restart-max-attempts")
@@ -119,7 +119,7 @@ def pending_recovery(
         if engine_before is None or engine_before.is_usable:
             yield "Docker"
         return
-    if engine.swarm == "locked":
+    if engine.local_node_state == "locked":
         yield _("the swarm's unlock key")
         return
     states = {item.name: item.state for item in engine.standalone_containers}
@@ -156,11 +156,11 @@ def _expected_tasks(before: DockerState | None, state: DockerState, service: Swa
     if member is None or service.spec.is_job:
         return 0
     drained = member.availability != "active"
-    waiting = sum(task.desired_state == "running" and not task.member for task in service.tasks) if drained else 0
+    waiting = sum(task.desired_state == "running" and not task.node_id for task in service.tasks) if drained else 0
     wanted = service.desired_tasks - waiting
     if service.spec.is_global:
         wanted = sum(not ineligibility_reason(service.spec, item, state) for item in state.members)
     if before is None:
-        return wanted if any(task.member == member.id for task in service.tasks) else 0
+        return wanted if any(task.node_id == member.id for task in service.tasks) else 0
     earlier = before.services_by_name.get(service.name)
     return min(len(earlier.running), wanted) if earlier else 0

@@ -70,7 +70,7 @@ def relocation_obstacles(
     for service in state.services:
         if service.spec.mode != "replicated" or not service.running:
             continue
-        if any(task.member not in leaving for task in service.running):
+        if any(task.node_id not in leaving for task in service.running):
             continue
         others = [member for member in state.members if member.id not in leaving]
         eligible = [
@@ -85,7 +85,7 @@ def relocation_obstacles(
         readiness_by_node = gather(
             {node: partial(_read_readiness, manager, cluster, node, service) for node in candidates}, job
         )
-        current_sources = _bind_sources(cluster, leaving[service.running[0].member], paths, job)
+        current_sources = _bind_sources(cluster, leaving[service.running[0].node_id], paths, job)
         effect = evaluate_relocation(state, service, current_sources, readiness_by_node, cluster=cluster.profile.name)
         if effect is not None:
             yield effect

@@ -68,7 +68,7 @@ def _service_row(service: SwarmService) -> JsonRow:
         "wanted": service.desired_tasks,
     }
     error = task_failure_reason(service) if missing_task_count(service) else ""
-    row |= {"image": service.spec.image, "ports": ports, "update": service.update.state, "error": error}
+    row |= {"image": service.spec.image, "ports": ports, "update": service.update_status.state, "error": error}
     return row | {"completed": len(service.completed) if service.spec.is_job else None}
 
 
@@ -82,9 +82,9 @@ def _member_row(state: DockerState, member: SwarmNode) -> JsonRow:
 
 def task_rows(state: DockerState, service: SwarmService) -> list[JsonRow]:
     """Return the service's tasks, by slot and newest first."""
-    pairs = ((task, state.members_by_id.get(task.member)) for task in service.tasks)
+    pairs = ((task, state.members_by_id.get(task.node_id)) for task in service.tasks)
     return [
-        {"slot": task.slot, "node": member.name if member else task.member} | pick_fields(task, "state since error")
+        {"slot": task.slot, "node": member.name if member else task.node_id} | pick_fields(task, "state since error")
         for task, member in pairs
     ]
 

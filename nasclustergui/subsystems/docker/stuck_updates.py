@@ -20,7 +20,7 @@ def stuck_update_problems(service: SwarmService) -> Iterator[Problem]:
     waiting = [
         task for task in service.tasks if task.desired_state == "running" and task.state == "pending" and task.error
     ]
-    if service.update.state in _IN_PROGRESS and waiting:
+    if service.update_status.state in _IN_PROGRESS and waiting:
         yield Problem(
             key=f"docker/service/{service.name}",
             severity=Severity.WARN,
@@ -48,5 +48,5 @@ def why_update_would_wait(state: DockerState, spec: ServiceSpec) -> str:
         for member in state.members
     }
     if spec.is_global:  # each task is replaced on its own node
-        return next((reason for task in service.running if (reason := reasons.get(task.member))), "")
+        return next((reason for task in service.running if (reason := reasons.get(task.node_id))), "")
     return " ".join(reasons.values()) if all(reasons.values()) else ""

@@ -103,7 +103,7 @@ class DockerSubsystem(Subsystem[DockerState, "DockerManager"]):
     def setup_suggestion(self, state: DockerState, outside: Sequence[str]) -> tuple[str, str, Action] | None:
         """Suggest creating a swarm if Docker is installed on several nodes but runs no containers."""
         usable = [engine for engine in state.engines if engine.is_usable]
-        if len(usable) < 2 or any(engine.swarm != "inactive" or engine.containers for engine in usable):
+        if len(usable) < 2 or any(engine.local_node_state != "inactive" or engine.containers for engine in usable):
             return None
         explanation = _("A swarm runs services across its nodes and reschedules them when a node fails.")
         return (
@@ -122,8 +122,10 @@ class DockerSubsystem(Subsystem[DockerState, "DockerManager"]):
         """Report the nodes that have Docker but are not in the swarm. Nodes without Docker are not expected
         to join.
         """
-        outside = (engine.node for engine in state.engines if engine.is_usable and engine.swarm == "inactive")
-        return dict.fromkeys(outside, _("not in the swarm")) if state.swarm and state.quorum else {}
+        outside = (
+            engine.node for engine in state.engines if engine.is_usable and engine.local_node_state == "inactive"
+        )
+        return dict.fromkeys(outside, _("not in the swarm")) if state.swarm_id and state.quorum else {}
 
     def online_nodes(self, state: DockerState) -> frozenset[str]:
         return frozenset(
@@ -214,7 +216,7 @@ def _node_component(state: DockerState, engine: DockerEngine, member: SwarmNode 
         availability_text = {"drain": _("Drained"), "pause": _("Paused")}.get(member.availability)
         tone, text = ("drain", availability_text) if availability_text else ("ok", role)
         removal_blocker = _("{node} is in the swarm: remove it from the swarm first.").format(node=engine.node)
-        is_only_host = any({task.member for task in item.running} == {member.id} for item in state.services)
+        is_only_host = any({task.node_id for task in item.running} == {member.id} for item in state.services)
         component = component._replace(
             row=(tone, text, container_count), removal_blocker=removal_blocker, vital=member.manager or is_only_host
         )

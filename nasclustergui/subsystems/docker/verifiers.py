@@ -66,7 +66,7 @@ def _service_tasks(manager: DockerManager, condition: Postcondition, job: Job) -
     service = _read_swarm(manager, job).services_by_name.get(condition.args["service"])
     if service is None:
         return _missing_service_message(condition)
-    if service.update.state in ("updating", "rollback_started"):
+    if service.update_status.state in ("updating", "rollback_started"):
         return _("The update is still in progress.")
     if service.spec.is_job:
         tasks = service.completed
@@ -218,7 +218,11 @@ def _members_removed(manager: DockerManager, condition: Postcondition, job: Job)
 
 def _left_swarm(manager: DockerManager, condition: Postcondition, job: Job) -> str:
     engine = _usable_engine(manager.read(job), condition.args["node"])
-    return "" if engine.swarm == "inactive" else _("Docker reports “{value}”.").format(value=engine.swarm)
+    return (
+        ""
+        if engine.local_node_state == "inactive"
+        else _("Docker reports “{value}”.").format(value=engine.local_node_state)
+    )
 
 
 def _join_token_digest(manager: DockerManager, role: str, job: Job) -> str:
@@ -234,7 +238,11 @@ def _join_token_rotated(manager: DockerManager, condition: Postcondition, job: J
 def _manager_unlocked(manager: DockerManager, condition: Postcondition, job: Job) -> str:
     """Verify the unlock. A manager stays "pending" until enough managers for quorum are unlocked."""
     engine = _usable_engine(manager.read(job), condition.args["node"])
-    return "" if engine.swarm in ("active", "pending") else _("Docker reports “{value}”.").format(value=engine.swarm)
+    return (
+        ""
+        if engine.local_node_state in ("active", "pending")
+        else _("Docker reports “{value}”.").format(value=engine.local_node_state)
+    )
 
 
 def _autolock_disabled(manager: DockerManager, _condition: Postcondition, job: Job) -> str:

@@ -290,7 +290,9 @@ def _expiry_title(where: str, seconds_left: float) -> str:
 def _drain_problems(state: EtcdState) -> Iterator[Problem]:
     text = _("No new work is placed on it. Its bricks remain and keep serving files. {note}")
     for name, drain in sorted(state.drains.items()):
-        if name in state.maintained and (drain.created_at or 0.0) >= (state.maintained[name].created_at or 0.0):
+        if name in state.pending_maintenance and (drain.created_at or 0.0) >= (
+            state.pending_maintenance[name].created_at or 0.0
+        ):
             continue  # the drain is part of the maintenance and ends with it
         title = _("Node {node} is being drained").format(node=name)
         undrain_advice = _("Undrain {node} when the work on it is finished.").format(node=name)
@@ -311,8 +313,8 @@ def _drain_problems(state: EtcdState) -> Iterator[Problem]:
 
 def _maintenance_problems(state: EtcdState) -> Iterator[Problem]:
     """Report all pending maintenance as one problem, since the nodes are processed in sequence."""
-    for name, first in sorted(state.maintained.items())[:1]:
-        title = _("Maintenance is unfinished: {nodes}").format(nodes=summarize_names(sorted(state.maintained)))
+    for name, first in sorted(state.pending_maintenance.items())[:1]:
+        title = _("Maintenance is unfinished: {nodes}").format(nodes=summarize_names(sorted(state.pending_maintenance)))
         todo = _(
             "It continues automatically while its plan is running. Otherwise resume it, or end it from the node's menu."
         )

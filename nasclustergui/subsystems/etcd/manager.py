@@ -80,7 +80,7 @@ class EtcdManager:
         members = tuple(self._build_member(info, _status_of(info, statuses), leader) for info in infos or ())
         hidden = any(status.denied_reason for status in statuses)
         registrations, error = self._read_registrations(bool(leader) or hidden, job)
-        refused = error is not None and error.login
+        refused = error is not None and error.login_failed
         hidden_leader = hidden and not leader and not (error is not None and _NO_LEADER in error.details)
         listed_alarms = self._alarm_cache.current(self.store, job) if hidden and (leader or hidden_leader) else ()
         alarms = _merge_alarms(statuses, listed_alarms, {m.id: m.label for m in members})
@@ -91,13 +91,13 @@ class EtcdManager:
             registrations=registrations,
             alarms=alarms,
             read_at=wall_time(),
-            expected=self._expected_nodes,
+            expected_nodes=self._expected_nodes,
             registrations_error=str(error) if error else "",
             registrations_hint=error.hint if error else "",
             login_refused=refused,
             last_roles=dict(self._roles),
             drains=self._drains,
-            maintained=self._pending_maintenance,
+            pending_maintenance=self._pending_maintenance,
             certificates=self._certificates(),
             members_hidden=infos is None,
             alarms_hidden=hidden and self._alarm_cache.hidden,

@@ -126,7 +126,7 @@ class MemberAlarm:
     member: str
 
 
-@stored_as(leader_requires_root="hidden_leader")
+@stored_as(expected_nodes="expected", pending_maintenance="maintained", leader_requires_root="hidden_leader")
 @dataclass(frozen=True)
 class EtcdState:
     """The state of etcd at one point in time."""
@@ -136,14 +136,14 @@ class EtcdState:
     registrations: tuple[Registration, ...] = field(default=())
     alarms: tuple[MemberAlarm, ...] = ()  # alarms reported by the members that are online
     read_at: float = 0.0  # Unix time
-    expected: tuple[str, ...] = ()  # the profile's nodes, all of which should be registered
+    expected_nodes: tuple[str, ...] = ()  # the profile's nodes, all of which should be registered
     registrations_error: str = ""  # why the registrations could not be read; "" on success
     registrations_hint: str = ""  # how to fix that error
     login_refused: bool = False  # etcd rejected the user or password for reading them
     # node → last registered role, kept when it can't be read or the lease has expired
     last_roles: Mapping[str, str] = field(default_factory=dict)
     drains: Mapping[str, Drain] = field(default_factory=dict)  # by node, as last read
-    maintained: Mapping[str, Drain] = field(default_factory=dict)  # pending maintenance by node, as last read
+    pending_maintenance: Mapping[str, Drain] = field(default_factory=dict)  # pending maintenance by node, as last read
     # (endpoint or file, expiry of its certificate as Unix time), checked once an hour
     certificates: tuple[tuple[str, float], ...] = ()
     members_hidden: bool = False
@@ -179,7 +179,7 @@ class EtcdState:
         if self.registrations_error or not self.registrations:
             return ()
         registered = {r.name for r in self.registrations}
-        return tuple(name for name in self.expected if name not in registered)
+        return tuple(name for name in self.expected_nodes if name not in registered)
 
 
 # ---- Information that only etcd's root role may see (depends on the etcd release: docs/design/etcd.md#releases)

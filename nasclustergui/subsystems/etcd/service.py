@@ -69,7 +69,7 @@ class EtcdService(Manager[EtcdState]):
         try:
             state = self.manager().read(job)
         except NasError as error:
-            self._record_login_result(isinstance(error, StoreError) and error.login)
+            self._record_login_result(isinstance(error, StoreError) and error.login_failed)
             raise
         self._record_login_result(state.login_refused)
         return state
@@ -77,7 +77,7 @@ class EtcdService(Manager[EtcdState]):
     def store(self) -> Store:
         return self.manager().store
 
-    def keys(self) -> EtcdClient:
+    def etcd_client(self) -> EtcdClient:
         return self.store().client
 
     def manager(self) -> EtcdManager:
@@ -174,7 +174,7 @@ class EtcdService(Manager[EtcdState]):
             event for node in self._cluster.profile.nodes for event in read_past_events(client, node.name, job)
         )
 
-    def readers(self) -> Mapping[type, Reader]:
+    def plan_input_readers(self) -> Mapping[type, Reader]:
         from nasclustergui.subsystems.etcd.manager import readers
 
         return readers(self.store)

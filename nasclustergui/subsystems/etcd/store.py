@@ -135,9 +135,9 @@ def etcd_plan(
     icon: str,
     touches: tuple[str, ...] = (),
     seconds: float | None = 1,
-    confirm: str = "",
+    confirmation_name: str = "",
     rollback: bool = False,
-    guarded: bool = True,
+    takes_cluster_lock: bool = True,
 ) -> Plan:
     """Build a plan. Its title defaults to that of the first step.
 
@@ -152,11 +152,11 @@ def etcd_plan(
         steps=steps,
         consequences=consequences,
         undo=undo_text,
-        confirm=confirm,
+        confirmation_name=confirmation_name,
         touches=touches,
         seconds=seconds,
         cancel_effect=cancel_text,
         icon=icon,
         rollback=rollback,
-        guarded=guarded,
+        takes_cluster_lock=takes_cluster_lock,
     )

@@ -61,7 +61,7 @@ class Etcd(Subsystem[EtcdState, EtcdService]):
         return check_reboot(manager.manager().store, state, nodes, job)
 
     def error_action(self, error: Exception) -> Action | None:
-        if not isinstance(error, StoreError) or not error.denied:
+        if not isinstance(error, StoreError) or not error.permission_denied:
             return None
         return Action("config.access", "sign-in", _("Sign in…"))
 
@@ -96,7 +96,7 @@ class Etcd(Subsystem[EtcdState, EtcdService]):
     def incomplete_nodes(self, state: EtcdState, profile: Profile) -> Mapping[str, str]:
         """Return the nodes without a heartbeat: all of them if no node is registered."""
         none_registered = not state.registrations and not state.registrations_error
-        return dict.fromkeys(state.expected if none_registered else state.unregistered_nodes, _("no heartbeat"))
+        return dict.fromkeys(state.expected_nodes if none_registered else state.unregistered_nodes, _("no heartbeat"))
 
     def online_nodes(self, state: EtcdState) -> frozenset[str]:
         return frozenset(registration.name for registration in state.registrations)
@@ -107,7 +107,9 @@ class Etcd(Subsystem[EtcdState, EtcdService]):
     def topology_edges(self, state: EtcdState) -> Iterator[Edge]:
         """Yield the topology edges that connect the members."""
         members = {member.node for member in state.members}
-        return (Edge(a, b, EdgeKind.QUORUM) for a, b in pairwise(name for name in state.expected if name in members))
+        return (
+            Edge(a, b, EdgeKind.QUORUM) for a, b in pairwise(name for name in state.expected_nodes if name in members)
+        )
 
     def overview_tiles(self, state: EtcdState | None, error: NasError | None) -> tuple[OverviewTile, ...]:
         return (_leader_tile(state, stale=error is not None),)

@@ -169,7 +169,7 @@ def _password_accepted(store: Store, step: Step, job: Job) -> bool:
     try:
         users.log_in(store.client, step.command.argv[-1], step.command.secret or Secret(), job)
     except StoreError as error:
-        if error.login:
+        if error.login_failed:
             return False
         raise
     return True

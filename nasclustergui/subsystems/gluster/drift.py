@@ -33,7 +33,7 @@ def drifts(state: GlusterState, manager: GlusterManager, cluster: Cluster, job: 
         for volume, reason in differing_info_files(node, stores):
             key = f"gluster/{volume}/{node}"
             if key not in by_checksum:
-                yield Drift(key, _("Configuration of volume {volume}").format(volume=volume), node, why=reason)
+                yield Drift(key, _("Configuration of volume {volume}").format(volume=volume), node, explanation=reason)
 
 
 def checksum_drifts(state: GlusterState, diagnosis: PeerDiagnosis) -> Iterator[Drift]:
@@ -49,11 +49,11 @@ def checksum_drifts(state: GlusterState, diagnosis: PeerDiagnosis) -> Iterator[D
             enforce = partial(plan_repair_peer, node, diagnosis, state)
             yield Drift(
                 key=key,
-                what=subject,
+                setting=subject,
                 node=node,
-                wanted=wanted.format(node=diagnosis.agreeing_nodes[0]),
-                file=actual,
-                running="",
-                why=reason,
+                desired_value=wanted.format(node=diagnosis.agreeing_nodes[0]),
+                file_value=actual,
+                running_value="",
+                explanation=reason,
                 enforce=enforce,
             )

@@ -136,12 +136,12 @@ def _explain_half_accepted(peer: Peer, state: GlusterState) -> tuple[str, tuple[
 
 
 def _no_pool_problems(state: GlusterState) -> list[Problem]:
-    if len(state.standalone) < 2 or state.volumes:
+    if len(state.standalone_nodes) < 2 or state.volumes:
         return []
-    node = next(name for name in state.standalone if name != state.queried_node)
+    node = next(name for name in state.standalone_nodes if name != state.queried_node)
     title = _("The nodes do not form a cluster yet")
     text = _("glusterd is running on {nodes}, but each node is in a separate pool.").format(
-        nodes=summarize_names(state.standalone)
+        nodes=summarize_names(state.standalone_nodes)
     )
     todo = (_("Join them one at a time: nasclustergui node join {node}").format(node=node),)
     join = Action("node.join", node, _("Join {node}…").format(node=node))

@@ -80,25 +80,25 @@ class GlusterManager(Manager[GlusterState]):
             client=self._client,
             nodes=nodes,
             read_info=self._read_without_status,
-            read=partial(self._read_with_liveness, patience=STATUS_TIMEOUT),
+            read=partial(self._read_with_liveness, status_timeout=STATUS_TIMEOUT),
             version=self._version,
         )
         self._traffic = TrafficMonitor(partial(read_profile, self.pool))
         self._liveness = LivenessWatch(self.pool)
 
     @recorded
-    def read(self, job: Job, patience: float = POLL_STATUS_TIMEOUT) -> GlusterState:
+    def read(self, job: Job, status_timeout: float = POLL_STATUS_TIMEOUT) -> GlusterState:
         """Read the pool state. Volumes and peers are current; the brick status dates from `status_at`.
 
         Reading the brick status needs glusterd's lock, so it is done in the background at most every few seconds. This
-        call waits up to `patience` seconds for it. Raises NasError if no node can be queried, or Cancelled.
+        call waits up to `status_timeout` seconds for it. Raises NasError if no node can be queried, or Cancelled.
         """
         volumes, peers, queried_node = self._query_volumes_and_peers(job)
         peers = self._peer_resolver.resolve(peers, queried_node, job)
         placed = self._thin_arbiters.annotate(assemble.resolve_brick_nodes(volumes, peers, self._node_by_host), job)
         disconnected = tuple(peer.node for peer in peers if peer.node and peer.state is PeerState.DISCONNECTED)
         self._status_cache.refresh(placed, disconnected, self._client.faults)
-        self._status_cache.wait(patience, job)
+        self._status_cache.wait(status_timeout, job)
         reading = self._status_cache.reading
         late = self._status_cache.is_overdue
         faults = self._client.faults
@@ -135,7 +135,7 @@ class GlusterManager(Manager[GlusterState]):
             heal_errors=dict(reading.heal_errors),
             node_errors={name: fault.message for name, fault in faults.items()},
             traffic=self._traffic.rates,
-            standalone=self._standalone if len(peers) < 2 else (),
+            standalone_nodes=self._standalone if len(peers) < 2 else (),
         )
 
     def read_once(self, job: Job) -> GlusterState:
@@ -144,17 +144,17 @@ class GlusterManager(Manager[GlusterState]):
 
     def _read_patiently(self, job: Job) -> GlusterState:
         """Wait for a slow brick status, or report the delay."""
-        return self._read_with_liveness(job, patience=LATE_AFTER + 0.5)
+        return self._read_with_liveness(job, status_timeout=LATE_AFTER + 0.5)
 
     def _with_split_brain(self, state: GlusterState, job: Job) -> GlusterState:
         """Find out which pending heals are split-brain, which does not heal by itself, and add the counts."""
         self._split_brain_watch.check_pending_volumes(state.volumes, job)
         return replace(state, volumes=assemble.with_split_brain(state.volumes, self._split_brain_watch.counts))
 
-    def _read_with_liveness(self, job: Job, patience: float) -> GlusterState:
+    def _read_with_liveness(self, job: Job, status_timeout: float) -> GlusterState:
         """Read the state, including the result of a liveness probe that is due or running."""
         findings = self._liveness.findings
-        state = self.read(job, patience=patience)
+        state = self.read(job, status_timeout=status_timeout)
         self._liveness.wait(job)
         return state if self._liveness.findings == findings else self.read(job)
 
@@ -167,7 +167,7 @@ class GlusterManager(Manager[GlusterState]):
         incomplete = not state.status_at or any(brick.online is None for volume in started for brick in volume.bricks)
         return self._with_split_brain(self.pool.read(job), job) if incomplete else state
 
-    def read_anew(self, job: Job) -> GlusterState:
+    def read_for_planning(self, job: Job) -> GlusterState:
         """Read the state with a brick status that is newer than this call, unless GlusterFS is too slow."""
         started_at = wall_time()
         for _attempt in range(2):  # the first reading may have started before this call
@@ -234,7 +234,7 @@ class GlusterManager(Manager[GlusterState]):
 
     def follow(self, step: Step, job: Job) -> None:
         """Wait for the work named in `step.follow` to end. Raises NasError if it failed."""
-        follower = ProgressFollower(self._client, lambda j: self.read(j, patience=STATUS_TIMEOUT))
+        follower = ProgressFollower(self._client, lambda j: self.read(j, status_timeout=STATUS_TIMEOUT))
         volume = step.args.get("volume", "")
         try:
             match step.follow:
@@ -256,8 +256,8 @@ class GlusterManager(Manager[GlusterState]):
             return super().verify(condition, step, job)
         return verifiers()[condition.verifier](self.pool, condition.args, step, job)
 
-    def readers(self) -> Mapping[type, Reader]:
-        return plan_input_readers(self.pool, self.read_anew)
+    def plan_input_readers(self) -> Mapping[type, Reader]:
+        return plan_input_readers(self.pool, self.read_for_planning)
 
     def expire(self) -> None:
         self._status_cache.expire()

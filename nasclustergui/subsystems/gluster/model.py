@@ -346,7 +346,7 @@ class VolumeTraffic(NamedTuple):
     latency: float | None
 
 
-@stored_as(queried_node="asked", blocking_nodes="waits_for", hung_nodes="hung")
+@stored_as(standalone_nodes="standalone", queried_node="asked", blocking_nodes="waits_for", hung_nodes="hung")
 @dataclass(frozen=True)
 class GlusterState:
     """One reading of the pool.
@@ -365,7 +365,7 @@ class GlusterState:
         heal_errors: Why the heal backlog could not be read, by volume name.
         node_errors: Why the gluster CLI failed, for each node on which it was tried and failed.
         traffic: The traffic of the volumes that have profiling enabled.
-        standalone: Nodes whose glusterd forms a pool of its own, as long as no larger pool exists.
+        standalone_nodes: Nodes whose glusterd forms a pool of its own, as long as no larger pool exists.
     """
 
     volumes: tuple[Volume, ...] = ()
@@ -382,7 +382,7 @@ class GlusterState:
     node_errors: Mapping[str, str] = field(default_factory=dict)
     versions: Mapping[str, str] = field(default_factory=dict)
     traffic: Mapping[str, VolumeTraffic] = field(default_factory=dict)
-    standalone: tuple[str, ...] = ()
+    standalone_nodes: tuple[str, ...] = ()
 
     def volume(self, name: str) -> Volume | None:
         return next((v for v in self.volumes if v.name == name), None)

@@ -50,11 +50,11 @@ def collection_drifts(state: LogCollectionState) -> Iterator[Drift]:
             subject = _("Log collection")
             yield Drift(
                 key=key,
-                what=subject,
+                setting=subject,
                 node=setup.node,
-                wanted=wanted.format(node=collector.node),
-                file=on_disk,
-                running=stopped_text,
-                why=reason,
+                desired_value=wanted.format(node=collector.node),
+                file_value=on_disk,
+                running_value=stopped_text,
+                explanation=reason,
                 enforce=enforce,
             )

@@ -12,7 +12,7 @@ from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
-from nasclustergui.core.recipe import planned
+from nasclustergui.core.recipe import replannable
 from nasclustergui.machines.scripts import shell
 from nasclustergui.remote.http import HttpNode
 from nasclustergui.subsystem import Cluster, LifecycleEvent
@@ -68,12 +68,12 @@ def _setup_drift(state: MonitoringState, central: MonitoringNode) -> Iterator[Dr
             desired = _("same as on {node}").format(node=central.node)
             yield Drift(
                 key=key,
-                what="Prometheus",
+                setting="Prometheus",
                 node=node_state.node,
-                wanted=desired,
-                file="",
-                running=running,
-                why=missing,
+                desired_value=desired,
+                file_value="",
+                running_value=running,
+                explanation=missing,
                 enforce=setup_planner,
             )
     if webhooks.pending_webhooks(state.receivers) and central.component(ALERTMANAGER).managed and not state.etcd_error:
@@ -81,9 +81,9 @@ def _setup_drift(state: MonitoringState, central: MonitoringNode) -> Iterator[Dr
             f"monitoring/webhooks/{central.node}",
             _("Webhook URLs"),
             central.node,
-            wanted=_("only on this node"),
-            file=_("stored in plain text"),
-            why=_(
+            desired_value=_("only on this node"),
+            file_value=_("stored in plain text"),
+            explanation=_(
                 "An earlier release stored them where others can read them. "
                 "A webhook URL often contains a secret token."
             ),
@@ -126,9 +126,9 @@ def silences_drift(state: MonitoringState, node_state: MonitoringNode) -> Iterat
             f"monitoring/silences/{node_state.node}",
             _("Silences"),
             node_state.node,
-            wanted=_("as configured"),
-            running=running,
-            why=_("The silences in Alertmanager differ from those on the Metrics page."),
+            desired_value=_("as configured"),
+            running_value=running,
+            explanation=_("The silences in Alertmanager differ from those on the Metrics page."),
             enforce=_setup_planner(state, node_state),
         )
 
@@ -138,7 +138,7 @@ def _describe_differences(*, missing: Sequence[str], extra: Sequence[str], chang
     return "; ".join(text.format(names=summarize_names(names)) for text, names in parts.items() if names)
 
 
-@planned
+@replannable
 def plan_sync_rules(state: MonitoringState, node: str, cluster: str) -> Plan:
     """Plan writing the configured rules to the node's Prometheus."""
     if not any(

@@ -99,7 +99,7 @@ class MonitoringManager(Manager[MonitoringState]):
         self._local_alerts: tuple[Alert, ...] = ()  # Alerts that the application evaluated itself
         self._query_values: dict[str, dict[SeriesIdentity, float]] = {}  # Latest query results of PromQL rules
 
-    def readers(self) -> Mapping[type, Reader]:
+    def plan_input_readers(self) -> Mapping[type, Reader]:
         def read_again(job: Job) -> MonitoringState:
             self.expire()
             return self.read(job)

@@ -13,7 +13,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import SHOW_STDIN, Consequence, Plan, Risk, Step
-from nasclustergui.core.recipe import plan_time, planned
+from nasclustergui.core.recipe import plan_time, replannable
 from nasclustergui.core.units import parse_size, size
 from nasclustergui.machines.packages import packages_are_installed
 from nasclustergui.subsystem import LifecycleEvent, LifecycleSteps
@@ -56,7 +56,7 @@ INFO = Severity.INFO
 WARN = Severity.WARN
 
 
-@planned
+@replannable
 def plan_setup(state: MonitoringState, central_node: str, days: int, cluster: str, retention_size: int = 0) -> Plan:
     """Plan Prometheus and the node exporter on every reachable node.
 
@@ -110,7 +110,7 @@ def parse_retention_size(text: str) -> int:
         raise InvalidInput(_("Enter a size such as 20G."), field="retention_size") from error
 
 
-@planned
+@replannable
 def plan_sync_targets(state: MonitoringState, cluster: str) -> Plan:
     """Plan that the central server scrapes exactly the nodes with a managed Prometheus. Raises AlreadyInEffect."""
     if not (steps := tuple(_federation_steps(state, _central_node_name(state), _managed_nodes(state)))):
@@ -119,7 +119,7 @@ def plan_sync_targets(state: MonitoringState, cluster: str) -> Plan:
     return Plan(title, cluster, steps, touches=TOUCHES, seconds=1.0, icon=ICON)
 
 
-@planned
+@replannable
 def plan_remove_prometheus(state: MonitoringState, cluster: str) -> Plan:
     """Plan the removal of everything that `plan_setup` installed. Raises AlreadyInEffect."""
     steps = tuple(

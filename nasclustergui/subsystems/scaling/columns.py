@@ -25,7 +25,7 @@ class PolicyRow(NamedTuple):
 def mode_text(policy: ScalingPolicy) -> str:
     if not policy.enabled:
         return _("Off")
-    return _("Observing") if policy.observe else _("Active")
+    return _("Observing") if policy.observe_only else _("Active")
 
 
 def target_range_text(policy: ScalingPolicy) -> str:
@@ -53,7 +53,7 @@ def _policy_badge(scaling: ScalingState, policy: ScalingPolicy, *, faulty: bool)
         return DisplayState.WARNING, _("Faulty")
     if not policy.enabled:
         return DisplayState.STOPPED, mode_text(policy)
-    return DisplayState.INFO if policy.observe else DisplayState.OK, mode_text(policy)
+    return DisplayState.INFO if policy.observe_only else DisplayState.OK, mode_text(policy)
 
 
 def policy_rows(scaling: ScalingState) -> list[PolicyRow]:

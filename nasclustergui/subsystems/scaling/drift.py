@@ -29,12 +29,12 @@ def drifts(state: ScalingState, _manager: object, _cluster: Cluster, _job: Job) 
             title = _("Scaling engine")
             yield Drift(
                 key=key,
-                what=title,
+                setting=title,
                 node=engine.node,
-                wanted=desired,
-                file=installed,
-                running=running,
-                why=reason,
+                desired_value=desired,
+                file_value=installed,
+                running_value=running,
+                explanation=reason,
                 severity=Severity.INFO,
                 enforce=enforce,
             )

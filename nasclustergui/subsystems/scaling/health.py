@@ -125,7 +125,7 @@ def problems(state: ScalingState, unreachable: Collection[str]) -> Iterator[Prob
     outdated = [
         item.node for item in state.engines if item.running and item.is_manager and _may_drop_service_settings(item)
     ]
-    if outdated and any(not policy.observe for policy in enabled_policies):
+    if outdated and any(not policy.observe_only for policy in enabled_policies):
         title = _("Update the scaling engine on {nodes}").format(nodes=", ".join(outdated))
         text = _(
             "With Docker newer than 20.10, it can remove service settings such as security options when it scales."

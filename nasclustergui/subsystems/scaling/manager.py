@@ -111,7 +111,7 @@ class ScalingManager(Manager[ScalingState]):
         """Check whether the heartbeat role may write the engine's keys."""
         from nasclustergui.remote.etcd.users import role_permissions
 
-        permissions = role_permissions(self._cluster.keys(), HEARTBEAT_ROLE, job)
+        permissions = role_permissions(self._cluster.etcd_client(), HEARTBEAT_ROLE, job)
         is_granted = any(item.key == KEY_PREFIX.encode() and item.kind == "readwrite" for item in permissions)
         if is_granted == (condition.args["verb"] == "grant"):
             return ""
@@ -120,7 +120,7 @@ class ScalingManager(Manager[ScalingState]):
     def _read_engine(self, name: str, job: Job) -> ScalingEngine:
         return parse_engine_status(name, self._cluster.nodes[name].run(READ_STATUS.as_read_only(), job))
 
-    def readers(self) -> Mapping[type, Reader]:
+    def plan_input_readers(self) -> Mapping[type, Reader]:
         def read_again(job: Job) -> ScalingState:
             self.expire()
             return self.read_or_raise(job)

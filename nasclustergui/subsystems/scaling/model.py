@@ -25,6 +25,7 @@ class ScheduledLimits(NamedTuple):
     maximum: int
 
 
+@stored_as(observe_only="observe")
 @dataclass(frozen=True)
 class ScalingPolicy:
     """The scaling policy of a service. A service with zero replicas was stopped on purpose and is left alone.
@@ -36,7 +37,7 @@ class ScalingPolicy:
         seconds: How long the value must stay beyond a threshold.
         step: Replicas added or removed at a time.
         cooldown: Minimum seconds between two changes.
-        observe: Record decisions without applying them.
+        observe_only: Record decisions without applying them.
     """
 
     service: str
@@ -50,7 +51,7 @@ class ScalingPolicy:
     step: int = 1
     cooldown: float = 120.0
     hours: tuple[ScheduledLimits, ...] = ()
-    observe: bool = True
+    observe_only: bool = True
     enabled: bool = True
 
 
@@ -76,14 +77,15 @@ class ScalingDecision(NamedTuple):
     error: str = ""
 
 
+@stored_as(cores_used="busy", memory_used="used")
 class PeakUsage(NamedTuple):
     """A node's CPU cores and bytes of memory, and their usage in the busiest of the last `hours` hours."""
 
     hours: int = 0
     cores: float = 0.0
-    busy: float = 0.0
+    cores_used: float = 0.0
     memory: int = 0
-    used: int = 0
+    memory_used: int = 0
 
 
 @stored_as(

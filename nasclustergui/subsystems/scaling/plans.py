@@ -11,7 +11,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition, unit_is_active, unit_is_enabled
-from nasclustergui.core.recipe import plan_time, planned
+from nasclustergui.core.recipe import plan_time, replannable
 from nasclustergui.machines.heartbeat.commands import write_step
 from nasclustergui.session.shared_settings import put
 from nasclustergui.subsystem import LifecycleEvent, LifecycleSteps
@@ -31,7 +31,7 @@ OK = Severity.OK
 # ---- Policies
 
 
-@planned
+@replannable
 def plan_save_policy(state: ScalingState, policy: ScalingPolicy, cluster: str) -> Plan:
     """Plan saving a new or changed policy. Raises AlreadyInEffect, or InvalidInput with the field."""
     before = state.policy(policy.service)
@@ -57,7 +57,7 @@ def _policy_consequences(state: ScalingState, policy: ScalingPolicy) -> Iterator
     if not policy.enabled:
         yield Consequence(INFO, _("The service keeps its current number of replicas"))
         return
-    if policy.observe:
+    if policy.observe_only:
         text = _("The changes it would have made are listed under Decisions.")
         yield Consequence(OK, _("Nothing is scaled: the policy only observes"), text)
         return
@@ -71,7 +71,7 @@ def _policy_consequences(state: ScalingState, policy: ScalingPolicy) -> Iterator
     )
 
 
-@planned
+@replannable
 def plan_delete_policy(state: ScalingState, service: str, cluster: str) -> Plan:
     """Plan deleting a policy. Raises NotFound."""
     before = state.policy(service)
@@ -97,10 +97,10 @@ def plan_pause_scaling(state: ScalingState, user: str, cluster: str) -> Plan:
     plan = _single_step_plan(
         title, cluster, put(title, f"{KEY_PREFIX}stopped", {"by": user, "at": plan_time()}), consequence
     )
-    return replace(plan, touches=(), guarded=False)
+    return replace(plan, touches=(), takes_cluster_lock=False)
 
 
-@planned
+@replannable
 def plan_resume_scaling(state: ScalingState, cluster: str) -> Plan:
     if not state.pause:
         raise AlreadyInEffect(_("Scaling is not paused."))
@@ -150,7 +150,7 @@ def _single_step_plan(title: str, cluster: str, step: Step, *consequences: Conse
 # ---- The engine
 
 
-@planned
+@replannable
 def plan_install_engine(state: ScalingState, nodes: Sequence[str], cluster: str) -> Plan:
     """Plan installing or updating the engine on `nodes`, or on all eligible nodes if none are given.
 
@@ -197,7 +197,7 @@ def plan_install_engine(state: ScalingState, nodes: Sequence[str], cluster: str)
 
 def _start_consequences(state: ScalingState) -> Iterator[Consequence]:
     """Describe what starts to happen as soon as the first engine runs."""
-    scaled = [policy.service for policy in state.policies if policy.enabled and not policy.observe]
+    scaled = [policy.service for policy in state.policies if policy.enabled and not policy.observe_only]
     if not state.policies:
         text = _("Start with a policy in observe mode.")
         yield Consequence(INFO, _("Nothing is scaled until there are policies"), text)
@@ -205,7 +205,7 @@ def _start_consequences(state: ScalingState) -> Iterator[Consequence]:
         yield Consequence(INFO, _("Scaling starts for: {services}").format(services=summarize_names(scaled)))
 
 
-@planned
+@replannable
 def plan_remove_engine(state: ScalingState, nodes: Sequence[str], cluster: str) -> Plan:
     """Plan removing the engine from `nodes`, or from all nodes if none are given. Raises AlreadyInEffect."""
     selected = [engine for engine in state.engines if engine.version and (engine.node in nodes or not nodes)]

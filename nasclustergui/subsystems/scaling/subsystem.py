@@ -52,7 +52,7 @@ class Scaling(Subsystem[ScalingState, "ScalingManager"]):
                 if (
                     policy
                     and policy.enabled
-                    and not policy.observe
+                    and not policy.observe_only
                     and state.leader
                     and not state.pause
                     and tasks != "0"

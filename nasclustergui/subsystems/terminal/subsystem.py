@@ -22,8 +22,8 @@ def protected_paths(state: ClusterState) -> dict[str, tuple[NodeComponent, ...]]
 
 def terminal_blocker(state: ClusterState, node: NodeState) -> str:
     """Return why no terminal can be opened on the node, or "" if one can."""
-    if state.profile.recorded:
-        return state.profile.recorded
+    if state.profile.recording_notice:
+        return state.profile.recording_notice
     if state.profile.read_only:
         return _("This cluster's profile is read-only. A terminal can change anything.")
     if node.link is Link.ONLINE:

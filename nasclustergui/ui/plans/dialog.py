@@ -133,7 +133,7 @@ class PlanDialog(DialogFrame):
 
     def set_lock(self, status: LockStatus) -> None:
         """Show the current state of the cluster lock, unless the plan does not take it."""
-        if not self.plan.guarded:
+        if not self.plan.takes_cluster_lock:
             return
         self.waits_for_lock = status.state is LockState.TAKEN and status.holder is not None
         if self.waits_for_lock and status.holder is not None:

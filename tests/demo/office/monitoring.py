@@ -29,7 +29,7 @@ QUERIES = (
     "sum by (volume) (gluster_volume_heal_count)",
     'sum by (node) (rate(node_network_receive_bytes_total{device="eth0"}[1m]))',
 )
-THUMBNAILS_POLICY = ScalingPolicy(THUMBNAILS, seconds=20, minimum=2, maximum=4, cooldown=30, observe=False)
+THUMBNAILS_POLICY = ScalingPolicy(THUMBNAILS, seconds=20, minimum=2, maximum=4, cooldown=30, observe_only=False)
 # All lab nodes report the load of the one machine that runs them, which must not raise alerts in the demo.
 _HOST_WIDE_RULES = ("cpu", "disk-waits")
 _WEBHOOK_SERVER = f"""
@@ -87,4 +87,4 @@ def _scaling_state(session: Session) -> ScalingState:
 
 
 def _run(session: Session, plan: Plan) -> None:
-    session.executor.run(plan, Job("run"), confirmed=plan.confirm)
+    session.executor.run(plan, Job("run"), confirmed=plan.confirmation_name)

@@ -75,7 +75,7 @@ class DemoScenario:
         assert state is not None
         numbers = {node_name(n): n for n in self.lab.spec.numbers}
         tasks = state.services_by_name[service].running
-        return [(numbers[state.members_by_id[task.member].node], task.container) for task in tasks]
+        return [(numbers[state.members_by_id[task.node_id].node], task.container) for task in tasks]
 
     def _run_plan(self, plan: Plan) -> None:
         self.app.workspace.propose(plan)

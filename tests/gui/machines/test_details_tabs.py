@@ -45,7 +45,12 @@ def machine_details() -> MachineDetails:
     devices = (devices[0], replace(devices[1], mounts=("/bricks/sdb",)), *devices[2:])
     arrays = (
         RaidArray(
-            name="md0", level="raid1", state="active", members=("sdx1", "sdy1 (F)"), lacks=1, progress="recovery 8.3%"
+            name="md0",
+            level="raid1",
+            state="active",
+            members=("sdx1", "sdy1 (F)"),
+            missing_members=1,
+            progress="recovery 8.3%",
         ),
     )
     facts = replace(facts, devices=devices, mounted=(*(facts.mounted or ()), brick), arrays=arrays)

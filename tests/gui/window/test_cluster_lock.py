@@ -26,7 +26,7 @@ HOLDER = LockHolder(
     resource_path="gluster",
     plan_id="0123456789ab",
     started=1795452153.0,
-    more=0,
+    other_plan_count=0,
     create_revision=7,
 )
 TAKEN = LockStatus(LockState.TAKEN, HOLDER)
@@ -77,7 +77,7 @@ def test_unavailable_lock_is_shown_as_a_consequence(dialog: PlanDialog) -> None:
 
 
 def test_plan_without_lock_ignores_the_lock_state(qtbot: QtBot) -> None:
-    dialog = make_dialog(qtbot, guarded=False)
+    dialog = make_dialog(qtbot, takes_cluster_lock=False)
     for view in (TAKEN, MISSING):
         dialog.set_lock(view)
         assert (dialog.waits_for_lock, dialog.lock_banner.isVisible(), dialog._no_lock_notice.isVisible()) == (

@@ -52,7 +52,7 @@ def test_history_is_requested_by_button_and_shortcut(qtbot: QtBot) -> None:
 def test_recording_has_no_history_button(qtbot: QtBot) -> None:
     frame = MainWindow()
     qtbot.addWidget(frame)
-    frame.set_cluster(replace(PROFILE, recorded="This is a recording from 12 Mar."))
+    frame.set_cluster(replace(PROFILE, recording_notice="This is a recording from 12 Mar."))
     frame.add_page(Overview())
     assert not history_buttons(frame)
 

@@ -145,7 +145,7 @@ class ClusterScenario:
         first = asked[0] if quorum else ""
         return DockerState(
             engines=engines,
-            swarm="swarm1",
+            swarm_id="swarm1",
             quorum=quorum,
             manager_count=3,
             reachable_managers=len(asked),
@@ -246,6 +246,6 @@ def test_unreadable_heartbeats_are_as_severe_as_missing_one() -> None:
     seen = HEALTHY.cluster_state()
     assert seen.states["etcd"] is not None
     alone = (Registration("node1"),)
-    missing = having(seen, etcd=replace(seen.states["etcd"], registrations=alone, expected=("node1", "node2")))
+    missing = having(seen, etcd=replace(seen.states["etcd"], registrations=alone, expected_nodes=("node1", "node2")))
     unread = having(seen, etcd=replace(seen.states["etcd"], registrations_error="not allowed"))
     assert verdict_severity(unread) is verdict_severity(missing) is Severity.WARN

@@ -50,7 +50,7 @@ plans = st.builds(
     steps=st.lists(steps, min_size=1, max_size=3).map(tuple),
     consequences=st.lists(st.builds(Consequence, st.sampled_from(Severity), texts, texts), max_size=2).map(tuple),
     undo=texts,
-    confirm=texts,
+    confirmation_name=texts,
     touches=st.lists(texts, max_size=2).map(tuple),
     seconds=seconds,
     cancel_effect=texts,
@@ -66,8 +66,10 @@ json_values: st.SearchStrategy[Any] = st.recursive(
 STEP = Step("Stop volume scratch", "node1", Command(("gluster", "volume", "stop", "scratch")), "gluster")
 
 
-def plan_with(risk: Risk, confirm: str = "scratch") -> Plan:
-    return Plan("Stop volume scratch", "lab", (replace(STEP, risk=risk),), confirm=confirm, created=1.0)
+def plan_with(risk: Risk, confirmation_name: str = "scratch") -> Plan:
+    return Plan(
+        "Stop volume scratch", "lab", (replace(STEP, risk=risk),), confirmation_name=confirmation_name, created=1.0
+    )
 
 
 def profile(environment: Environment) -> Profile:
@@ -160,7 +162,7 @@ def test_required_confirmation(risk: Risk, environment: Environment, name: str) 
 
 
 def test_confirmation_defaults_to_cluster_name() -> None:
-    assert required_confirmation(plan_with(Risk.DESTRUCTIVE, confirm=""), profile(Environment.LAB)) == "lab"
+    assert required_confirmation(plan_with(Risk.DESTRUCTIVE, confirmation_name=""), profile(Environment.LAB)) == "lab"
 
 
 def test_only_the_exact_name_confirms() -> None:

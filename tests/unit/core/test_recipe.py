@@ -16,7 +16,7 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.plan_changes import PlanChanged, describe_changes
 from nasclustergui.core.plan_json import from_json
 from nasclustergui.core.profile import Environment, NodeProfile, Profile
-from nasclustergui.core.recipe import Replanner, plan_time, planned
+from nasclustergui.core.recipe import Replanner, plan_time, replannable
 from nasclustergui.execution.executor import Executor
 from nasclustergui.execution.guard import NoLockHold
 from nasclustergui.local.audit import AuditEntry
@@ -36,7 +36,7 @@ def step(word: str = "stop", **more: object) -> Step:
     return Step(f"Do {word}", "node1", Command(("gluster", word)), "gluster", **more)  # type: ignore[arg-type]
 
 
-@planned
+@replannable
 def plan_stop(seen: Usage, name: str = "data") -> Plan:
     """Plan a stop that is destructive, with a warning, if users are connected."""
     if seen.users < 0:
@@ -44,10 +44,10 @@ def plan_stop(seen: Usage, name: str = "data") -> Plan:
     used = Consequence(Severity.CRITICAL, f"{seen.users} clients are connected")
     risk = Risk.DESTRUCTIVE if seen.users else Risk.SAFE
     aside = step(f"{name}.before-{plan_time()}")
-    return Plan(f"Stop {name}", "lab", (step(risk=risk), aside), (used,) if seen.users else (), confirm=name)
+    return Plan(f"Stop {name}", "lab", (step(risk=risk), aside), (used,) if seen.users else (), confirmation_name=name)
 
 
-@planned
+@replannable
 def with_more(plan: Plan) -> Plan:
     return replace(plan, steps=(*plan.steps, step("more")))
 
@@ -105,7 +105,11 @@ def plan_of(*steps: Step, warnings: tuple[str, ...] = (), **more: object) -> Pla
     [
         (plan_of(), plan_of(), ""),
         (plan_of(), plan_of(step(risk=Risk.CAUTION)), "The plan now interrupts a service."),
-        (plan_of(confirm="data"), plan_of(step(risk=Risk.DESTRUCTIVE), confirm="data"), "You must type “data”"),
+        (
+            plan_of(confirmation_name="data"),
+            plan_of(step(risk=Risk.DESTRUCTIVE), confirmation_name="data"),
+            "You must type “data”",
+        ),
         (plan_of(warnings=("3 files wait",)), plan_of(warnings=("2 files wait",)), ""),
         (plan_of(warnings=("3 files wait",)), plan_of(), ""),
         (plan_of(), plan_of(warnings=("1.5 GiB is lost",)), "New warning: 1.5 GiB is lost."),
@@ -123,10 +127,10 @@ def test_unconfirmed_differences_are_described(agreed: Plan, now: Plan, said: st
 
 
 def test_confirmation_is_repeated_only_for_higher_risk() -> None:
-    agreed = plan_of(step(risk=Risk.CAUTION), confirm="data")
+    agreed = plan_of(step(risk=Risk.CAUTION), confirmation_name="data")
     on_prod = replace(PROFILE, environment=Environment.PROD)
     assert not describe_changes(agreed, agreed, on_prod)
-    assert "You must type" in " ".join(describe_changes(plan_of(confirm="data"), agreed, on_prod))
+    assert "You must type" in " ".join(describe_changes(plan_of(confirmation_name="data"), agreed, on_prod))
 
 
 @dataclass

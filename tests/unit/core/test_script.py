@@ -56,7 +56,7 @@ PROFILE = Profile(
 
 
 def _plan(*steps: Step, confirm: str = "scratch") -> Plan:
-    return Plan("Delete volume scratch", "lab", steps, confirm=confirm, created=1.0)
+    return Plan("Delete volume scratch", "lab", steps, confirmation_name=confirm, created=1.0)
 
 
 def _step(*words: str, node: str = "node1", **more: object) -> Step:
@@ -149,7 +149,7 @@ def test_destructive_plans_ask_for_the_name(shell: Shell, typed: str) -> None:
 
 
 def test_correct_name_runs_script(shell: Shell) -> None:
-    plan = _plan(_step("delete", risk=Risk.DESTRUCTIVE), confirm="it's; $(x)")
+    plan = _plan(_step("delete", risk=Risk.DESTRUCTIVE), confirmation_name="it's; $(x)")
     assert shell.run(to_script(plan, PROFILE), answer="it's; $(x)\n").returncode == 0
     assert shell.ran == [["delete"]]
 

@@ -67,7 +67,7 @@ def test_steps_are_checked_run_followed_and_logged_in_order(
 
 
 def test_audit_entries_have_node_login_and_command(executor: Executor, audit: FakeAudit) -> None:
-    executor.run(plan(step("a b;c"), confirm="x"), Job("x"), confirmed=" x ")
+    executor.run(plan(step("a b;c"), confirmation_name="x"), Job("x"), confirmed=" x ")
     start, begin, result, _end = audit.entries
     assert (start.title, start.confirmed, len(start.plan)) == ("Change it", "x", 12)
     assert (begin.node, begin.login, begin.command, begin.step, begin.steps) == (
@@ -105,7 +105,7 @@ def test_mismatched_plans_are_refused(
 
 
 def test_destructive_plan_requires_typed_name(executor: Executor, driver: FakeDriver, audit: FakeAudit) -> None:
-    delete = plan(step("a", risk=Risk.DESTRUCTIVE), confirm="scratch")
+    delete = plan(step("a", risk=Risk.DESTRUCTIVE), confirmation_name="scratch")
     for typed in ("", "yes", "Scratch"):
         with pytest.raises(NotConfirmed, match="Nothing was done"):
             executor.run(delete, Job("x"), confirmed=typed)

@@ -107,7 +107,7 @@ def test_finding_is_logged(driver: FakeDriver, audit: FakeAudit) -> None:
 
 def test_unguarded_plan_takes_no_lock(driver: FakeDriver, audit: FakeAudit) -> None:
     guarded = Executor({"gluster": driver}, audit, PROFILE, FakeGuard(driver, LockHeld("anna runs it.")))
-    guarded.run(plan(step("a"), guarded=False), Job("x"))
+    guarded.run(plan(step("a"), takes_cluster_lock=False), Job("x"))
     assert driver.seen == ["check a", "run a"]
 
 
@@ -148,7 +148,7 @@ def test_cleanup_steps_run_however_plan_ends(driver: FakeDriver, audit: FakeAudi
 def test_follow_up_plan_is_rebuilt_before_it_runs(driver: FakeDriver, audit: FakeAudit) -> None:
     def turn(words: tuple[str, ...]) -> Plan:
         then = Recipe(turn, (words[1:],), {}, 1.0) if words[1:] else None
-        return plan(step(words[0]), then=then)
+        return plan(step(words[0]), follow_up=then)
 
     def anew(old: Plan, _job: Job) -> Plan:
         """Simulate that "b" has changed to "B"."""

@@ -51,7 +51,7 @@ def test_data_file_system_can_hold_brick() -> None:
 )
 def test_unsuitable_file_system_has_reason(row: dict[str, Any], problem: str) -> None:
     (disk,) = parse_filesystems(findmnt_output(row), "node1")
-    assert problem in disk.problem
+    assert problem in disk.unusable_reason
 
 
 def test_root_file_system_is_allowed_with_warning() -> None:
@@ -79,7 +79,7 @@ def test_unformatted_whole_disks_are_listed_as_unusable() -> None:
     ]
     (disk,) = parse_block_devices(Result(0, json.dumps({"blockdevices": rows})), "node1")
     assert (disk.device, disk.kind) == ("/dev/sdb", "HDD")
-    assert "has no mounted file system" in disk.problem
+    assert "has no mounted file system" in disk.unusable_reason
 
 
 @given(st.text() | st.binary().map(lambda b: b.decode("utf-8", "surrogateescape")))

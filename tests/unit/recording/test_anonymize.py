@@ -72,7 +72,7 @@ def test_swarm_state_is_readable_for_any_cluster_name(name: str) -> None:
     state = busy()
     aliases = Anonymizer(Profile(name, PROFILE.nodes))
     read = from_plain(DockerState, json.loads(transform_body(dump_masked(state), aliases)))
-    assert (read.swarm, read.services, read.objects) == (state.swarm, state.services, state.objects)
+    assert (read.swarm_id, read.services, read.objects) == (state.swarm_id, state.services, state.objects)
 
 
 def test_reserved_extra_words_are_reported_as_kept() -> None:

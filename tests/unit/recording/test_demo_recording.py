@@ -72,7 +72,7 @@ def test_every_subsystem_has_changes(session: Session) -> None:
     assert any(volume.tasks for state in states for volume in state.of(GLUSTER).volumes)
     assert {len(volume.bricks) for state in states for volume in state.of(GLUSTER).volumes} == {3, 4, 6}
     assert {sum(node.online for node in state.nodes.nodes) for state in states} == {3, 4}
-    assert len({router.state for s in states for one in s.of(BALANCER).addresses for router in one.routers}) > 1
+    assert len({router.state for s in states for one in s.of(BALANCER).virtual_ips for router in one.routers}) > 1
     assert all(node.sample is not None for node in states[-1].nodes.nodes)
 
 

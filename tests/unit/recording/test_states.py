@@ -53,7 +53,7 @@ def test_every_manager_reads_through_recorded_states() -> None:
                 SimpleNamespace(profile=PROFILE, nodes={"nas1": SimpleNamespace(host="")}, user="", playback=None)
             )
             assert isinstance(manager, Manager)
-            manager.states = StateRecorder(subsystem.id, subsystem.name, type(manager).read, source)
+            manager.state_recorder = StateRecorder(subsystem.id, subsystem.name, type(manager).read, source)
             with pytest.raises(NasError, match=f"no recorded state of {subsystem.name}"):
                 manager.read(Job("read", quiet=True))
 

@@ -263,7 +263,7 @@ def _check_login(facts: JoinFacts) -> Iterator[JoinFinding]:
 
 
 def _check_disks(facts: JoinFacts, _machine: MachineInspection) -> Iterator[JoinFinding]:
-    suitable = [disk for disk in facts.disks if disk.mount and not disk.problem and not disk.warning]
+    suitable = [disk for disk in facts.disks if disk.mount and not disk.unusable_reason and not disk.warning]
     if suitable:
         names = ", ".join(f"{disk.mount} ({size(disk.size)})" for disk in suitable[:4]) + (
             " …" if len(suitable) > 4 else ""

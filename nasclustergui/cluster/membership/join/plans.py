@@ -438,7 +438,7 @@ def plan_undo_join(facts: JoinFacts, cluster: str) -> Plan:
         steps=steps,
         consequences=(Consequence(Severity.OK, _("No files are affected, because the node has no bricks")), unchanged),
         undo=_("Join it again."),
-        confirm=facts.name,
+        confirmation_name=facts.name,
         touches=(*membership_paths(facts.name, steps), PEERS_RESOURCE, ACCESS_RESOURCE),
         seconds=4.0 * len(steps),
         cancel_effect=_("The current step is rolled back and earlier steps are kept."),

@@ -69,7 +69,7 @@ def plan_remove_node(facts: NodeRemovalFacts, selected: BrickDestinations, profi
             "Until the node has left the pool, undrain it to keep it, without the bricks that were already "
             "moved. After that, add it again as an empty node."
         ),
-        confirm=facts.node,
+        confirmation_name=facts.node,
         touches=tuple(_touched_resources(facts, selected, removal.steps)),
         cancel_effect=_(
             "The cluster is consistent after every step, and completed steps are kept. "
@@ -268,7 +268,7 @@ def plan_drain(facts: DrainFacts, reason: str, user: str, cluster: str) -> Plan:
         tuple(drain_node_steps(facts, Drain(facts.node, user, wall_time(), sanitize_line(reason)))),
         tuple(sorted(_drain_consequences(facts), key=lambda line: -line.severity)),
         undo=_("Use “Undrain…” in the node's menu."),
-        confirm=facts.node,
+        confirmation_name=facts.node,
         touches=(*system_paths(facts.node, ()), MEMBERS_RESOURCE),
         seconds=2.0,
         cancel_effect=_("The current step is rolled back and earlier steps are kept."),
@@ -292,7 +292,7 @@ def plan_undrain(facts: DrainFacts, cluster: str) -> Plan:
             Consequence(Severity.INFO, drain_note(facts.key.drain)),
         ),
         undo=_("Drain the node again."),
-        confirm=facts.node,
+        confirmation_name=facts.node,
         touches=system_paths(facts.node, ()),
         seconds=1.0,
         cancel_effect=_("The node stays drained."),

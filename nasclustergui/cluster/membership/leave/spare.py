@@ -36,7 +36,7 @@ def spare_node_suggestion(state: ClusterState) -> Iterator[Problem]:
     smallest_first = sorted(
         peak_usage_by_node, key=lambda name: (peak_usage_by_node[name].cores, peak_usage_by_node[name].memory)
     )
-    nodes_with_data = {task.member for item in swarm.services if _keeps_data(item) for task in item.running}
+    nodes_with_data = {task.node_id for item in swarm.services if _keeps_data(item) for task in item.running}
     candidates = (
         n
         for n in smallest_first
@@ -60,8 +60,8 @@ def _others_can_carry_load(peak_usage_by_node: Mapping[str, PeakUsage], swarm: D
         sum(item) - max(item, default=0) for item in ([w.cores for w in others], [w.memory for w in others])
     )
     reserved = [service.spec.reserved_resources for service in swarm.services for _task in service.running]
-    cpus = max(sum(usage.busy for usage in peak_usage_by_node.values()), sum(item.cpus for item in reserved))
-    used = max(sum(usage.used for usage in peak_usage_by_node.values()), sum(item.memory for item in reserved))
+    cpus = max(sum(usage.cores_used for usage in peak_usage_by_node.values()), sum(item.cpus for item in reserved))
+    used = max(sum(usage.memory_used for usage in peak_usage_by_node.values()), sum(item.memory for item in reserved))
     return cpus <= MAX_UTILIZATION * cores and used <= MAX_UTILIZATION * memory
 
 

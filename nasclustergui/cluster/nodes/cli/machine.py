@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from argparse import Namespace
 from collections.abc import Callable, Iterable, Mapping
-from dataclasses import asdict
 from functools import partial
 from typing import Any
 
@@ -15,6 +14,7 @@ from nasclustergui.console.job_runner import run_job
 from nasclustergui.console.table import print_table
 from nasclustergui.console.terminal import print_json, print_line, print_note
 from nasclustergui.core.clock import wall_time
+from nasclustergui.core.codec import to_plain
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
@@ -145,11 +145,11 @@ def _reading_data(name: str, reading: MachineDetails) -> dict[str, Any]:
     return {
         "name": name,
         "read_at": reading.facts_at,
-        **{key: value for key, value in asdict(facts).items() if key != "missing"},
+        **{key: value for key, value in to_plain(facts).items() if key != "missing"},
         "not_read": list(facts.missing),
         "newer_kernel": newer_kernel(facts.software) or None,
-        "smart": [asdict(smart) | {"health": smart.health.value} for smart in reading.smart or ()],
-        "updates": asdict(updates) | {"security": updates.security, "lists_age": updates.lists_age},
+        "smart": [to_plain(smart) | {"health": smart.health.value} for smart in reading.smart or ()],
+        "updates": to_plain(updates) | {"security": updates.security, "lists_age": updates.lists_age},
         "clock": None
         if reading.clock is None
         else {"seconds": reading.clock.seconds_ahead, "uncertainty": reading.clock.error, "read_at": reading.clock_at},
@@ -167,7 +167,7 @@ def _print_reading(reading: MachineDetails) -> None:
         print_line()
         print_table(_filesystem_rows(facts))
     for array in facts.arrays:
-        lacks = DASH if array.lacks is None else str(array.lacks)
+        lacks = DASH if array.missing_members is None else str(array.missing_members)
         text = _("Array {name}: {level} {state}, disks missing: {missing} {progress}").format(
             name=array.name, level=array.level, state=array.state, missing=lacks, progress=array.progress
         )
@@ -196,7 +196,7 @@ def _overview_rows(facts: MachineFacts, reading: MachineDetails) -> TableRows:
         (_("Reboot"), status_text.reboot_text(facts)[0]),
         (_("Updates"), status_text.updates_text(reading.updates)[0]),
         (_("Package lists"), status_text.package_lists_text(reading.updates)),
-        (_("Outdated processes"), ", ".join(software.replaced) or _("None found")),
+        (_("Outdated processes"), ", ".join(software.outdated_programs) or _("None found")),
         (_("Failed units"), units),
         (_("Clock"), status_text.clock_offset_text(reading.clock)),
         (_("Time service"), status_text.time_service_text(facts.time)),
@@ -219,7 +219,7 @@ def _disk_rows(facts: MachineFacts, smart: tuple[Smart, ...]) -> TableRows:
 
 
 def _disk_row(path: str, model: str, serial: str, capacity: str, smart: Smart) -> tuple[str, ...]:
-    remark = ", ".join(status_text.warning_signs(smart)) or status_text.smart_unavailable_text(smart.silence)
+    remark = ", ".join(status_text.warning_signs(smart)) or status_text.smart_unavailable_text(smart.unavailable_reason)
     hours = DASH if smart.hours is None else duration(smart.hours * 3600)
     wear = DASH if smart.wear is None else percent(smart.wear)
     state = status_text.health_label(smart)[1]

@@ -56,7 +56,7 @@ class DisksView(TableWithNote):
 
 
 def _general_note(facts: MachineFacts, smart: tuple[Smart, ...] | None) -> tuple[str, str]:
-    if smart is not None and any(item.silence is SmartUnavailable.NOT_INSTALLED for item in smart):
+    if smart is not None and any(item.unavailable_reason is SmartUnavailable.NOT_INSTALLED for item in smart):
         text = smart_unavailable_text(SmartUnavailable.NOT_INSTALLED)
         return text + " " + _("Install the smartmontools package to see disk health."), "warn"
     if "lsblk" in facts.missing or "df" in facts.missing:
@@ -128,10 +128,16 @@ def _health_cell(smart: Smart | None) -> Cell:
     if smart is None:
         return Cell(DASH, role="text3")
     state, status_label = health_label(smart)
-    symptoms = ", ".join(warning_signs(smart)) or smart_unavailable_text(smart.silence)
+    symptoms = ", ".join(warning_signs(smart)) or smart_unavailable_text(smart.unavailable_reason)
     # already stated in the note above the table
-    sub = "" if smart.silence is SmartUnavailable.NOT_INSTALLED else symptoms
-    return Cell(status_label, CellKind.STATE, sub=sub, state=state, tip="\n".join(filter(None, (symptoms, smart.said))))
+    sub = "" if smart.unavailable_reason is SmartUnavailable.NOT_INSTALLED else symptoms
+    return Cell(
+        status_label,
+        CellKind.STATE,
+        sub=sub,
+        state=state,
+        tip="\n".join(filter(None, (symptoms, smart.smartctl_message))),
+    )
 
 
 def _smart_cells(smart: Smart | None) -> tuple[Cell, ...]:
@@ -158,10 +164,12 @@ def _controller_disk_row(smart: Smart) -> Row:
 
 
 def _array_row(array: RaidArray) -> Row:
-    if array.lacks:
-        text = ngettext("{n} disk is missing", "{n} disks are missing", array.lacks).format(n=array.lacks)
+    if array.missing_members:
+        text = ngettext("{n} disk is missing", "{n} disks are missing", array.missing_members).format(
+            n=array.missing_members
+        )
         status = Cell(_("Degraded"), CellKind.STATE, sub=array.progress or text, state=DisplayState.WARNING, tip=text)
-    elif array.lacks == 0 or array.state == "ONLINE":
+    elif array.missing_members == 0 or array.state == "ONLINE":
         status_label, state = (_("Syncing"), "busy") if array.progress else (_("Healthy"), "ok")
         status = Cell(status_label, CellKind.STATE, sub=array.progress, state=state)
     elif array.level == "zfs":

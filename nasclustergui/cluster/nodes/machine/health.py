@@ -54,7 +54,7 @@ def components_on_disk(
 
 def _disk_problems(state: ClusterState, node: str, reading: MachineDetails, smart: Smart) -> Iterator[Problem]:
     failing = smart.health is DiskHealth.FAILING
-    if not failing and not smart.has_io_errors and smart.silence is not SmartUnavailable.NO_ANSWER:
+    if not failing and not smart.has_io_errors and smart.unavailable_reason is not SmartUnavailable.NO_ANSWER:
         return
     components = components_on_disk(state, node, reading.facts, smart.device)
     placeholders = {"disk": smart.device.removeprefix("/dev/"), "node": node}
@@ -66,7 +66,7 @@ def _disk_problems(state: ClusterState, node: str, reading: MachineDetails, smar
         title = _("Disk {disk} in {node} has unreadable sectors").format(**placeholders)
     else:
         title = _("Disk {disk} in {node} is not responding").format(**placeholders)
-    symptoms = ", ".join(warning_signs(smart)) or smart_unavailable_text(smart.silence)
+    symptoms = ", ".join(warning_signs(smart)) or smart_unavailable_text(smart.unavailable_reason)
     identity = " ".join(filter(None, (smart.model, smart.serial)))
     text = join_sentences(
         symptoms[:1].upper() + symptoms[1:],
@@ -117,7 +117,7 @@ def _show_disks_action(node: str) -> Action:
 
 def _array_problems(node: str, array: RaidArray) -> Iterator[Problem]:
     bad_pool = array.level == "zfs" and array.state not in ("ONLINE", "")
-    if not array.lacks and not bad_pool and not array.state.startswith("inactive"):
+    if not array.missing_members and not bad_pool and not array.state.startswith("inactive"):
         return
     title = _("Array {array} on {node} is degraded").format(array=array.name, node=node)
     rebuild = _("Rebuild in progress: {progress}.").format(progress=array.progress) if array.progress else ""

@@ -83,7 +83,7 @@ def _updates_tooltip(updates: AvailableUpdates) -> str:
 
 def _outdated_services_fact(facts: MachineFacts, updates: AvailableUpdates | None) -> Fact:
     """Return the services that still run a replaced executable. needrestart, if installed, finds more of them."""
-    names = [*facts.software.replaced, *((updates.restart or ()) if updates else ())]
+    names = [*facts.software.outdated_programs, *((updates.services_to_restart or ()) if updates else ())]
     names = list(dict.fromkeys(name.removesuffix(".service") for name in names))
     if not facts.software.kernel:
         return Fact(_("Outdated processes"), DASH)

@@ -14,7 +14,7 @@ MAX_PACKAGE_LIST_AGE = 3 * 86400.0  # seconds; with older package lists, "no upd
 
 def health_label(smart: Smart) -> tuple[str, str]:
     """Return the theme state and the label for a disk's health."""
-    if smart.silence is SmartUnavailable.NO_ANSWER:
+    if smart.unavailable_reason is SmartUnavailable.NO_ANSWER:
         return "warn", _("Not responding")
     return {
         DiskHealth.GOOD: ("ok", _("Healthy")),
@@ -60,9 +60,9 @@ def warning_signs(smart: Smart) -> list[str]:
         messages.append(ngettext("{n} reallocated sector", "{n} reallocated sectors", n).format(n=count(n)))
     if smart.at_limit:
         messages.append(_("{names} reached the vendor's threshold").format(names=", ".join(smart.at_limit)))
-    if smart.doubted:
+    if smart.uncertain_counters:
         text = _("{names} may be misinterpreted because smartctl does not know this model")
-        messages.append(text.format(names=", ".join(smart.doubted)))
+        messages.append(text.format(names=", ".join(smart.uncertain_counters)))
     if smart.wear is not None and smart.wear >= 90:
         messages.append(_("{n} percent of its rated endurance is used").format(n=smart.wear))
     if smart.spare is not None and smart.spare_limit is not None and smart.spare <= smart.spare_limit:

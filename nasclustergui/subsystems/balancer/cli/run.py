@@ -39,7 +39,7 @@ def read_state(session: Session) -> BalancerState:
 
 def list_balancers(session: Session, options: Namespace) -> Exit:
     state = read_state(session)
-    for text in dict.fromkeys(host.reverted for host in state.hosts if host.reverted):
+    for text in dict.fromkeys(host.rollback_message for host in state.hosts if host.rollback_message):
         print_note(text)
     for host in state.hosts:
         if host.error:
@@ -55,7 +55,7 @@ def show(session: Session, options: Namespace) -> Exit:
 
 def list_vips(session: Session, options: Namespace) -> Exit:
     state = read_state(session)
-    vips = state.addresses
+    vips = state.virtual_ips
     for node, reason in state.vrrp_errors.items():
         print_note(join_sentences(_("The virtual IPs of {node} are unknown").format(node=node), reason))
     rows = [(_("Name"), _("Address"), _("Router ID"), _("Active on"), _("Nodes"))]
@@ -171,7 +171,7 @@ def add_server(session: Session, options: Namespace) -> Exit:
 
 def set_vip(session: Session, options: Namespace) -> Exit:
     def planner(state: BalancerState, name: str, cluster: str) -> Plan:
-        known = {vip.name: vip.router_id for vip in state.addresses}
+        known = {vip.name: vip.router_id for vip in state.virtual_ips}
         router_id = options.router_id or known.get(name, free_router_id(state))
         return vrrp_plans.plan_set_vip(
             state, VirtualIpSpec(name, options.address, router_id, tuple(options.nodes)), cluster

@@ -131,7 +131,7 @@ class BalancerDialog(FormDialog):
     def _preset(self, kind: str) -> tuple[BalancerSpec, tuple[str, ...]]:
         if kind == _CUSTOM:
             return BalancerSpec("", redispatch=True), ()
-        address = next((item for virtual in self._state.addresses for item in virtual.addresses), "")
+        address = next((item for virtual in self._state.virtual_ips for item in virtual.addresses), "")
         return preset(kind, self._profile, address.partition("/")[0], self._state)
 
     def _fill_form(self, spec: BalancerSpec) -> None:

@@ -34,8 +34,10 @@ class BalancerBanner(ProblemBanner):
         None means the state is unknown.
         """
         problems = shared_problems(state) if state is not None else []
-        pending_configs = [host.trial for host in state.usable_hosts if host.trial] if state is not None else []
-        self._pending = max(pending_configs, key=lambda pending: pending.ends, default=None)
+        pending_configs = (
+            [host.pending_config for host in state.usable_hosts if host.pending_config] if state is not None else []
+        )
+        self._pending = max(pending_configs, key=lambda pending: pending.expires_at, default=None)
         self._rollback_button.setVisible(bool(pending_configs))
         self._action_button.set_kind("primary" if pending_configs else "normal")
         self.show_problem(
@@ -48,7 +50,7 @@ class BalancerBanner(ProblemBanner):
         if self.problem is None or self._pending is None:
             super().update_message()
         else:
-            remaining = duration(max(0, round(self._pending.ends - wall_time())))
+            remaining = duration(max(0, round(self._pending.expires_at - wall_time())))
             text = _("{time} left. Unless you confirm it, “{change}” is then rolled back.")
             self.set_message(
                 DisplayState.WAITING, self.problem.title, text.format(time=remaining, change=self._pending.title)

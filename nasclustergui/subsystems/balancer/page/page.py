@@ -82,7 +82,7 @@ class BalancerPage(ServicePage):
         if state is not None:
             self.set_subtitle(subtitle_text(state))
             self.banner.show_state(None if error else state)
-            self._show_virtual_ips(state.addresses)
+            self._show_virtual_ips(state.virtual_ips)
             self.statistics.add_reading(state, error)
         if isinstance(self.body.dialog, HaproxyStatisticsDialog):
             self.body.dialog.show_state(self.body.state, self.body.disabled_reason)

@@ -36,8 +36,8 @@ from nasclustergui.ui.widgets.wrap_layout import WrapLayout
 
 def router_badge(router: VrrpRouter, is_duplicate: bool) -> StatusBadge:
     """Return the badge of a router. `is_duplicate` means that more than one node holds the virtual IP."""
-    is_check_failing = router.priority < router.base
-    if router.holds and is_duplicate:
+    is_check_failing = router.priority < router.base_priority
+    if router.holds_address and is_duplicate:
         return StatusBadge("critical", _("Duplicate master"))
     if router.state == "master":
         return StatusBadge(
@@ -92,7 +92,7 @@ class VirtualIpCard(Panel):
         self._title.set_text(_("Virtual IP {address}").format(address=ips))
         self._subtitle.set_text(_("{name}, VRRP {number}").format(name=vip.name, number=vip.router_id))
         clear_layout(self._routers)
-        is_duplicate = sum(router.holds for router in vip.routers) > 1
+        is_duplicate = sum(router.holds_address for router in vip.routers) > 1
         for router in vip.routers:
             status = router_badge(router, is_duplicate)
             badge = Badge(
@@ -102,8 +102,10 @@ class VirtualIpCard(Panel):
             )
             head = row(ElidedLabel(router.node, "medium"), badge, None, gap=6)
             priority = _("priority {n}").format(n=router.priority)
-            if router.priority < router.base:
-                priority = _("priority {n} of {base}: check failing").format(n=router.priority, base=router.base)
+            if router.priority < router.base_priority:
+                priority = _("priority {n} of {base}: check failing").format(
+                    n=router.priority, base=router.base_priority
+                )
             self._routers.addWidget(box(col(head, ElidedLabel(priority, "caption", "text2"), gap=2)))
 
     def _choose_target(self) -> None:

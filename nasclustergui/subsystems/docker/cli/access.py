@@ -52,8 +52,10 @@ def shell(session: Session, options: Namespace) -> Exit:
     As with terminals in the window, a read-only profile forbids it, and keystrokes are not logged.
     """
     profile = session.profile
-    if profile.recorded or profile.read_only:
-        raise ReadOnly(profile.recorded or _("This cluster's profile is read-only. A terminal can change anything."))
+    if profile.recording_notice or profile.read_only:
+        raise ReadOnly(
+            profile.recording_notice or _("This cluster's profile is read-only. A terminal can change anything.")
+        )
     node, name = split_node_and_name(session, options.name)
     engine = require_engine(read_state(session), node)
     container = next((candidate for candidate in engine.containers if candidate.name == name), None)

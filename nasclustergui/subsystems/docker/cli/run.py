@@ -81,7 +81,7 @@ def _read_content(file: str) -> bytes:
 def list_objects(session: Session, options: Namespace) -> Exit:
     state = read_state(session)
     rows = status_text.list_rows(state, options.kind)
-    if not rows and state.swarm and not state.queried_manager and options.kind not in ("container", "volume"):
+    if not rows and state.swarm_id and not state.queried_manager and options.kind not in ("container", "volume"):
         raise ServiceDown(_("No Swarm manager is responding."))
     return print_result(options, rows, status_text.format_table(rows), _("No entries."))
 

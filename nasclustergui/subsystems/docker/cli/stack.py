@@ -85,7 +85,7 @@ def _deploy(session: Session, state: DockerState, stack: ComposeStack, options: 
 
 
 def _save_source(session: Session, stack: ComposeStack, options: Namespace) -> None:
-    if options.dry_run or options.script or session.profile.recorded:
+    if options.dry_run or options.script or session.profile.recording_notice:
         return
     try:
         remember_source(session.profile.name, stack.name, stack.source)

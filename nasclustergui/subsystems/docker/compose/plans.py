@@ -11,7 +11,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import observed_by_follow
-from nasclustergui.core.recipe import planned
+from nasclustergui.core.recipe import replannable
 from nasclustergui.core.resources import resource_text
 from nasclustergui.core.yaml_lines import yaml_error
 from nasclustergui.machines.scripts import shell
@@ -51,7 +51,7 @@ def _format_changes(changes: Iterable[SettingChange]) -> str:
     return "\n".join(f"{item.setting}: {item.old and f'{item.old} → '}{item.new}" for item in changes)
 
 
-@planned
+@replannable
 def plan_deploy(state: DockerState, stack: ComposeStack, cluster: str, prune: bool = False, pull: bool = False) -> Plan:
     """Plan the deployment of new and changed services.
 
@@ -302,17 +302,17 @@ def _state_after_deploy(state: DockerState, stack: ComposeStack, changed: Collec
 # ---- Whole stacks
 
 
-@planned
+@replannable
 def plan_stack_rollback(state: DockerState, name: str, cluster: str) -> Plan:
     """Plan a rollback of each service's last change, newest first."""
     steps = []
     consequences = []
     for service in sorted(_require_stack(state, name), key=lambda service: -service.updated):
-        if service.previous:
+        if service.previous_spec:
             rollback = rollback_step(state, service.name)
             steps.append(rollback)
             consequences.append(
-                info(rollback.title, _format_changes(service_differences(service.spec, service.previous)))
+                info(rollback.title, _format_changes(service_differences(service.spec, service.previous_spec)))
             )
         else:
             title = _("{name} is left unchanged").format(name=service.name)
@@ -330,7 +330,7 @@ def plan_stack_rollback(state: DockerState, name: str, cluster: str) -> Plan:
     )
 
 
-@planned
+@replannable
 def plan_stack_remove(state: DockerState, name: str, cluster: str) -> Plan:
     names = ", ".join(service.name for service in _require_stack(state, name))
     deleted = ", ".join(item.name for item in state.objects if item.stack == name and item.kind in ("secret", "config"))
@@ -356,7 +356,7 @@ def plan_stack_remove(state: DockerState, name: str, cluster: str) -> Plan:
         consequences=consequences,
         undo=_("Deploy it again from its file."),
     )
-    return replace(plan, confirm=name)
+    return replace(plan, confirmation_name=name)
 
 
 def _require_stack(state: DockerState, name: str) -> tuple[SwarmService, ...]:

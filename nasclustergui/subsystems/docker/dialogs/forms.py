@@ -26,7 +26,7 @@ _SIZE = QSize(600, 0)
 def _nodes_outside_swarm(state: DockerState) -> dict[str, bool]:
     """Map each node that is not in the swarm to whether it is in another one."""
     engines = (engine for engine in state.engines if engine.is_usable and engine.id not in state.members_by_id)
-    return {engine.node: engine.swarm != "inactive" for engine in engines}
+    return {engine.node: engine.local_node_state != "inactive" for engine in engines}
 
 
 class CreateSwarmDialog(PlanForm):

@@ -183,9 +183,9 @@ class DockerPage(ServicePage):
     def _empty_state_action(self) -> tuple[str, Callable[[], object]]:
         """Return the text and handler of the button that an empty table offers."""
         state = self.body.state
-        if state.swarm and state.quorum and state.queried_manager:
+        if state.swarm_id and state.quorum and state.queried_manager:
             return _("Create service…"), self.create_new
-        if not state.swarm and any(engine.is_usable for engine in state.engines):
+        if not state.swarm_id and any(engine.is_usable for engine in state.engines):
             return _("Create swarm…"), partial(self.body.start_action, CreateSwarmDialog)
         return _("Refresh"), partial(self.command.emit, "docker.read")
 
@@ -198,7 +198,7 @@ class DockerPage(ServicePage):
     def open_shell(self, target: rows.NodeContainer | SwarmTask) -> None:
         """Open a terminal with a shell in the container, or in the task's container."""
         if isinstance(target, SwarmTask):
-            member = self.body.state.members_by_id.get(target.member)
+            member = self.body.state.members_by_id.get(target.node_id)
             if member is None or not member.node:
                 self.notice.emit(DisplayState.WARNING, _("The node of this task is not in the profile."))
                 return
@@ -240,7 +240,7 @@ def _table_rows(
 
 def subtitle_text(state: DockerState) -> str:
     """Return the page's subtitle, such as "4 nodes · 3 managers · leader node1 · 12 services"."""
-    if not state.swarm:
+    if not state.swarm_id:
         n = sum(engine.is_usable for engine in state.engines)
         return ngettext("Docker on {n} node, no swarm", "Docker on {n} nodes, no swarm", n).format(n=n) if n else ""
     n = len(state.services)

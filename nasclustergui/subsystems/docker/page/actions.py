@@ -41,7 +41,7 @@ class DockerTable(ActionTable):
         if not any(engine.is_usable for engine in self.state.engines):
             title = _("Docker is not installed on any node")
             text = _("Install it on the nodes that should run containers: apt install docker.io")
-        elif not self.state.swarm:
+        elif not self.state.swarm_id:
             title = _("No swarm yet")
             text = _(
                 "Each node runs Docker on its own. In a swarm, they share services and take over from a node "

@@ -117,7 +117,7 @@ def _stack_row(name: str, services: tuple[SwarmService, ...], children: list[Row
 
 def service_status(service: SwarmService) -> tuple[str, str]:
     """Return the badge state of a service and the reason for it."""
-    update = service.update
+    update = service.update_status
     error = task_failure_reason(service) if missing_task_count(service) or update.state.endswith("paused") else ""
     if missing_task_count(service) and error:
         return "warn" if service.running else "critical", error
@@ -135,7 +135,7 @@ def service_status(service: SwarmService) -> tuple[str, str]:
 def _service_row(state: DockerState, service: SwarmService, is_collapsed: bool, stale: bool) -> Row:
     spec = service.spec
     (badge_state, error) = service_status(service)
-    members = [state.members_by_id[task.member] for task in service.running if task.member in state.members_by_id]
+    members = [state.members_by_id[task.node_id] for task in service.running if task.node_id in state.members_by_id]
     nodes = {member.name for member in members}
     unreachable = [member.name for member in members if not is_reachable(member)]
     if unreachable and badge_state == "ok":
@@ -145,7 +145,7 @@ def _service_row(state: DockerState, service: SwarmService, is_collapsed: bool, 
     tasks = [
         task for task in service.tasks if task.desired_state == "running" or task.error or task.state == "complete"
     ]
-    newest = {task.slot or task.member: task.id for task in reversed(service.tasks)}.values()
+    newest = {task.slot or task.node_id: task.id for task in reversed(service.tasks)}.values()
     tasks = tasks[:1] if is_collapsed and badge_state not in PROBLEM_STATES else tasks
     children = tuple(_task_row(state, service, task, stale, is_replaced=task.id not in newest) for task in tasks)
     name = Cell(spec.name, CellKind.NAME, "container", strong=True)
@@ -171,7 +171,7 @@ def _service_row(state: DockerState, service: SwarmService, is_collapsed: bool, 
 
 def _task_row(state: DockerState, service: SwarmService, task: SwarmTask, stale: bool, is_replaced: bool) -> Row:
     """Return the row of a task. `is_replaced` means that a newer task has taken its slot."""
-    member = state.members_by_id.get(task.member)
+    member = state.members_by_id.get(task.node_id)
     badge_state = TASK_BADGE_STATES.get(task.state, "busy")
     error = task.error
     badge_state = "stopped" if is_replaced else badge_state

@@ -77,7 +77,7 @@ def docker_plan(
         steps=tuple(steps),
         consequences=ordered,
         undo=undo,
-        confirm=name,
+        confirmation_name=name,
         touches=touches,
         cancel_effect=cancel_effect,
         icon="container",
@@ -89,7 +89,7 @@ def command_node(state: DockerState, *, exclude: str = "") -> str:
 
     Raise InvalidInput if the swarm cannot be changed.
     """
-    if not state.swarm:
+    if not state.swarm_id:
         raise InvalidInput(_("These nodes are not in a swarm."), hint=_("Create one first."))
     if not state.quorum and state.locked_nodes:
         text = join_sentences(_("The swarm cannot be changed while its managers are locked"))

@@ -11,7 +11,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.core.postcondition import command_succeeds
-from nasclustergui.core.recipe import planned
+from nasclustergui.core.recipe import replannable
 from nasclustergui.subsystems.docker import postconditions
 from nasclustergui.subsystems.docker.commands import docker
 from nasclustergui.subsystems.docker.model import DockerState
@@ -25,10 +25,10 @@ _UNLOCK_KEY = re.compile(r"SWMKEY-1-[A-Za-z0-9+/]{43}")
 
 def default_login_nodes(state: DockerState) -> list[str]:
     """Return the managers, since any of them may pass credentials to tasks. Without a swarm, return all nodes."""
-    return [engine.node for engine in state.engines if engine.is_usable and (engine.manager or not state.swarm)]
+    return [engine.node for engine in state.engines if engine.is_usable and (engine.manager or not state.swarm_id)]
 
 
-@planned
+@replannable
 def plan_login(
     state: DockerState, registry: str, username: str, password: Secret, nodes: Collection[str], cluster: str
 ) -> Plan:
@@ -71,7 +71,7 @@ def plan_login(
     )
 
 
-@planned
+@replannable
 def plan_unlock(state: DockerState, nodes: Collection[str], key: Secret, cluster: str) -> Plan:
     """Plan unlocking these managers, or all locked ones. The key is passed on standard input."""
     for node in nodes:
@@ -106,7 +106,7 @@ def plan_unlock(state: DockerState, nodes: Collection[str], key: Secret, cluster
     )
 
 
-@planned
+@replannable
 def plan_disable_autolock(state: DockerState, cluster: str) -> Plan:
     """Plan disabling autolock, so that managers restart without the unlock key."""
     node = command_node(state)

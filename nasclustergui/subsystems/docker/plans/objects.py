@@ -10,7 +10,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.recipe import planned
+from nasclustergui.core.recipe import replannable
 from nasclustergui.core.units import size
 from nasclustergui.subsystems.docker import postconditions
 from nasclustergui.subsystems.docker.commands import docker
@@ -35,7 +35,7 @@ def require_container(state: DockerState, node: str, name: str) -> Container:
     raise NotFound(_("There is no container “{name}” on {node}.").format(name=name, node=node), field="name")
 
 
-@planned
+@replannable
 def plan_container(state: DockerState, node: str, name: str, action: str, cluster: str) -> Plan:
     """Plan an action on a container: "start", "stop", "restart" or "remove"."""
     container = require_container(state, node, name)
@@ -120,7 +120,7 @@ def _remove_step(node: str, container: Container) -> Step:
     return change.verified_by(postconditions.container_removed(node, name))
 
 
-@planned
+@replannable
 def plan_start_at_boot(state: DockerState, node: str, name: str, cluster: str) -> Plan:
     """Plan a restart policy under which the container starts again after a reboot."""
     require_container(state, node, name)
@@ -134,7 +134,7 @@ def plan_start_at_boot(state: DockerState, node: str, name: str, cluster: str) -
     )
 
 
-@planned
+@replannable
 def plan_create_object(
     state: DockerState, kind: str, name: str, content: bytes | Secret, cluster: str, options: Collection[str] = ()
 ) -> Plan:
@@ -171,14 +171,14 @@ def plan_create_object(
     )
 
 
-@planned
+@replannable
 def plan_remove_object(state: DockerState, kind: str, name: str, node: str, cluster: str) -> Plan:
     """Plan the removal of an object. `node` is given for a volume, and is "" for a swarm object."""
     if not any((item.kind, item.name, item.node) == (kind, name, node) for item in state.objects):
         raise NotFound(_("“{name}” does not exist.").format(name=name), field="name")
     member_ids = {member.id for member in state.members if node in ("", member.node)}
     candidates = [
-        service for service in state.services if not node or any(task.member in member_ids for task in service.running)
+        service for service in state.services if not node or any(task.node_id in member_ids for task in service.running)
     ]
     if users := ", ".join(service.name for service in candidates if (kind, name) in service.spec.used_objects):
         raise InvalidInput(_("“{name}” is used by {services}.").format(services=users, name=name))

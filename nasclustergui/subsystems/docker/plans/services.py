@@ -13,7 +13,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.recipe import planned
+from nasclustergui.core.recipe import replannable
 from nasclustergui.core.units import DASH, count
 from nasclustergui.subsystems.docker import postconditions
 from nasclustergui.subsystems.docker.commands import docker
@@ -37,7 +37,7 @@ _SWARM_OBJECT_KINDS = ("network", "secret", "config")
 _IN_PLACE_SETTINGS = re.compile(r"replicas|label|update-.*|rollback-.*")
 
 
-@planned
+@replannable
 def plan_create(state: DockerState, spec: ServiceSpec, cluster: str) -> Plan:
     if existing := state.services_by_name.get(spec.name):
         error_class = NameTaken if differences(existing.spec, spec) else AlreadyInEffect
@@ -61,12 +61,12 @@ def plan_create(state: DockerState, spec: ServiceSpec, cluster: str) -> Plan:
     )
 
 
-@planned
+@replannable
 def plan_change(state: DockerState, name: str, spec: ServiceSpec, cluster: str) -> Plan:
     service = require_service(state, name)
     old_spec = service.spec
     # an empty update resumes a paused one
-    if not (arguments := update_arguments(old_spec, spec)) and not service.update.state.endswith("paused"):
+    if not (arguments := update_arguments(old_spec, spec)) and not service.update_status.state.endswith("paused"):
         raise AlreadyInEffect(_("{name} already has these settings.").format(name=name))
     if old_spec.digest and old_spec.image != spec.image:  # undo must restore the exact image
         old_spec = old_spec.with_setting("image", old_spec.pinned_image)
@@ -99,7 +99,7 @@ def plan_change(state: DockerState, name: str, spec: ServiceSpec, cluster: str) 
     )
 
 
-@planned
+@replannable
 def plan_scale(state: DockerState, name: str, replicas: int, cluster: str) -> Plan:
     service = require_service(state, name)
     old_spec = service.spec
@@ -125,7 +125,7 @@ def plan_scale(state: DockerState, name: str, replicas: int, cluster: str) -> Pl
     )
 
 
-@planned
+@replannable
 def plan_restart(state: DockerState, name: str, cluster: str) -> Plan:
     """Plan replacing all tasks of a service, with unchanged settings and image."""
     service = require_service(state, name)
@@ -141,12 +141,12 @@ def plan_restart(state: DockerState, name: str, cluster: str) -> Plan:
     )
 
 
-@planned
+@replannable
 def plan_rollback(state: DockerState, name: str, cluster: str) -> Plan:
     """Plan a rollback of the service's last change."""
     rollback = rollback_step(state, name)
     service = require_service(state, name)
-    previous = service.previous or service.spec
+    previous = service.previous_spec or service.spec
     all_consequences = [*_change_consequences(state, service, previous), *_setting_changes(service.spec, previous)]
     undo = _("Roll back again to reapply the change.")
     return docker_plan(
@@ -157,16 +157,16 @@ def plan_rollback(state: DockerState, name: str, cluster: str) -> Plan:
 def rollback_step(state: DockerState, name: str) -> Step:
     """Return the rollback step. Raise NotFound if the service has never been changed."""
     service = require_service(state, name)
-    if service.previous is None:
+    if service.previous_spec is None:
         raise NotFound(_("{name} has never been changed, so there is nothing to roll back to.").format(name=name))
     command = docker("service", "rollback", "--detach", name)
-    consequences = _change_consequences(state, service, service.previous)
+    consequences = _change_consequences(state, service, service.previous_spec)
     title = _("Roll back {name}").format(name=name)
     rollback = service_step(title, state, service, command, undo=command, consequences=consequences)
-    return _with_settings_verified(rollback, service, service.previous)
+    return _with_settings_verified(rollback, service, service.previous_spec)
 
 
-@planned
+@replannable
 def plan_remove(state: DockerState, name: str, cluster: str) -> Plan:
     service = require_service(state, name)
     spec = service.spec
@@ -190,7 +190,7 @@ def plan_remove(state: DockerState, name: str, cluster: str) -> Plan:
     )
 
 
-@planned
+@replannable
 def plan_rebalance(state: DockerState, names: Collection[str], cluster: str) -> Plan:
     """Plan rebalancing the tasks of these services across the nodes; of all services if none is named."""
     selected = [require_service(state, name) for name in names] or state.services
@@ -223,7 +223,7 @@ def plan_rebalance(state: DockerState, names: Collection[str], cluster: str) -> 
 
 def is_unbalanced(state: DockerState, service: SwarmService) -> bool:
     """Return whether one node has at least two more tasks of the service than another eligible node."""
-    tasks_per_node = Counter(task.member for task in service.running)
+    tasks_per_node = Counter(task.node_id for task in service.running)
     eligible_counts = [
         tasks_per_node[member.id] for member in state.members if not ineligibility_reason(service.spec, member, state)
     ]
@@ -231,7 +231,7 @@ def is_unbalanced(state: DockerState, service: SwarmService) -> bool:
     return replicated and max(tasks_per_node.values(), default=0) - min(eligible_counts, default=99999) > 1
 
 
-@planned
+@replannable
 def plan_convert_container(
     state: DockerState, node: str, container: str, spec: ServiceSpec, cluster: str, shared: Collection[str] = ()
 ) -> Plan:

@@ -13,7 +13,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import command_succeeds, observed_by_follow
-from nasclustergui.core.recipe import plan_time, planned
+from nasclustergui.core.recipe import plan_time, replannable
 from nasclustergui.core.undo import ONLY_WHILE_IT_RUNS
 from nasclustergui.core.units import count
 from nasclustergui.subsystems.docker import postconditions
@@ -37,10 +37,10 @@ _FORCE_LEAVE = docker("swarm", "leave", "--force")
 _SWARM_RESOURCE = ("swarm",)
 
 
-@planned
+@replannable
 def plan_init(state: DockerState, node: str, address: str, cluster: str) -> Plan:
     """Plan a new swarm. `address` is where the other nodes reach its first manager."""
-    if state.swarm or require_engine(state, node).swarm != "inactive":
+    if state.swarm_id or require_engine(state, node).local_node_state != "inactive":
         raise AlreadyInEffect(_("A swarm already exists."), hint=_("Join {node} to it.").format(node=node))
     try:
         ip_address(address)
@@ -74,7 +74,7 @@ def plan_init(state: DockerState, node: str, address: str, cluster: str) -> Plan
     )
 
 
-@planned
+@replannable
 def plan_join(state: DockerState, nodes: Collection[str], as_manager: bool, cluster: str) -> Plan:
     """Plan joining nodes as managers or workers. A node that is still in another swarm leaves it first."""
     address = require_engine(state, command_node(state)).address
@@ -91,7 +91,7 @@ def plan_join(state: DockerState, nodes: Collection[str], as_manager: bool, clus
         engine = require_engine(state, node)
         if engine.id in state.members_by_id:
             raise AlreadyInEffect(_("{node} is already in the swarm.").format(node=node), field="nodes")
-        if engine.swarm != "inactive":
+        if engine.local_node_state != "inactive":
             leave = _("Leave the old swarm on {node}").format(node=node)
             steps.append(_force_leave_step(leave, node))
             consequences.append(
@@ -116,7 +116,7 @@ def plan_join(state: DockerState, nodes: Collection[str], as_manager: bool, clus
     )
 
 
-@planned
+@replannable
 def plan_leave(state: DockerState, name: str, cluster: str) -> Plan:
     """Plan the removal of a node from the swarm.
 
@@ -186,11 +186,11 @@ def _plan_destroy(state: DockerState, last: SwarmNode, cluster: str) -> Plan:
             consequences=consequences,
             undo=undo,
         ),
-        confirm=last.name,
+        confirmation_name=last.name,
     )
 
 
-@planned
+@replannable
 def plan_role(state: DockerState, name: str, manager: bool, cluster: str) -> Plan:
     target = require_member(state, name)
     if target.manager == manager:
@@ -206,7 +206,7 @@ def plan_role(state: DockerState, name: str, manager: bool, cluster: str) -> Pla
     return docker_plan(change.title, cluster, _SWARM_RESOURCE, steps=[change], consequences=consequences)
 
 
-@planned
+@replannable
 def plan_availability(state: DockerState, name: str, availability: str, cluster: str) -> Plan:
     """Plan setting a node's availability to one of the values of `Availability`."""
     target = require_member(state, name)
@@ -222,7 +222,7 @@ def plan_availability(state: DockerState, name: str, availability: str, cluster:
     return docker_plan(change.title, cluster, _SWARM_RESOURCE, steps=[change], consequences=consequences)
 
 
-@planned
+@replannable
 def plan_labels(state: DockerState, name: str, labels: Mapping[str, str], cluster: str) -> Plan:
     """Plan replacing all labels of a node."""
     target = require_member(state, name)
@@ -258,7 +258,7 @@ def _label_command(target: SwarmNode, old_labels: Mapping[str, str], new_labels:
     return docker("node", "update", *removals, *additions, target.id)
 
 
-@planned
+@replannable
 def plan_rotate_tokens(state: DockerState, cluster: str) -> Plan:
     """Plan the rotation of both join tokens."""
     titles = {"worker": _("Rotate the worker join token"), "manager": _("Rotate the manager join token")}
@@ -283,14 +283,14 @@ def plan_rotate_tokens(state: DockerState, cluster: str) -> Plan:
     )
 
 
-@planned
+@replannable
 def plan_force_new_cluster(state: DockerState, node: str, cluster: str) -> Plan:
     """Plan recovery from a permanent loss of quorum: this manager forces a new cluster from its own copy of
     the state.
     """
     engine = require_engine(state, node)
     if state.quorum or not engine.manager:
-        text = _("{node} is not a Swarm manager.") if state.swarm else _("There is no swarm.")
+        text = _("{node} is not a Swarm manager.") if state.swarm_id else _("There is no swarm.")
         text = _("The swarm has quorum, so there is no need to force a new cluster.") if state.quorum else text
         raise InvalidInput(text.format(node=node), field="node")
     if engine.autolock or state.locked_nodes:
@@ -345,7 +345,8 @@ def plan_force_new_cluster(state: DockerState, node: str, cluster: str) -> Plan:
     undo = undo.format(node=node, copy=backup_dir, path=swarm_dir)
     title = _("Force a new cluster from {node}").format(node=node)
     return replace(
-        docker_plan(title, cluster, _SWARM_RESOURCE, steps, consequences=consequences, undo=undo), confirm=node
+        docker_plan(title, cluster, _SWARM_RESOURCE, steps, consequences=consequences, undo=undo),
+        confirmation_name=node,
     )
 
 

@@ -13,7 +13,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.recipe import planned
+from nasclustergui.core.recipe import replannable
 from nasclustergui.remote.etcd.users import Permission
 from nasclustergui.subsystems.etcd.access import commands, model
 from nasclustergui.subsystems.etcd.access.model import ROOT, AccessState, EtcdRole, EtcdUser
@@ -22,7 +22,7 @@ from nasclustergui.subsystems.etcd.store import etcd_plan, etcd_step, sort_by_se
 ACCESS_RESOURCE = "etcd/access"
 
 
-@planned
+@replannable
 def plan_add_user(
     access: AccessState, cluster: str, user: str, password: Secret | None, roles: tuple[str, ...] = ()
 ) -> Plan:
@@ -53,7 +53,7 @@ def plan_add_user(
     return _access_plan(cluster, steps, consequences, undo_text=_("Delete the user."), icon="user-plus", rollback=True)
 
 
-@planned
+@replannable
 def plan_change_password(access: AccessState, cluster: str, user: str, password: Secret) -> Plan:
     _require_user(access, user)
     title = _("Change the password of {user}").format(user=user)
@@ -83,7 +83,7 @@ def plan_change_password(access: AccessState, cluster: str, user: str, password:
     )
 
 
-@planned
+@replannable
 def plan_delete_user(access: AccessState, cluster: str, user: str) -> Plan:
     known = _require_user(access, user)
     if access.auth_enabled and user == ROOT:
@@ -115,7 +115,7 @@ def plan_delete_user(access: AccessState, cluster: str, user: str) -> Plan:
     )
 
 
-@planned
+@replannable
 def plan_grant_role(access: AccessState, cluster: str, user: str, role: str) -> Plan:
     known = _require_user(access, user)
     _require_role(access, role)
@@ -135,7 +135,7 @@ def plan_grant_role(access: AccessState, cluster: str, user: str, role: str) -> 
     )
 
 
-@planned
+@replannable
 def plan_revoke_role(access: AccessState, cluster: str, user: str, role: str) -> Plan:
     known = _require_user(access, user)
     if role not in known.roles:
@@ -168,7 +168,7 @@ def plan_revoke_role(access: AccessState, cluster: str, user: str, role: str) ->
     )
 
 
-@planned
+@replannable
 def plan_add_role(access: AccessState, cluster: str, role: str, permissions: tuple[Permission, ...] = ()) -> Plan:
     _validate_name(role)
     if (existing := access.role(role)) is not None:
@@ -186,7 +186,7 @@ def plan_add_role(access: AccessState, cluster: str, role: str, permissions: tup
     return _access_plan(cluster, steps, consequences, undo_text=_("Delete the role."), icon="plus", rollback=True)
 
 
-@planned
+@replannable
 def plan_grant_permission(access: AccessState, cluster: str, role: str, permission: Permission) -> Plan:
     known = _require_role(access, role)
     before = next((p for p in known if (p.key, p.end) == (permission.key, permission.end)), None)
@@ -206,7 +206,7 @@ def plan_grant_permission(access: AccessState, cluster: str, role: str, permissi
     )
 
 
-@planned
+@replannable
 def plan_revoke_permission(access: AccessState, cluster: str, role: str, permission: Permission) -> Plan:
     """Plan revoking the role's permission for exactly this key range."""
     known = _require_role(access, role)
@@ -231,7 +231,7 @@ def plan_revoke_permission(access: AccessState, cluster: str, role: str, permiss
     )
 
 
-@planned
+@replannable
 def plan_delete_role(access: AccessState, cluster: str, role: str) -> Plan:
     known = _require_role(access, role)
     if access.auth_enabled and role == ROOT:
@@ -384,7 +384,7 @@ class AuthPasswords:
     profile_password: Secret | None = None
 
 
-@planned
+@replannable
 def plan_enable_auth(access: AccessState, cluster: str, passwords: AuthPasswords) -> Plan:
     """Plan creating the missing users and roles, enabling authentication and verifying the logins."""
     if access.auth_enabled:
@@ -488,7 +488,7 @@ def _enable_consequences(access: AccessState, passwords: AuthPasswords) -> Itera
     yield password_consequence(passwords.root_password)
 
 
-@planned
+@replannable
 def plan_disable_auth(access: AccessState, cluster: str, *, requires_client_cert: bool | None = None) -> Plan:
     """Plan disabling authentication. `requires_client_cert` is None if it is unknown."""
     if not access.auth_enabled:
@@ -518,5 +518,5 @@ def plan_disable_auth(access: AccessState, cluster: str, *, requires_client_cert
         icon="lock-open",
         touches=touches,
         seconds=2.0,
-        confirm=cluster,
+        confirmation_name=cluster,
     )

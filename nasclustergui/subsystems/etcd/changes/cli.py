@@ -234,7 +234,7 @@ def restore(session: Session, options: Namespace) -> Exit:
         hint = _("See: nasclustergui etcd history {key}").format(key=printable(key_history.key))
         if key_history.compact_revision:
             text = _("The history before revision {n} was compacted.").format(n=key_history.compact_revision)
-            raise StoreError(text, hint=hint, refused=True)
+            raise StoreError(text, hint=hint, request_rejected=True)
         text = _("{key} did not exist at revision {n}.").format(key=key_history.name, n=options.revision)
         raise InvalidInput(text, field="revision", hint=hint)
     return run_plan_command(session, plan_restore(key_history, version, session.profile.name), options)

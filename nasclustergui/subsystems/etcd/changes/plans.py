@@ -93,7 +93,15 @@ def plan_delete_prefix(stats: PrefixStats, file: Path, cluster: str) -> Plan:
     seconds = 2.0 + n / 1500
     consequences = _delete_consequences(stats)
     return _keys_plan(
-        cluster, steps, consequences, plan_undo, cancel_text, title, icon="trash-2", seconds=seconds, confirm=stats.name
+        cluster,
+        steps,
+        consequences,
+        plan_undo,
+        cancel_text,
+        title,
+        icon="trash-2",
+        seconds=seconds,
+        confirmation_name=stats.name,
     )
 
 
@@ -163,7 +171,15 @@ def plan_import(preview: ImportPreview, name: str, cluster: str, *, delete_extra
     seconds = 1.0 + len(edits) / 1500
     confirm = printable(prefix)
     return _keys_plan(
-        cluster, steps, consequences, plan_undo, cancel_text, title, icon="upload", seconds=seconds, confirm=confirm
+        cluster,
+        steps,
+        consequences,
+        plan_undo,
+        cancel_text,
+        title,
+        icon="upload",
+        seconds=seconds,
+        confirmation_name=confirm,
     )
 
 
@@ -243,7 +259,15 @@ def plan_restore(history: KeyHistory, version: model.KeyVersion, cluster: str) -
     consequences = _restore_consequences(history, version, value)
     title = _("Restore {key}").format(key=name)
     return _keys_plan(
-        cluster, restore_step, consequences, plan_undo, cancel_text, title, icon="undo-2", seconds=1.0, confirm=name
+        cluster,
+        restore_step,
+        consequences,
+        plan_undo,
+        cancel_text,
+        title,
+        icon="undo-2",
+        seconds=1.0,
+        confirmation_name=name,
     )
 
 
@@ -301,7 +325,15 @@ def plan_restore_keys(comparison: PrefixComparison, selected: Sequence[KeyDiffer
     cancel_text = _("Keys that are already restored stay restored. Compare again to see what remains.")
     seconds = max(1.0, n / 2000)
     return _keys_plan(
-        cluster, steps, consequences, plan_undo, cancel_text, title, icon="undo-2", seconds=seconds, confirm=confirm
+        cluster,
+        steps,
+        consequences,
+        plan_undo,
+        cancel_text,
+        title,
+        icon="undo-2",
+        seconds=seconds,
+        confirmation_name=confirm,
     )
 
 

@@ -62,7 +62,7 @@ def parse_holder(kv: KeyValue) -> LockHolder:
         resource_path=lane,
         plan_id=plan_id,
         started=started,
-        more=more,
+        other_plan_count=more,
         create_revision=kv.create_revision,
     )
 
@@ -97,5 +97,12 @@ def plan_break_lock(holder: LockHolder, cluster: str) -> Plan:
     title = _("Break the lock of {who}").format(who=holder.user)
     plan_undo = _("This cannot be undone: the other instance acquires the lock again only with its next change.")
     return etcd_plan(
-        cluster, delete_step, consequences, plan_undo, icon="lock", title=title, confirm=holder.user, guarded=False
+        cluster,
+        delete_step,
+        consequences,
+        plan_undo,
+        icon="lock",
+        title=title,
+        confirmation_name=holder.user,
+        takes_cluster_lock=False,
     )

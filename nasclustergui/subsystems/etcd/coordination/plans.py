@@ -33,7 +33,7 @@ def plan_grant_lease(cluster: str, ttl: int) -> Plan:
     )
     text = _("Keys attached to it are deleted when it expires. You can keep it alive from the list of leases.")
     consequence = Consequence(Severity.INFO, _("The lease expires after {n} seconds").format(n=ttl), text)
-    return etcd_plan(cluster, main_step, [consequence], icon="hourglass", guarded=False)
+    return etcd_plan(cluster, main_step, [consequence], icon="hourglass", takes_cluster_lock=False)
 
 
 def plan_keep_alive(cluster: str, lease: LeaseInfo) -> Plan:
@@ -46,7 +46,7 @@ def plan_keep_alive(cluster: str, lease: LeaseInfo) -> Plan:
         text = _("Clients that wait for this lease to expire keep waiting.")
         consequences.insert(0, Consequence(Severity.WARN, _("A failure of its owner may go unnoticed"), text))
     title = _("Keep lease {lease} alive").format(lease=f"{lease.id:x}")
-    return etcd_plan(cluster, main_step, consequences, icon="repeat", title=title, guarded=False)
+    return etcd_plan(cluster, main_step, consequences, icon="repeat", title=title, takes_cluster_lock=False)
 
 
 def plan_revoke_lease(cluster: str, lease: LeaseInfo, *, ours: bool = False) -> Plan:
@@ -71,7 +71,14 @@ def plan_revoke_lease(cluster: str, lease: LeaseInfo, *, ours: bool = False) -> 
     )
     consequences = _revoke_consequences(lease, ours)
     return etcd_plan(
-        cluster, main_step, consequences, plan_undo, icon="trash-2", title=title, confirm=confirm, guarded=not ours
+        cluster,
+        main_step,
+        consequences,
+        plan_undo,
+        icon="trash-2",
+        title=title,
+        confirmation_name=confirm,
+        takes_cluster_lock=not ours,
     )
 
 
@@ -162,7 +169,7 @@ def _waiting_plan(
         title=title,
         touches=touches,
         seconds=None,
-        guarded=False,
+        takes_cluster_lock=False,
     )
 
 
@@ -182,7 +189,14 @@ def plan_release(cluster: str, queue: ContenderQueue, contender: Contender, *, o
     if ours:
         plan_undo = confirm = ""
     return etcd_plan(
-        cluster, main_step, consequences, plan_undo, icon="lock-open", title=title, confirm=confirm, guarded=not ours
+        cluster,
+        main_step,
+        consequences,
+        plan_undo,
+        icon="lock-open",
+        title=title,
+        confirmation_name=confirm,
+        takes_cluster_lock=not ours,
     )
 
 

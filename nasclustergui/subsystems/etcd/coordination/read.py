@@ -67,7 +67,7 @@ def _list_leases(store: Store, job: Job) -> tuple[Mapping[int, tuple[bytes, ...]
     try:
         return dict.fromkeys(store.admin().leases(seconds=_READ_TIMEOUT, job=job), ()), None, False
     except StoreError as list_error:
-        if not list_error.denied:
+        if not list_error.permission_denied:
             return {}, list_error, False
         leased_keys, error = _try_read(partial(read_leased_keys, store, job), default=None)
         return leased_keys or {}, list_error if error else None, True

@@ -110,7 +110,7 @@ def _require_leader(store: Store, job: Job) -> Member:
     if state.leader is not None and state.leader.endpoint:
         return state.leader
     if state.leader_requires_root:
-        raise StoreError(hidden_info_text(state), hint=sign_in_hint(), denied=True, refused=True)
+        raise StoreError(hidden_info_text(state), hint=sign_in_hint(), permission_denied=True, request_rejected=True)
     hint = _("Bring enough members back online to restore quorum first.")
     raise StoreError(_("etcd currently has no leader."), hint=hint, details=_NO_LEADER)
 

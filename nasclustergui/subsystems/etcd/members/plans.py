@@ -11,7 +11,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import observed_by_follow
-from nasclustergui.core.recipe import planned
+from nasclustergui.core.recipe import replannable
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import count, percent, size
 from nasclustergui.remote.etcd.endpoint import parse_endpoint
@@ -31,7 +31,7 @@ MEMBERS_RESOURCE = "etcd/members"
 _members_plan = partial(etcd_plan, touches=(MEMBERS_RESOURCE,))
 
 
-@planned
+@replannable
 def plan_add_member(
     state: EtcdState, cluster: str, name: str, peer_urls: Sequence[str], *, learner: bool = True
 ) -> Plan:
@@ -60,11 +60,11 @@ def plan_add_member(
     plan_undo = _("Remove the member.")
     cancel_text = _("The member is removed again.")
     return _members_plan(
-        cluster, main_step, consequences, plan_undo, cancel_text, icon="plus", seconds=3.0, confirm=confirm
+        cluster, main_step, consequences, plan_undo, cancel_text, icon="plus", seconds=3.0, confirmation_name=confirm
     )
 
 
-@planned
+@replannable
 def plan_remove_member(state: EtcdState, cluster: str, member: Member) -> Plan:
     assessment = _require_allowed(assess_remove(state.members, member))
     voter_risk = Risk.DESTRUCTIVE if assessment.needs_confirmation else Risk.CAUTION
@@ -85,11 +85,18 @@ def plan_remove_member(state: EtcdState, cluster: str, member: Member) -> Plan:
     cancel_text = _("The member may already have been removed.")
     consequences = sort_by_severity(consequences)
     return _members_plan(
-        cluster, main_step, consequences, plan_undo, cancel_text, icon="unplug", seconds=3.0, confirm=member.label
+        cluster,
+        main_step,
+        consequences,
+        plan_undo,
+        cancel_text,
+        icon="unplug",
+        seconds=3.0,
+        confirmation_name=member.label,
     )
 
 
-@planned
+@replannable
 def plan_promote_learner(state: EtcdState, cluster: str, member: Member) -> Plan:
     if not member.learner:
         raise AlreadyInEffect(_("{member} is already a voting member.").format(member=member.label), field="member")
@@ -115,7 +122,7 @@ def plan_promote_learner(state: EtcdState, cluster: str, member: Member) -> Plan
     )
 
 
-@planned
+@replannable
 def plan_move_leader(state: EtcdState, cluster: str, member: Member) -> Plan:
     leader = state.leader
     if (reason := why_not_make_leader(state, member)) or leader is None:
@@ -298,7 +305,7 @@ def compact_step(state: EtcdState, keep: int) -> Step:
     )
 
 
-@planned
+@replannable
 def plan_defragment(state: EtcdState, cluster: str, selected: tuple[Member, ...] = ()) -> Plan:
     """Plan defragmenting members one at a time, the leader last.
 
@@ -383,7 +390,7 @@ def _defragment_step(member: Member) -> Step:
     return defragment.verified_by(observed_by_follow(_("All members respond and have a leader")))
 
 
-@planned
+@replannable
 def plan_disarm(state: EtcdState, cluster: str) -> Plan:
     if not state.alarms:
         raise AlreadyInEffect(_("No alarm is active."))

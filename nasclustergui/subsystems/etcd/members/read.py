@@ -85,12 +85,12 @@ def read_members(store: Store, job: Job | None) -> tuple[MemberInfo, ...] | None
     try:
         return store.client.members(seconds=_READ_TIMEOUT, job=job)
     except StoreError as error:
-        if not error.denied:
+        if not error.permission_denied:
             raise
     try:
         return store.admin().members(seconds=_READ_TIMEOUT, job=job) if store.admin_login.user else None
     except StoreError as error:
-        if not error.denied:
+        if not error.permission_denied:
             raise
         return None
 
@@ -111,6 +111,6 @@ class AlarmCache:
             self._alarms = store.admin().alarms(seconds=_READ_TIMEOUT, job=job)
             self.hidden = False
         except StoreError as error:
-            self.hidden = error.denied
+            self.hidden = error.permission_denied
         self._read_at = time.monotonic()
         return self._alarms

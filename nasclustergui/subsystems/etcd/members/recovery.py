@@ -139,7 +139,9 @@ def plan_recover_member(
     cancel_text = _("Completed steps remain in effect. Run the plan again to continue.")
     title = _("Recover etcd member {node}").format(node=node)
     confirm = node if member and member.healthy else ""
-    return _recovery_plan(cluster, steps, consequences, plan_undo, cancel_text, title, touches=touches, confirm=confirm)
+    return _recovery_plan(
+        cluster, steps, consequences, plan_undo, cancel_text, title, touches=touches, confirmation_name=confirm
+    )
 
 
 def _recovery_quorum_consequence(quorum: QuorumCounts, others: Sequence[Member]) -> Consequence:
@@ -239,7 +241,9 @@ def plan_force_new_cluster(
     plan_undo = _("Use the copy of the data directory: stop etcd, move the copy back into place, and start etcd.")
     cancel_text = _("Completed steps remain in effect. Check {node} before doing anything else.").format(node=node)
     title = _("Force a new etcd cluster from {node}").format(node=node)
-    return _recovery_plan(cluster, steps, consequences, plan_undo, cancel_text, title, touches=("etcd",), confirm=node)
+    return _recovery_plan(
+        cluster, steps, consequences, plan_undo, cancel_text, title, touches=("etcd",), confirmation_name=node
+    )
 
 
 def _force_new_cluster_steps(settings: EtcdNodeSettings, suffix: str) -> Iterator[Step]:

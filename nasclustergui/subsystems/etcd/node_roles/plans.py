@@ -60,7 +60,7 @@ def plan_promote(candidate: PromotionCandidate, registered_role: str, profile: P
         icon="crown",
         touches=touches,
         seconds=seconds,
-        confirm=node,
+        confirmation_name=node,
     )
 
 
@@ -263,7 +263,7 @@ def _demotion_plan(
         icon="undo-2",
         touches=touches,
         seconds=seconds,
-        confirm=node,
+        confirmation_name=node,
     )
 
 

@@ -10,7 +10,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.recipe import planned
+from nasclustergui.core.recipe import replannable
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.bitrot.model import CopyIntegrity, CorruptedFile, FileCopy
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume, VolumeStatus, VolumeType
@@ -154,7 +154,7 @@ rmdir "$point"
 exit $status"""
 
 
-@planned
+@replannable
 def plan_heal_corrupted(
     volume: Volume,
     corrupted_files: Sequence[CorruptedFile],
@@ -193,7 +193,7 @@ def plan_heal_corrupted(
         steps=tuple(steps),
         consequences=consequences,
         undo=undo_text,
-        confirm=name,
+        confirmation_name=name,
         touches=touches,
         seconds=10.0 + 2.0 * n,
         cancel_effect=cancel,

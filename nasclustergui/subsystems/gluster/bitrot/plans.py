@@ -10,7 +10,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.recipe import planned
+from nasclustergui.core.recipe import replannable
 from nasclustergui.subsystems.gluster.bitrot import read
 from nasclustergui.subsystems.gluster.bitrot.model import DEFAULT_SIGNING_SECONDS, FREQUENCIES, SETTINGS, THROTTLES
 from nasclustergui.subsystems.gluster.bitrot.read import is_enabled
@@ -22,7 +22,7 @@ MIN_SIGNING_SECONDS = 1
 MAX_SIGNING_SECONDS = 86_400
 
 
-@planned
+@replannable
 def plan_enable(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     """Plan enabling bitrot detection: files are signed and later checked against their signatures."""
     if is_enabled(volume):
@@ -49,7 +49,7 @@ def plan_enable(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     return _single_step_plan(volume, cluster, step, consequences, undo_text=_("Disable it again."), icon="shield-check")
 
 
-@planned
+@replannable
 def plan_disable(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     require_enabled(volume, AlreadyInEffect)
     title = _("Disable bitrot detection on {volume}")
@@ -60,7 +60,7 @@ def plan_disable(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     return _single_step_plan(volume, cluster, step, consequences=(consequence,), undo_text=undo_text, icon="shield-x")
 
 
-@planned
+@replannable
 def plan_scrub(volume: Volume, action: str, state: GlusterState, cluster: str) -> Plan:
     """Plan a scrubber action: "ondemand", "pause" or "resume"."""
     require_enabled(volume)
@@ -90,7 +90,7 @@ def plan_scrub(volume: Volume, action: str, state: GlusterState, cluster: str) -
     )
 
 
-@planned
+@replannable
 def plan_settings(
     volume: Volume, wanted: dict[str, str], current: dict[str, str], state: GlusterState, cluster: str
 ) -> Plan:
@@ -131,7 +131,7 @@ def plan_settings(
         steps=steps,
         consequences=tuple(consequences),
         undo=undo_text,
-        confirm=name,
+        confirmation_name=name,
         touches=volume_resources(name),
         seconds=seconds,
         cancel_effect=cancel,
@@ -213,7 +213,7 @@ def _single_step_plan(
         steps=(step,),
         consequences=tuple(consequences),
         undo=undo_text,
-        confirm=name,
+        confirmation_name=name,
         touches=volume_resources(name),
         seconds=2.0,
         cancel_effect=cancel,

@@ -56,7 +56,7 @@ def plan_mount_at_boot(obstacle: BootObstacle, node: str, cluster: str) -> Plan:
         steps=(step,),
         consequences=(Consequence(Severity.OK, _("Nothing is mounted or unmounted now; the bricks keep running")),),
         undo=step.undo_text,
-        confirm=node,
+        confirmation_name=node,
         touches=(resource_path("node", node, "mounts"),),
         seconds=2.0,
         icon="hard-drive",

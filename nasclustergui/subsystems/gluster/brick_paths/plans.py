@@ -8,7 +8,7 @@ from dataclasses import replace
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.recipe import planned
+from nasclustergui.core.recipe import replannable
 from nasclustergui.subsystems.gluster.brick_paths.model import BrickPath
 from nasclustergui.subsystems.gluster.plans.steps import gluster_step, timestamp_suffix
 from nasclustergui.subsystems.gluster.pool import shell_command
@@ -24,7 +24,7 @@ fi
 test ! -e "$1" && mv -T -- "$2" "$1\""""
 
 
-@planned
+@replannable
 def with_rename_steps(plan: Plan, brick_paths: Sequence[BrickPath]) -> Plan:
     """Return the plan with steps prepended that rename these directories."""
     if not brick_paths:

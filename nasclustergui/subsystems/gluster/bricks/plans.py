@@ -10,7 +10,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.recipe import planned
+from nasclustergui.core.recipe import replannable
 from nasclustergui.core.undo import ONLY_WHILE_IT_RUNS
 from nasclustergui.core.units import count, percent, size
 from nasclustergui.subsystems.gluster import commands
@@ -60,7 +60,7 @@ CHECKS = {
 }
 
 
-@planned
+@replannable
 def plan_remove_sets(volume: Volume, bricks: Sequence[str], state: GlusterState, cluster: str) -> Plan:
     """Plan migrating the files of whole sets to the other sets, then removing those sets. Raises InvalidInput."""
     set_numbers = _validate_removal(volume, bricks, state)
@@ -73,7 +73,7 @@ def plan_remove_sets(volume: Volume, bricks: Sequence[str], state: GlusterState,
     )
 
 
-@planned
+@replannable
 def plan_removal_start(volume: Volume, bricks: Sequence[str], state: GlusterState, cluster: str) -> Plan:
     """Plan only the migration, following it until the bricks are empty, without committing the removal."""
     full_plan = plan_remove_sets(volume, bricks, state, cluster)
@@ -84,7 +84,7 @@ def plan_removal_start(volume: Volume, bricks: Sequence[str], state: GlusterStat
     )
 
 
-@planned
+@replannable
 def plan_finish_removal(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     """Plan following and committing a removal that is in progress, no matter who started it or when."""
     task = _require_removal(volume)
@@ -101,7 +101,7 @@ def plan_finish_removal(volume: Volume, state: GlusterState, cluster: str) -> Pl
     )
 
 
-@planned
+@replannable
 def plan_removal_commit(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     """Plan only the commit of a completed removal."""
     full_plan = plan_finish_removal(volume, state, cluster)
@@ -109,7 +109,7 @@ def plan_removal_commit(volume: Volume, state: GlusterState, cluster: str) -> Pl
     return replace(full_plan, title=title, steps=full_plan.steps[1:])
 
 
-@planned
+@replannable
 def plan_retry_removal(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     """Plan stopping a removal that left files behind, starting it again and committing it."""
     task = _require_removal(volume)
@@ -130,7 +130,7 @@ def plan_retry_removal(volume: Volume, state: GlusterState, cluster: str) -> Pla
     )
 
 
-@planned
+@replannable
 def plan_stop_removal(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     """Plan stopping the removal. The bricks remain in the volume."""
     name = volume.name
@@ -149,7 +149,7 @@ def plan_stop_removal(volume: Volume, state: GlusterState, cluster: str) -> Plan
         steps=(step,),
         consequences=consequences,
         undo=undo,
-        confirm=name,
+        confirmation_name=name,
         touches=volume_resources(name),
         seconds=3.0,
         cancel_effect=cancel,
@@ -157,7 +157,7 @@ def plan_stop_removal(volume: Volume, state: GlusterState, cluster: str) -> Plan
     )
 
 
-@planned
+@replannable
 def plan_force_removal(volume: Volume, bricks: Sequence[str], state: GlusterState, cluster: str) -> Plan:
     """Plan removing whole sets without migration, so that clients lose their files. Ends a removal of these bricks."""
     removal.validated_set_numbers(volume, bricks)
@@ -180,7 +180,7 @@ def plan_force_removal(volume: Volume, bricks: Sequence[str], state: GlusterStat
         steps=(step,),
         consequences=_force_consequences(volume, bricks),
         undo=undo,
-        confirm=name,
+        confirmation_name=name,
         touches=touches,
         seconds=3.0,
         cancel_effect=cancel,
@@ -233,7 +233,7 @@ def _removal_plan(
         steps=tuple(steps),
         consequences=consequences,
         undo=undo,
-        confirm=volume.name,
+        confirmation_name=volume.name,
         touches=touches,
         seconds=None,
         cancel_effect=cancel,

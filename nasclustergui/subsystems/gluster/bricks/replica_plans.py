@@ -8,7 +8,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan
-from nasclustergui.core.recipe import planned
+from nasclustergui.core.recipe import replannable
 from nasclustergui.core.units import count, size
 from nasclustergui.subsystems.gluster.bricks import replica_count
 from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyCopy, only_good_copies
@@ -28,7 +28,7 @@ from nasclustergui.subsystems.gluster.plans.steps import (
 )
 
 
-@planned
+@replannable
 def plan_reduce_replicas(
     volume: Volume,
     bricks: Sequence[str],
@@ -72,7 +72,7 @@ def plan_reduce_replicas(
         steps=(step,),
         consequences=consequences,
         undo=undo,
-        confirm=name,
+        confirmation_name=name,
         touches=touches,
         seconds=3.0,
         cancel_effect=cancel,
@@ -100,7 +100,7 @@ def _reduce_consequences(
     yield Consequence(Severity.INFO, title, text)
 
 
-@planned
+@replannable
 def plan_increase_replicas(
     volume: Volume,
     target: ReplicaSpec,
@@ -153,7 +153,7 @@ def plan_increase_replicas(
         steps=tuple(steps),
         consequences=consequences,
         undo=undo,
-        confirm=name,
+        confirmation_name=name,
         touches=touches,
         seconds=seconds,
         cancel_effect=cancel,

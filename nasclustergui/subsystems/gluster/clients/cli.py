@@ -3,11 +3,11 @@
 from __future__ import annotations
 
 from argparse import Namespace
-from dataclasses import asdict
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.table import print_result
 from nasclustergui.console.terminal import print_note
+from nasclustergui.core.codec import to_plain
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import DASH, size
@@ -37,7 +37,7 @@ def clients(session: Session, options: Namespace) -> Exit:
         kind = entry.name or entry.kind.value
         bricks = f"{len(entry.bricks)}/{len(listing.bricks)}"
         traffic = (size(entry.sent), size(entry.received))
-        table.append((entry.host, kind, entry.where or DASH, bricks, *traffic, entry.op_version or DASH))
-    data = [asdict(client) for client in shown]
+        table.append((entry.host, kind, entry.mount_point or DASH, bricks, *traffic, entry.op_version or DASH))
+    data = [to_plain(client) for client in shown]
     document = {"clients": data, "silent_bricks": listing.unreported_bricks, "unread_nodes": listing.node_errors}
     return print_result(options, document, table, _("No clients."))

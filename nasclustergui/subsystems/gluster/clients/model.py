@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
 
+from nasclustergui.core.stored import stored_as
 from nasclustergui.subsystems.gluster.connected_clients import ConnectedClients
 
 
@@ -47,13 +48,14 @@ class ClientProcess:
     endpoints: frozenset[tuple[str, str, str]] = frozenset()
 
 
+@stored_as(mount_point="where")
 @dataclass(frozen=True)
 class VolumeClient:
     """A process that uses the volume. On machines outside the profile, all processes at one address form one client.
 
     Attributes:
         host: The node name, or else the host name or address.
-        where: The mount point, if known.
+        mount_point: The mount point, if known.
         processes: The minimum number of processes.
         bricks: The bricks that it is connected to.
         sent, received: Bytes, summed over all bricks.
@@ -63,7 +65,7 @@ class VolumeClient:
     address: str
     kind: ClientKind
     name: str
-    where: str
+    mount_point: str
     pid: int | None
     processes: int
     bricks: tuple[str, ...]

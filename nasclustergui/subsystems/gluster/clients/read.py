@@ -256,7 +256,7 @@ def group_connections(
                 names.get(source, source), source, kind, "", "", None, process_count, *_totals(connection_group)
             )
         )
-    return tuple(sorted(result, key=lambda c: (c.kind is ClientKind.DAEMON, c.host, c.where, c.name)))
+    return tuple(sorted(result, key=lambda c: (c.kind is ClientKind.DAEMON, c.host, c.mount_point, c.name)))
 
 
 def _totals(connection_group: list[BrickConnection]) -> tuple[tuple[str, ...], int, int, str]:

@@ -75,10 +75,10 @@ class DiskTree(Tree):
         if disk.key in self._assigned:
             icon = "check"
             sub = _("assigned")
-        elif disk.problem:
+        elif disk.unusable_reason:
             icon = "lock"
-            sub = disk.problem
-            tip = "\n".join((tip, disk.problem))
+            sub = disk.unusable_reason
+            tip = "\n".join((tip, disk.unusable_reason))
         elif disk.warning:
             icon = "triangle-alert"
         name = Cell(disk.label, CellKind.NAME, icon, sub=sub, role=role, tip=tip)

@@ -135,8 +135,8 @@ class LayoutDraft:
 
     def rejection_reason(self, disk: Disk, position: SlotPosition) -> str:
         """Return why the disk cannot be put in the slot, as a clause, or ""."""
-        if disk.problem:
-            return disk.problem
+        if disk.unusable_reason:
+            return disk.unusable_reason
         occupant = self.disk_at(position)
         if occupant is not None and occupant.key != disk.key:
             return _("occupied by {node} {disk}").format(node=occupant.node, disk=occupant.label)
@@ -197,7 +197,7 @@ class LayoutDraft:
 
         Return None if there is no such slot. A second brick on the same node is never assigned automatically.
         """
-        if disk.problem or self.position_of(disk) is not None:
+        if disk.unusable_reason or self.position_of(disk) is not None:
             return None
         for number, group in enumerate(self.sets):
             if disk.node not in {member.node for member in self.members(number)} and None in group:

@@ -10,7 +10,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.recipe import planned
+from nasclustergui.core.recipe import replannable
 from nasclustergui.core.units import size
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyCopy
@@ -99,7 +99,7 @@ class ResetPhase(StrEnum):
     COMMIT = "commit"
 
 
-@planned
+@replannable
 def plan_reset(
     diagnosis: BrickDiagnosis,
     state: GlusterState,
@@ -187,7 +187,7 @@ def _plan_stop(
     )
 
 
-@planned
+@replannable
 def plan_replace(
     diagnosis: BrickDiagnosis,
     target: BrickSpec,
@@ -258,7 +258,7 @@ def plan_replace(
     )
 
 
-@planned
+@replannable
 def plan_restart_brick(diagnosis: BrickDiagnosis, state: GlusterState, cluster: str) -> Plan:
     """Plan restarting a brick whose disk is intact, then healing and verifying it."""
     volume, brick = validation.find_diagnosed_brick(state, diagnosis)
@@ -275,7 +275,7 @@ def plan_restart_brick(diagnosis: BrickDiagnosis, state: GlusterState, cluster: 
     return _build_brick_plan(title, volume, cluster, steps, consequences=[consequences], undo=undo, cancel=cancel)
 
 
-@planned
+@replannable
 def plan_heal_and_verify(volume: Volume, brick: str, state: GlusterState, cluster: str) -> Plan:
     """Plan the remainder of an interrupted replacement: a full heal and verification."""
     _check_volume(volume)
@@ -404,7 +404,7 @@ def _build_brick_plan(
         steps=tuple(steps),
         consequences=tuple(consequences),
         undo=undo,
-        confirm=name,
+        confirmation_name=name,
         touches=touches,
         seconds=None,
         cancel_effect=cancel,

@@ -11,7 +11,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.recipe import planned
+from nasclustergui.core.recipe import replannable
 from nasclustergui.subsystems.gluster.commands import gluster
 from nasclustergui.subsystems.gluster.geo_replication.model import GeoPrerequisites, GeoSession, SecondaryVolume
 from nasclustergui.subsystems.gluster.geo_replication.read import CHANGE_TIMEOUT, session_command
@@ -28,7 +28,7 @@ SUBCOMMANDS = {  # gluster subcommand → (icon, risk, name of the follow functi
 }
 
 
-@planned
+@replannable
 def plan_create(
     volume: Volume,
     target: SecondaryVolume,
@@ -74,7 +74,7 @@ def plan_create(
         steps=tuple(steps),
         consequences=consequences,
         undo=undo_description,
-        confirm=name,
+        confirmation_name=name,
         touches=touches,
         seconds=45.0,
         cancel_effect=cancel,
@@ -153,7 +153,7 @@ def _create_consequences(
     )
 
 
-@planned
+@replannable
 def plan_start(session: GeoSession, state: GlusterState, cluster: str, force: bool = False) -> Plan:
     """Plan starting a session. With `force`, also start the missing workers of a session that is already started."""
     if session.started and not force:
@@ -176,7 +176,7 @@ def plan_start(session: GeoSession, state: GlusterState, cluster: str, force: bo
     )
 
 
-@planned
+@replannable
 def plan_stop(session: GeoSession, state: GlusterState, cluster: str, force: bool = False) -> Plan:
     """Plan stopping a session. With `force`, stop it even if a node is unreachable."""
     if not session.started and not force:
@@ -199,7 +199,7 @@ def plan_stop(session: GeoSession, state: GlusterState, cluster: str, force: boo
     )
 
 
-@planned
+@replannable
 def plan_pause(session: GeoSession, state: GlusterState, cluster: str) -> Plan:
     """Plan pausing a session. A stopped session is rejected here, because gluster would report success."""
     if session.paused:
@@ -220,7 +220,7 @@ def plan_pause(session: GeoSession, state: GlusterState, cluster: str) -> Plan:
     )
 
 
-@planned
+@replannable
 def plan_resume(session: GeoSession, state: GlusterState, cluster: str) -> Plan:
     if not session.paused:
         raise AlreadyInEffect(_("The session is not paused."))
@@ -238,7 +238,7 @@ def plan_resume(session: GeoSession, state: GlusterState, cluster: str) -> Plan:
     )
 
 
-@planned
+@replannable
 def plan_config(
     session: GeoSession, option: str, value: str, current_value: str, state: GlusterState, cluster: str
 ) -> Plan:
@@ -269,7 +269,7 @@ def plan_config(
     )
 
 
-@planned
+@replannable
 def plan_delete(session: GeoSession, state: GlusterState, cluster: str, reset_sync_time: bool = False) -> Plan:
     """Plan deleting a session, stopping it first if it is running."""
     volume = _require_volume(session, state)
@@ -297,7 +297,7 @@ def plan_delete(session: GeoSession, state: GlusterState, cluster: str, reset_sy
         steps=tuple(steps),
         consequences=consequences,
         undo=undo_description,
-        confirm=name,
+        confirmation_name=name,
         touches=touches,
         seconds=8.0,
         cancel_effect=cancel,
@@ -414,7 +414,7 @@ def _single_step_plan(
         steps=(step,),
         consequences=consequences,
         undo=undo_description,
-        confirm=name,
+        confirmation_name=name,
         touches=touches,
         seconds=5.0,
         cancel_effect=cancel,

@@ -6,7 +6,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan
-from nasclustergui.core.recipe import planned
+from nasclustergui.core.recipe import replannable
 from nasclustergui.subsystems.gluster.heal.model import can_heal
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
 from nasclustergui.subsystems.gluster.plans.change import plan_change
@@ -22,7 +22,7 @@ def require_redundancy(volume: Volume) -> None:
         raise InvalidInput(text.format(volume=volume.name))
 
 
-@planned
+@replannable
 def plan_enable_self_heal(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     """Plan enabling the self-heal daemon. Raises InvalidInput if it is enabled or the volume has no redundancy."""
     require_redundancy(volume)

@@ -117,7 +117,7 @@ def partial_clients(clients: Iterable[VolumeClient], bricks: Collection[str]) ->
     for client in clients:
         missing = tuple(brick for brick in bricks if brick not in client.bricks)
         if missing:
-            partial.append(PartialClient(client.host, client.where or client.name, missing))
+            partial.append(PartialClient(client.host, client.mount_point or client.name, missing))
     return tuple(dict.fromkeys(partial))
 
 

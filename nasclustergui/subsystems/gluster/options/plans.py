@@ -9,7 +9,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.recipe import planned
+from nasclustergui.core.recipe import replannable
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
 from nasclustergui.subsystems.gluster.options.model import (
     CREATION_DEFAULTS,
@@ -34,7 +34,7 @@ STEP_SECONDS = 1.5  # estimated duration of one step
 MAX_LISTED_NAMES = 8
 
 
-@planned
+@replannable
 def plan_options(
     volume: Volume | None, wanted: OptionValues, options: OptionSet, state: GlusterState, cluster: str, title: str = ""
 ) -> Plan:
@@ -88,7 +88,7 @@ def plan_options(
         steps=steps,
         consequences=consequences,
         undo=undo,
-        confirm=confirm,
+        confirmation_name=confirm,
         touches=volume_resources(scope),
         seconds=seconds,
         cancel_effect=cancel,
@@ -97,7 +97,7 @@ def plan_options(
     )
 
 
-@planned
+@replannable
 def plan_reset_all(volume: Volume, options: OptionSet, state: GlusterState, cluster: str) -> Plan:
     """Plan resetting every option that a user has set.
 
@@ -126,7 +126,7 @@ def reason_kept(name: str, value: str) -> str:
     return _("It applies to the entire pool.") if name == "cluster.server-quorum-ratio" else ""
 
 
-@planned
+@replannable
 def plan_op_version(wanted: str, options: OptionSet, state: GlusterState, cluster: str) -> Plan:
     """Plan raising the op-version, which determines the GlusterFS features that the pool uses. This is
     irreversible.
@@ -171,7 +171,7 @@ def plan_op_version(wanted: str, options: OptionSet, state: GlusterState, cluste
         steps=(step,),
         consequences=consequences,
         undo=undo,
-        confirm="",
+        confirmation_name="",
         touches=volume_resources(POOL),
         seconds=STEP_SECONDS,
         cancel_effect=cancel,

@@ -351,4 +351,6 @@ def mark_unavailable_disks(disks: tuple[Disk, ...], state: GlusterState) -> tupl
     """Return the disks, marking those on nodes that cannot host a new brick with the reason."""
     peers = {peer.node: peer.state is PeerState.CONNECTED for peer in state.peers if peer.node}
     reasons = {True: "", False: _("its peer is not connected"), None: _("its node is not in the pool")}
-    return tuple(disk if disk.problem else replace(disk, problem=reasons[peers.get(disk.node)]) for disk in disks)
+    return tuple(
+        disk if disk.unusable_reason else replace(disk, unusable_reason=reasons[peers.get(disk.node)]) for disk in disks
+    )

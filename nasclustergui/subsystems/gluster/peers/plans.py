@@ -13,7 +13,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.recipe import planned
+from nasclustergui.core.recipe import replannable
 from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.core.units import DASH, count
 from nasclustergui.subsystems.gluster import commands as gluster
@@ -42,7 +42,7 @@ DETACH_PROMPT = (
 )
 
 
-@planned
+@replannable
 def plan_probe(preflight: PeerPreflight, state: GlusterState, cluster: str) -> Plan:
     """Plan adding the host to the pool, or adding the name as an alias if the host is already a member."""
     if preflight.blockers:
@@ -87,7 +87,7 @@ def plan_probe(preflight: PeerPreflight, state: GlusterState, cluster: str) -> P
         steps=(step,),
         consequences=consequences,
         undo=undo,
-        confirm="",
+        confirmation_name="",
         touches=(PEERS_RESOURCE,),
         seconds=5.0,
         cancel_effect=_("The host is removed from the pool again."),
@@ -122,7 +122,7 @@ def _plan_add_host_name(peer: Peer, host: str, state: GlusterState, cluster: str
         steps=(step,),
         consequences=(consequences,),
         undo=undo,
-        confirm="",
+        confirmation_name="",
         touches=(PEERS_RESOURCE,),
         seconds=3.0,
         cancel_effect=cancel,
@@ -130,7 +130,7 @@ def _plan_add_host_name(peer: Peer, host: str, state: GlusterState, cluster: str
     )
 
 
-@planned
+@replannable
 def plan_detach(peer: Peer, state: GlusterState, cluster: str, force: bool = False) -> Plan:
     """Plan removing a peer without bricks. `force` is for a permanently lost peer, which is not notified."""
     name = peer_name(peer)
@@ -183,7 +183,7 @@ def plan_detach(peer: Peer, state: GlusterState, cluster: str, force: bool = Fal
         steps=(step,),
         consequences=consequences,
         undo=undo,
-        confirm=name,
+        confirmation_name=name,
         touches=touches,
         seconds=3.0,
         cancel_effect=cancel,
@@ -191,7 +191,7 @@ def plan_detach(peer: Peer, state: GlusterState, cluster: str, force: bool = Fal
     )
 
 
-@planned
+@replannable
 def plan_restart_glusterd(node: str, state: GlusterState, cluster: str) -> Plan:
     """Plan restarting a hung glusterd, which blocks all commands that need the pool's lock. Raises InvalidInput."""
     peer = _require_member(node, state)
@@ -224,7 +224,7 @@ def plan_restart_glusterd(node: str, state: GlusterState, cluster: str) -> Plan:
         steps=(allow, restart),
         consequences=consequences,
         undo=undo,
-        confirm="",
+        confirmation_name="",
         touches=touches,
         seconds=15.0,
         cancel_effect=cancel,
@@ -232,7 +232,7 @@ def plan_restart_glusterd(node: str, state: GlusterState, cluster: str) -> Plan:
     )
 
 
-@planned
+@replannable
 def plan_repair_peer(node: str, diagnosis: PeerDiagnosis, state: GlusterState, cluster: str) -> Plan:
     """Plan repairing a rejected peer: it discards its own configuration and receives the pool's.
 
@@ -287,7 +287,7 @@ def plan_repair_peer(node: str, diagnosis: PeerDiagnosis, state: GlusterState, c
         steps=tuple(steps),
         consequences=consequences,
         undo=undo,
-        confirm=node,
+        confirmation_name=node,
         touches=touches,
         seconds=15.0,
         cancel_effect=cancel,

@@ -6,7 +6,7 @@ from nasclustergui.core.errors import AlreadyInEffect
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan
-from nasclustergui.core.recipe import planned
+from nasclustergui.core.recipe import replannable
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
 from nasclustergui.subsystems.gluster.performance.model import HITS_OPTION, LATENCY_OPTION, is_profiled
 from nasclustergui.subsystems.gluster.plans.change import plan_change
@@ -15,7 +15,7 @@ from nasclustergui.subsystems.gluster.pool import change_command
 from nasclustergui.subsystems.gluster.postconditions import option_is, option_is_off
 
 
-@planned
+@replannable
 def plan_profile(volume: Volume, on: bool, state: GlusterState, cluster: str) -> Plan:
     if on:
         require_started(volume)
@@ -54,7 +54,7 @@ def plan_profile(volume: Volume, on: bool, state: GlusterState, cluster: str) ->
     )
 
 
-@planned
+@replannable
 def plan_top_clear(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     require_started(volume)
     return plan_change(

@@ -70,7 +70,7 @@ def plan_change(
         steps=(step,),
         consequences=tuple(consequences),
         undo=undo_advice,
-        confirm=volume.name,
+        confirmation_name=volume.name,
         touches=touches or volume_resources(volume.name),
         seconds=seconds,
         cancel_effect=cancel,

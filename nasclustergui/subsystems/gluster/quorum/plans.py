@@ -9,7 +9,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.recipe import planned
+from nasclustergui.core.recipe import replannable
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.options.read import set_option
 from nasclustergui.subsystems.gluster.plans.steps import command_node, gluster_step, sort_by_severity, volume_resources
@@ -30,7 +30,7 @@ QUORUM_TYPES = ("auto", "fixed", "none", "default")
 DEFAULT_RATIO = "51"
 
 
-@planned
+@replannable
 def plan_client_quorum(volume: Volume, kind: str, count: int, state: GlusterState, cluster: str) -> Plan:
     """Plan setting client quorum to "auto", "fixed" (with `count`), "none" or gluster's "default"."""
     if volume.type is VolumeType.DISPERSE:
@@ -65,7 +65,7 @@ def plan_client_quorum(volume: Volume, kind: str, count: int, state: GlusterStat
     return _options_plan(title, volume, values, risk, consequences=consequences, state=state, cluster=cluster)
 
 
-@planned
+@replannable
 def plan_server_quorum(volume: Volume, on: bool, state: GlusterState, cluster: str) -> Plan:
     """Plan enabling or disabling server quorum, with which glusterd stops the bricks on nodes that see too
     few peers.
@@ -98,7 +98,7 @@ def plan_server_quorum(volume: Volume, on: bool, state: GlusterState, cluster: s
     )
 
 
-@planned
+@replannable
 def plan_ratio(percent: str, state: GlusterState, cluster: str) -> Plan:
     """Plan setting the pool-wide percentage of peers that server quorum requires. "" restores gluster's default."""
     text = percent.rstrip("% ")
@@ -143,7 +143,7 @@ def plan_ratio(percent: str, state: GlusterState, cluster: str) -> Plan:
         steps=(step,),
         consequences=tuple(consequences),
         undo=undo_text,
-        confirm="",
+        confirmation_name="",
         touches=volume_resources("all"),
         seconds=2.0,
         cancel_effect=cancel,
@@ -200,7 +200,7 @@ def _options_plan(
         steps=tuple(steps),
         consequences=ordered,
         undo=undo_text,
-        confirm=name,
+        confirmation_name=name,
         touches=touches,
         seconds=2.0,
         cancel_effect=cancel,

@@ -13,7 +13,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.recipe import planned
+from nasclustergui.core.recipe import replannable
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import count, parse_size, size
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus
@@ -44,7 +44,7 @@ class QuotaTarget:
     cluster: str
 
 
-@planned
+@replannable
 def plan_enable(target: QuotaTarget) -> Plan:
     """Plan enabling quotas. Gluster then crawls all existing files."""
     name = target.volume.name
@@ -75,7 +75,7 @@ def plan_enable(target: QuotaTarget) -> Plan:
     )
 
 
-@planned
+@replannable
 def plan_disable(target: QuotaTarget) -> Plan:
     """Plan disabling quotas, which deletes all limits."""
     name = target.volume.name
@@ -105,7 +105,7 @@ def plan_disable(target: QuotaTarget) -> Plan:
     )
 
 
-@planned
+@replannable
 def plan_limit(target: QuotaTarget, path: str, amount: str, percent: str = "", objects: bool = False) -> Plan:
     """Plan a size limit (`amount` such as "10GB") or, with `objects`, a limit on the number of files and
     directories.
@@ -134,7 +134,7 @@ def plan_limit(target: QuotaTarget, path: str, amount: str, percent: str = "", o
     )
 
 
-@planned
+@replannable
 def plan_remove(target: QuotaTarget, path: str, objects: bool = False) -> Plan:
     _require_enabled(target.volume)
     path = normalize_path(path)
@@ -155,7 +155,7 @@ def plan_remove(target: QuotaTarget, path: str, objects: bool = False) -> Plan:
     )
 
 
-@planned
+@replannable
 def plan_setting(target: QuotaTarget, setting: str, value: str) -> Plan:
     """Plan a change of one of `SETTINGS`: default-soft-limit, soft-timeout, hard-timeout or alert-time."""
     _require_enabled(target.volume)

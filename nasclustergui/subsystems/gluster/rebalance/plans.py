@@ -10,7 +10,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.recipe import planned
+from nasclustergui.core.recipe import replannable
 from nasclustergui.subsystems.gluster import commands as gluster
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.peers.commands import RESTART
@@ -35,7 +35,7 @@ from nasclustergui.subsystems.gluster.safety import Availability, node_loss_impa
 ORPHAN_HOOK = "rebalance_left_over"
 
 
-@planned
+@replannable
 def plan_monitor_rebalance(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     """Plan a read-only job that follows a running rebalance."""
     name = volume.name
@@ -62,7 +62,7 @@ def plan_monitor_rebalance(volume: Volume, state: GlusterState, cluster: str) ->
     )
 
 
-@planned
+@replannable
 def plan_wait_for_orphans(
     volume: Volume, nodes: Sequence[str], state: GlusterState, cluster: str, then_rebalance: bool = True
 ) -> Plan:
@@ -90,7 +90,7 @@ def plan_wait_for_orphans(
     )
 
 
-@planned
+@replannable
 def plan_terminate_orphans(
     volume: Volume, nodes: Sequence[str], state: GlusterState, cluster: str, then_rebalance: bool = True
 ) -> Plan:
@@ -126,10 +126,10 @@ def plan_terminate_orphans(
         cancel_effect=cancel_effect,
         icon="circle-stop",
     )
-    return replace(plan, confirm=volume.name)
+    return replace(plan, confirmation_name=volume.name)
 
 
-@planned
+@replannable
 def plan_clear_stale_record(volume: Volume, nodes: Sequence[str], state: GlusterState, cluster: str) -> Plan:
     """Plan restarting glusterd on nodes with a stale rebalance record, then rebalancing."""
     _validate(volume, nodes, then_rebalance=True)
@@ -149,7 +149,7 @@ def plan_clear_stale_record(volume: Volume, nodes: Sequence[str], state: Gluster
         cancel_effect=cancel_effect,
         icon="rotate-cw",
     )
-    return replace(plan, confirm=volume.name, touches=(*plan.touches, PEERS_RESOURCE))
+    return replace(plan, confirmation_name=volume.name, touches=(*plan.touches, PEERS_RESOURCE))
 
 
 def _add_rebalance(volume: Volume, state: GlusterState, steps: list[Step], consequences: list[Consequence]) -> None:
@@ -174,7 +174,7 @@ def _build_rebalance_plan(
         steps=tuple(steps),
         consequences=tuple(consequences),
         undo=undo_summary,
-        confirm="",
+        confirmation_name="",
         touches=touches,
         seconds=None,
         cancel_effect=cancel_effect,
@@ -201,7 +201,7 @@ def _brick_restart_consequence(state: GlusterState, nodes: Sequence[str]) -> Con
     return Consequence(Severity.WARN, title, text)
 
 
-@planned
+@replannable
 def plan_clear_by_force(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     """Plan stopping and starting the volume: the last resort for "already started" if there is no process to end."""
     name = volume.name
@@ -241,7 +241,7 @@ def plan_clear_by_force(volume: Volume, state: GlusterState, cluster: str) -> Pl
         steps=steps,
         consequences=consequences,
         undo=undo_summary,
-        confirm=name,
+        confirmation_name=name,
         touches=touches,
         seconds=5.0,
         cancel_effect=cancel_effect,

@@ -9,7 +9,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.recipe import planned
+from nasclustergui.core.recipe import replannable
 from nasclustergui.core.units import short_time
 from nasclustergui.subsystems.gluster.commands import volume_delete
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus
@@ -59,7 +59,7 @@ SOFT_LIMIT_PROMPT = (
 )
 
 
-@planned
+@replannable
 def plan_create(
     volumes: Sequence[Volume],
     name: str,
@@ -97,7 +97,7 @@ def plan_create(
         steps=steps,
         consequences=consequences,
         undo=undo_description,
-        confirm=volumes[0].name,
+        confirmation_name=volumes[0].name,
         touches=touches,
         seconds=seconds,
         cancel_effect=cancel_effect,
@@ -165,7 +165,7 @@ def _create_consequences(volumes: Sequence[Volume], inventory: SnapshotInventory
     return tuple(consequences)
 
 
-@planned
+@replannable
 def plan_activate(snapshot: Snapshot, state: GlusterState, cluster: str) -> Plan:
     if snapshot.active:
         raise AlreadyInEffect(_("Snapshot {snapshot} is already active.").format(snapshot=snapshot.name))
@@ -194,7 +194,7 @@ def activate_step(snapshot: Snapshot, node: str) -> Step:
     return step.verified_by(snapshot_is_active(name, active=True), undo=[snapshot_is_active(name, active=False)])
 
 
-@planned
+@replannable
 def plan_deactivate(snapshot: Snapshot, state: GlusterState, cluster: str) -> Plan:
     name = snapshot.name
     node = command_node(state)
@@ -221,7 +221,7 @@ def plan_deactivate(snapshot: Snapshot, state: GlusterState, cluster: str) -> Pl
     )
 
 
-@planned
+@replannable
 def plan_clone(
     snapshot: Snapshot, volume: str, inventory: SnapshotInventory, state: GlusterState, cluster: str
 ) -> Plan:
@@ -257,7 +257,7 @@ def plan_clone(
         steps=steps,
         consequences=consequences,
         undo=undo_description,
-        confirm=volume,
+        confirmation_name=volume,
         touches=volume_resources(origin),
         seconds=5.0,
         cancel_effect=cancel_effect,
@@ -266,7 +266,7 @@ def plan_clone(
     )
 
 
-@planned
+@replannable
 def plan_delete(snapshot: Snapshot, state: GlusterState, cluster: str) -> Plan:
     name = snapshot.name
     volume = snapshot.volume
@@ -300,7 +300,7 @@ def plan_delete(snapshot: Snapshot, state: GlusterState, cluster: str) -> Plan:
     )
 
 
-@planned
+@replannable
 def plan_delete_all(volume: str, inventory: SnapshotInventory, state: GlusterState, cluster: str) -> Plan:
     snapshots = inventory.of_volume(volume)
     if not snapshots:
@@ -337,7 +337,7 @@ def plan_delete_all(volume: str, inventory: SnapshotInventory, state: GlusterSta
         steps=(step,),
         consequences=consequences,
         undo=undo_description,
-        confirm=volume,
+        confirmation_name=volume,
         touches=volume_resources(volume),
         seconds=1.0 * n,
         cancel_effect=cancel_effect,
@@ -365,7 +365,7 @@ def _single_step_plan(
         steps=(step,),
         consequences=consequences,
         undo=undo_description,
-        confirm=snapshot.name,
+        confirmation_name=snapshot.name,
         touches=touches,
         seconds=3.0,
         cancel_effect=cancel_effect,
@@ -373,7 +373,7 @@ def _single_step_plan(
     )
 
 
-@planned
+@replannable
 def plan_restore(
     snapshot: Snapshot, inventory: SnapshotInventory, state: GlusterState, cluster: str, keep: str = ""
 ) -> Plan:
@@ -428,7 +428,7 @@ def plan_restore(
         steps=tuple(steps),
         consequences=consequences,
         undo=undo_description,
-        confirm=volume.name,
+        confirmation_name=volume.name,
         touches=touches,
         seconds=15.0,
         cancel_effect=cancel_effect,
@@ -482,7 +482,7 @@ class SnapshotConfigSpec:
     activate_on_create: bool | None = None
 
 
-@planned
+@replannable
 def plan_config(
     volume: str, spec: SnapshotConfigSpec, inventory: SnapshotInventory, state: GlusterState, cluster: str
 ) -> Plan:
@@ -521,7 +521,7 @@ def plan_config(
         steps=tuple(steps),
         consequences=consequences,
         undo=undo_description,
-        confirm=volume or cluster,
+        confirmation_name=volume or cluster,
         touches=touches,
         seconds=1.0,
         cancel_effect=cancel_effect,

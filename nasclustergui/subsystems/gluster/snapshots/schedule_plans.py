@@ -7,7 +7,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import unit_is_active, unit_is_enabled
-from nasclustergui.core.recipe import planned
+from nasclustergui.core.recipe import replannable
 from nasclustergui.subsystems.gluster.model import GlusterState, Peer, PeerState, Volume
 from nasclustergui.subsystems.gluster.plans.steps import gluster_step, volume_resources
 from nasclustergui.subsystems.gluster.pool import shell_command
@@ -23,7 +23,7 @@ def schedule_peers(state: GlusterState) -> tuple[Peer, ...]:
     return tuple(sorted(connected, key=lambda peer: peer.uuid))
 
 
-@planned
+@replannable
 def plan_schedule(
     schedule: SnapshotSchedule,
     volume: Volume,
@@ -63,7 +63,7 @@ def plan_schedule(
         steps=steps,
         consequences=consequences,
         undo=undo_description,
-        confirm=name,
+        confirmation_name=name,
         touches=volume_resources(name),
         seconds=seconds,
         cancel_effect=cancel_effect,
@@ -97,7 +97,7 @@ def _install_step(
     return step.verified_by(unit_is_active(unit), unit_is_enabled(unit))
 
 
-@planned
+@replannable
 def plan_unschedule(status: ScheduleStatus, cluster: str) -> Plan:
     if not status.installed_on:
         raise AlreadyInEffect(_("This schedule is not installed on any node."))
@@ -148,7 +148,7 @@ def plan_unschedule(status: ScheduleStatus, cluster: str) -> Plan:
         steps=steps,
         consequences=consequences,
         undo=undo_description,
-        confirm=name,
+        confirmation_name=name,
         touches=volume_resources(name),
         seconds=1.0 * len(steps),
         cancel_effect=cancel_effect,

@@ -11,7 +11,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.recipe import plan_time, planned
+from nasclustergui.core.recipe import plan_time, replannable
 from nasclustergui.core.units import count, size
 from nasclustergui.subsystems.gluster.commands import volume_heal
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
@@ -27,7 +27,7 @@ BACKUP_BATCH_SIZE = 100  # copies backed up per step
 UNCHANGED_CHECK = "split_brain_unchanged"
 
 
-@planned
+@replannable
 def plan_resolve(
     volume: Volume, decisions: Sequence[Resolution], state: GlusterState, cluster: str, *, keep: bool = True
 ) -> Plan:
@@ -66,7 +66,7 @@ def plan_resolve(
         steps=tuple(steps),
         consequences=consequences,
         undo=undo,
-        confirm=name,
+        confirmation_name=name,
         touches=touches,
         seconds=seconds,
         cancel_effect=cancel_effect,

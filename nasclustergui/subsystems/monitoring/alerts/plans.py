@@ -13,7 +13,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NotFound, r
 from nasclustergui.core.events import Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Consequence, Plan, Step, as_bookkeeping
-from nasclustergui.core.recipe import plan_time, planned
+from nasclustergui.core.recipe import plan_time, replannable
 from nasclustergui.core.resources import resource_text
 from nasclustergui.core.units import short_time
 from nasclustergui.machines.heartbeat.commands import write_step
@@ -64,7 +64,7 @@ _EXPIRE_SCRIPT = f"""{" ".join(AMTOOL)} query | grep -F -- "$1" | cut -d' ' -f1 
 # ---- Rules
 
 
-@planned
+@replannable
 def plan_save_rule(state: MonitoringState, rule: AlertRule, cluster: str) -> Plan:
     """Plan saving a new or changed rule. Raises AlreadyInEffect, or InvalidInput with the field."""
     before = _find_rule(state, rule.name)
@@ -80,7 +80,7 @@ def plan_save_rule(state: MonitoringState, rule: AlertRule, cluster: str) -> Pla
     return _rules_plan(title, cluster, save, consequence, state=state, rules=rules)
 
 
-@planned
+@replannable
 def plan_delete_rule(state: MonitoringState, name: str, cluster: str) -> Plan:
     """Plan deleting a rule; a built-in rule is reset to its default instead. Raises NotFound or AlreadyInEffect."""
     before = _find_rule(state, name)
@@ -129,7 +129,7 @@ def validate_rule(rule: AlertRule) -> None:
 # ---- Silences and acknowledgements
 
 
-@planned
+@replannable
 def plan_silence(state: MonitoringState, silence: Silence, cluster: str, problem_title: str = "") -> Plan:
     """Plan adding a silence, generating an ID if it has none.
 
@@ -167,7 +167,7 @@ def plan_silence(state: MonitoringState, silence: Silence, cluster: str, problem
     )
 
 
-@planned
+@replannable
 def plan_end_silence(state: MonitoringState, id: str, cluster: str, problem_title: str = "") -> Plan:
     """Plan ending a silence or an acknowledgement.
 
@@ -256,7 +256,7 @@ def _unreachable_alertmanager_warnings(state: MonitoringState, silence: Silence)
     return [Consequence(WARN, _("Alertmanager does not receive this change yet"), text.format(nodes=", ".join(nodes)))]
 
 
-@planned
+@replannable
 def plan_acknowledge(state: MonitoringState, problem: Problem, user: str, note: str, cluster: str) -> Plan:
     """Plan acknowledging a problem, so that other administrators see who is handling it."""
     title = _("Acknowledge: {problem}").format(problem=problem.title)
@@ -309,7 +309,7 @@ def _cleanup_steps(state: MonitoringState, cluster: str, keep_id: str) -> Iterab
 # ---- Notifications
 
 
-@planned
+@replannable
 def plan_receivers(state: MonitoringState, receivers: Receivers, password: Secret | None, cluster: str) -> Plan:
     """Plan setting the email and webhook receivers. Raises InvalidInput if no managed Alertmanager is running."""
     node_states = _nodes_running_managed(state, ALERTMANAGER)
@@ -386,7 +386,7 @@ def webhook_warnings(node: str, unavailable: Sequence[str]) -> list[Consequence]
     return [Consequence(WARN, title.format(node=node, webhooks=", ".join(unavailable)), text)]
 
 
-@planned
+@replannable
 def plan_test_notification(state: MonitoringState, cluster: str) -> Plan:
     """Plan sending a test notification. Raises InvalidInput if there is no receiver."""
     node_states = _nodes_running_managed(state, ALERTMANAGER)

@@ -53,7 +53,7 @@ def _policy_from_options(state: ScalingState, options: Namespace) -> ScalingPoli
     if options.hours is not None:
         overrides["hours"] = parse_schedule(options.hours)
     if options.mode:
-        overrides |= {"enabled": options.mode != "off", "observe": options.mode != "scale"}
+        overrides |= {"enabled": options.mode != "off", "observe_only": options.mode != "scale"}
     return replace(current, **overrides)
 
 

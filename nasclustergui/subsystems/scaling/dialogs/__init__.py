@@ -47,7 +47,7 @@ class PolicyDialog(PlanForm):
         modes = (_("Observe only"), (True, True)), (_("Scale"), (True, False)), (_("Off"), (False, True))
         self.mode = combo(modes)
         if current.enabled:
-            self.mode.setCurrentIndex(0 if current.observe else 1)
+            self.mode.setCurrentIndex(0 if current.observe_only else 1)
         else:
             self.mode.setCurrentIndex(2)
         metrics = (_("CPU (% of the task's limit)"), "cpu"), (_("Memory (% of the task's limit)"), "memory")
@@ -106,7 +106,7 @@ class PolicyDialog(PlanForm):
             step=self.step.value(),
             hours=parse_schedule(self.hours.lines()),
             enabled=enabled,
-            observe=observe,
+            observe_only=observe,
         )
 
     def make_plan(self) -> Plan:

@@ -25,10 +25,10 @@ from nasclustergui.ui.jobs.runner import Jobs
 from tests.support import balancer_scenes
 from tests.support.cluster_scenes import PROFILE
 
-ZONE = Drift("nodes/zone/node4", "Time zone", "node4", "Europe/Berlin", running="Etc/UTC", since=1_790_000_000.0)
+ZONE = Drift("nodes/zone/node4", "Time zone", "node4", "Europe/Berlin", running_value="Etc/UTC", since=1_790_000_000.0)
 VALUES = ("haproxy 2.6.12-1+deb12u2", "haproxy 2.6.12-1+deb12u1")
 VERSIONS = Drift(
-    "nodes/versions/node5", "Package versions", "node5", VALUES[0], running=VALUES[1], severity=Severity.INFO
+    "nodes/versions/node5", "Package versions", "node5", VALUES[0], running_value=VALUES[1], severity=Severity.INFO
 )
 
 
@@ -37,7 +37,7 @@ def looks(monkeypatch: pytest.MonkeyPatch) -> list[DriftReport]:
     """Replace the comparison with a fake, and return the list of its results."""
     nobody: Any = None
     to_berlin = partial(plan_set_timezone, "node4", "Europe/Berlin", "Etc/UTC")
-    first = ZONE._replace(enforce=to_berlin, adopt=to_berlin, why="Times in its logs mislead.")
+    first = ZONE._replace(enforce=to_berlin, adopt=to_berlin, explanation="Times in its logs mislead.")
     show = VERSIONS._replace(repair_action=Action("nodes.software", "node5", "Versions"))
     ignored = show._replace(key="nodes/versions/node6", node="node6", ignored=Ignored("anna", 1.0, "a test machine"))
     edited = drifts(balancer_scenes.drifted(), None, nobody, nobody)

@@ -45,7 +45,7 @@ def test_reboot_check_results_are_shown_before_the_plan(qtbot: Any, output: Path
     dialog.command.setText("true")
     dialog.review_button.click()
     assert plans[0].title == "Run a command on node2"
-    assert plans[0].then is None
+    assert plans[0].follow_up is None
 
 
 def test_at_least_one_node_must_be_selected(qtbot: Any) -> None:

@@ -224,7 +224,7 @@ def test_pending_config_counts_down_and_offers_confirm_and_rollback(page: Balanc
 def test_banner_reports_earlier_automatic_rollback(page: BalancerPage) -> None:
     state = scenes.busy()
     why = "“Change load balancer api” was rolled back: it was not confirmed in time."
-    page.set_state(replace(state, hosts=tuple(replace(host, reverted=why) for host in state.hosts)))
+    page.set_state(replace(state, hosts=tuple(replace(host, rollback_message=why) for host in state.hosts)))
     assert page.banner.isVisible()
     assert why in page.banner.accessibleName()
     assert page.banner._action_button.text() == "Configuration history…"
@@ -250,7 +250,7 @@ def test_vip_card_proposes_move_failover_test_and_delete(page: BalancerPage, pro
         "Test the failover of VI_51",
         "Delete virtual IP VI_51",
     ]
-    page.set_state(replace(scenes.busy(), addresses=()))
+    page.set_state(replace(scenes.busy(), virtual_ips=()))
     assert not page.vip_cards
 
 

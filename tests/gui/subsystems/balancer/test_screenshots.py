@@ -73,7 +73,7 @@ def test_empty_failed_and_stale_states(name: str, qtbot: QtBot, output: Path) ->
     down = ServiceDown("node1, node2 and node3 do not answer.", hint="Is this workstation in their network?")
     page = BalancerPage(scenes.PROFILE)
     if name != "failed":
-        page.set_state(scenes.busy() if name == "old" else replace(scenes.busy(), balancers=(), addresses=()))
+        page.set_state(scenes.busy() if name == "old" else replace(scenes.busy(), balancers=(), virtual_ips=()))
     if name != "empty":
         page.set_state(scenes.busy() if name == "old" else None, down)
     window = show_with_header(page, "Load balancer", qtbot, QSize(1056, 560))
@@ -106,7 +106,7 @@ def test_vip_with_many_nodes_fits_small_window(qtbot: QtBot, output: Path) -> No
     state = scenes.busy()
     one = scenes.address()
     routers = tuple(replace(one.routers[0], node=f"storage-{n}") for n in range(2, 7))
-    page.set_state(replace(state, addresses=(replace(one, routers=(*one.routers, *routers)),)))
+    page.set_state(replace(state, virtual_ips=(replace(one, routers=(*one.routers, *routers)),)))
     window = show_with_header(page, "Load balancer", qtbot, QSize(960, 720))
     save_screenshot(window, output / "balancer-many-nodes.png")
     (card,) = page.vip_cards.values()

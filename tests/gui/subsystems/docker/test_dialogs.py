@@ -137,7 +137,7 @@ def test_create_swarm_advertises_selected_nodes_address(opened: DialogOpener) ->
 
 def test_join_dialog_shows_fault_tolerance(opened: DialogOpener) -> None:
     state = states.busy()
-    outside = [replace(engine, swarm="inactive", id="") for engine in state.engines[2:]]
+    outside = [replace(engine, local_node_state="inactive", id="") for engine in state.engines[2:]]
     state = replace(state, engines=(*state.engines[:2], *outside), manager_count=2, reachable_managers=2)
     dialog = opened(JoinSwarmDialog, state)
     assert [name for name, check in dialog.nodes.items() if check.isChecked()] == ["node3", "node4"]

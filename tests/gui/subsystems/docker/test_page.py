@@ -139,7 +139,7 @@ def test_leader_change_does_not_make_tasks_unknown(page: DockerPage) -> None:
 def test_paused_update_shows_reason(page: DockerPage) -> None:
     page.set_state(
         states.with_service_changes(
-            states.busy(), "media", update=UpdateStatus("paused", "update paused due to failure")
+            states.busy(), "media", update_status=UpdateStatus("paused", "update paused due to failure")
         )
     )
     assert find_row(page.body, "media").cells[1][:5] == (

@@ -111,7 +111,7 @@ def clients() -> ClientList:
             address="10.20.0.9",
             kind=kind,
             name=name,
-            where=where,
+            mount_point=where,
             pid=4711,
             processes=1,
             bricks=mine,

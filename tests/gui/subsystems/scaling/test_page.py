@@ -66,7 +66,7 @@ def test_new_policy_starts_in_observe_mode(page: ScalingPage, proposed: list[Pla
     form.high.setText("x")
     assert not form.review_button.isEnabled()
     form.high.setText("80,5")
-    assert (form.policy().high, form.policy().observe) == (80.5, True)
+    assert (form.policy().high, form.policy().observe_only) == (80.5, True)
     form.preview_label.set_text("…")
     form._show_preview(PolicyPreview(0.0, 3600.0, active_scaling().decisions), form.policy())
     assert "3 times" in form.preview_label.text()

@@ -51,7 +51,7 @@ PLAN = Plan(
         Consequence(Severity.OK, "Other volumes and nodes are not touched"),
     ),
     undo="Step 1 can be undone by starting the volume again. From step 2 on there is no way back.",
-    confirm="scratch",
+    confirmation_name="scratch",
     seconds=20,
     icon="trash-2",
     by="mara",
@@ -83,7 +83,7 @@ def test_destructive_plan_requires_typed_name(qtbot: QtBot) -> None:
 
 
 def test_safe_plan_needs_no_name_but_caution_on_prod_does(qtbot: QtBot) -> None:
-    safe = replace(PLAN, title="Heal data", steps=(replace(STOP, risk=Risk.SAFE),), confirm="")
+    safe = replace(PLAN, title="Heal data", steps=(replace(STOP, risk=Risk.SAFE),), confirmation_name="")
     dialog = show_dialog(qtbot, safe)
     assert dialog.confirm_field is None
     qtbot.mouseClick(dialog.run_button, Qt.MouseButton.LeftButton)

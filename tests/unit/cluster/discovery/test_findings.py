@@ -127,8 +127,8 @@ def test_only_stateless_swarm_tasks_are_left_to_the_swarm(healthy: ClusterState)
     [
         ((DockerEngine("node4"),), []),
         ((DockerEngine("node4", docker_missing=True),), ["docker/node4"]),
-        ((DockerEngine("node4", swarm="active", id="w"),), ["docker/node4"]),
-        ((DockerEngine("node4", swarm="active", id="w"), DockerEngine("node1", error="hangs")), []),
+        ((DockerEngine("node4", local_node_state="active", id="w"),), ["docker/node4"]),
+        ((DockerEngine("node4", local_node_state="active", id="w"), DockerEngine("node1", error="hangs")), []),
     ],
 )
 def test_unchecked_docker_engines_are_gaps(
@@ -140,8 +140,8 @@ def test_unchecked_docker_engines_are_gaps(
 
 def test_worker_of_another_swarm_is_a_gap(healthy: ClusterState) -> None:
     engines = (
-        DockerEngine("node1", swarm="active", id="m", manager=True),
-        DockerEngine("node4", swarm="active", id="w"),
+        DockerEngine("node1", local_node_state="active", id="m", manager=True),
+        DockerEngine("node4", local_node_state="active", id="w"),
     )
     docker = DockerState(engines=engines, members=(SwarmMember("m", "node1", "node1"),), queried_manager="node1")
     assert keys(running(having(healthy, docker=docker), node1=(DOCKERD,), node4=(DOCKERD,))) == ["docker/node4"]

@@ -57,7 +57,7 @@ def keys(found: Iterable[Drift]) -> list[str]:
 def test_edited_haproxy_file_can_be_enforced_or_adopted() -> None:
     state = balancer_scenes.drifted()
     [drift] = balancer.drifts(state, None, UNUSED, JOB)
-    assert (drift.node, drift.wanted, drift.file) == ("node3", "same as on node1", "1 line differs")
+    assert (drift.node, drift.desired_value, drift.file_value) == ("node3", "same as on node1", "1 line differs")
     assert drift.enforce
     assert drift.adopt
     assert {step.node for step in drift.enforce("lab").steps} == {"node3"}
@@ -67,10 +67,12 @@ def test_edited_haproxy_file_can_be_enforced_or_adopted() -> None:
     text = state.hosts[0].text
     changed = replace(state.hosts[2], text=text.replace(text.splitlines()[1], b"    # by hand", 1))
     [drift] = balancer.drifts(replace(state, hosts=(*state.hosts[:2], changed)), None, UNUSED, JOB)
-    assert drift.file == "1 line differs", "one that was changed, not two"
+    assert drift.file_value == "1 line differs", "one that was changed, not two"
     two = state.hosts[1], replace(state.hosts[2], stale=True)
     [drift] = balancer.drifts(replace(state, hosts=two[::-1]), None, UNUSED, JOB)
-    assert (drift.node, drift.wanted) == ("node3", "same as on node2"), "of two files the one that runs is wanted"
+    assert (drift.node, drift.desired_value) == ("node3", "same as on node2"), (
+        "of two files the one that runs is wanted"
+    )
 
 
 def test_running_haproxy_that_differs_from_its_file() -> None:
@@ -80,8 +82,8 @@ def test_running_haproxy_that_differs_from_its_file() -> None:
     web = replace(balancer_scenes.web(), servers=(lighter, *balancer_scenes.web().servers[1:]))
     state = replace(state, hosts=(first, *state.hosts[1:]), balancers=(web,))
     old, weight = balancer.drifts(state, None, UNUSED, JOB)
-    assert (old.key, old.running, old.adopt) == ("balancer/file/node1", "an older version of the file", None)
-    assert (weight.file, weight.running, weight.severity) == ("100", "20", Severity.INFO)
+    assert (old.key, old.running_value, old.adopt) == ("balancer/file/node1", "an older version of the file", None)
+    assert (weight.file_value, weight.running_value, weight.severity) == ("100", "20", Severity.INFO)
     assert weight.adopt
     assert weight.enforce
     assert b"node1 10.20.0.11:8080 check weight 20" in weight.adopt("lab").steps[0].command.stdin
@@ -90,9 +92,15 @@ def test_running_haproxy_that_differs_from_its_file() -> None:
 
 def test_virtual_ip_that_differs_between_nodes() -> None:
     state = balancer_scenes.busy()
-    other = state.vrrp["node2"].replace(b"router_id 51", b"router_id 52")
-    [drift] = balancer.drifts(replace(state, balancers=(), vrrp={**state.vrrp, "node2": other}), None, UNUSED, JOB)
-    assert (drift.node, drift.wanted, drift.file) == ("node2", "10.20.0.100/24 (51)", "10.20.0.100/24 (52)")
+    other = state.keepalived_configs["node2"].replace(b"router_id 51", b"router_id 52")
+    [drift] = balancer.drifts(
+        replace(state, balancers=(), keepalived_configs={**state.keepalived_configs, "node2": other}), None, UNUSED, JOB
+    )
+    assert (drift.node, drift.desired_value, drift.file_value) == (
+        "node2",
+        "10.20.0.100/24 (51)",
+        "10.20.0.100/24 (52)",
+    )
     assert drift.enforce
     assert "node2" in drift.enforce("lab").nodes
 
@@ -103,10 +111,10 @@ def test_prometheus_rules_that_differ() -> None:
     right = Result(0, f"1000\n{rules_file(chosen)}")
     assert list(monitoring.rules_drift(now, "node1", right, 1000.0)) == []
     [old] = monitoring.rules_drift(now, "node1", right, 999.0)
-    assert (old.file, old.running) == ("", "an older version of the file")
+    assert (old.file_value, old.running_value) == ("", "an older version of the file")
     for text in (rules_file(chosen[1:]), "", "groups: 3", "{"):
         [other] = monitoring.rules_drift(now, "node1", Result(0, f"1000\n{text}"), 1000.0)
-        assert chosen[0].name in other.file
+        assert chosen[0].name in other.file_value
         assert other.enforce
         assert other.enforce("lab").nodes == ("node1",)
 
@@ -119,7 +127,10 @@ def test_drift_of_log_collection_scaling_engines_and_volumes() -> None:
     late = replace(UNCONFIGURED.setups[0], node="node4", addresses=("10.0.0.4",))
     found = list(collection_drifts(replace(collected, setups=(*collected.setups[:2], stopped, late))))
     assert keys(found) == ["logs/collect/node1", "logs/collect/node3", "logs/collect/node4"]
-    assert [(each.file, each.running) for each in found[1:]] == [("", "Stopped"), ("not configured", "Stopped")]
+    assert [(each.file_value, each.running_value) for each in found[1:]] == [
+        ("", "Stopped"),
+        ("not configured", "Stopped"),
+    ]
 
     state = scaling_states.active_scaling()
     old = state.engines[1]._replace(up_to_date=False)
@@ -130,7 +141,11 @@ def test_drift_of_log_collection_scaling_engines_and_volumes() -> None:
 
     pool = pools.state(pools.volume(), peers=tuple(pools.peer(n) for n in (1, 2, 3)))
     [drift] = gluster.checksum_drifts(pool, diagnose_peers(survey_with_node3_rejected(), pool))
-    assert (drift.node, drift.wanted, drift.file) == ("node3", "same as on node1", "performance.cache-size 48MB")
+    assert (drift.node, drift.desired_value, drift.file_value) == (
+        "node3",
+        "same as on node1",
+        "performance.cache-size 48MB",
+    )
 
 
 # ---- Node settings
@@ -153,7 +168,7 @@ def test_time_zones_are_compared_with_etcd_by_their_rules() -> None:
         "node3": NodeSettings("UTC", "u", "b"),
     }
     found = list(node_settings._timezone_drift(nodes, berlin))
-    assert [(each.node, each.wanted, each.running) for each in found] == [
+    assert [(each.node, each.desired_value, each.running_value) for each in found] == [
         ("node2", "Europe/Berlin", "Etc/UTC"),
         ("node3", "Europe/Berlin", "UTC"),
     ]
@@ -164,7 +179,7 @@ def test_time_zones_are_compared_with_etcd_by_their_rules() -> None:
     assert "timedatectl" not in str(command), "it may move the clock of a machine that others share"
     assert "Etc/UTC" in found[0].adopt("lab").steps[0].line
     [alone] = node_settings._timezone_drift(nodes, None)
-    assert (alone.node, alone.wanted) == ("node1", "Etc/UTC")
+    assert (alone.node, alone.desired_value) == ("node1", "Etc/UTC")
     [wrong] = node_settings._timezone_drift(
         {"node1": NodeSettings("UTC", "u"), "node2": NodeSettings("X", "x")}, replace(berlin, value=b"../x")
     )
@@ -178,7 +193,7 @@ def test_packages_are_compared_where_they_are_installed() -> None:
         f"node{n}": NodeSettings("", "", package_versions={"haproxy": "2.6", "samba": str(n // 3)}) for n in (1, 2, 3)
     }
     [drift] = node_settings._version_drift(nodes | {"node4": NodeSettings("", "")})
-    assert (drift.node, drift.wanted, drift.running) == ("node3", "samba 0", "samba 1")
+    assert (drift.node, drift.desired_value, drift.running_value) == ("node3", "samba 0", "samba 1")
 
 
 # ---- Drift report
@@ -215,7 +230,7 @@ def cluster(monkeypatch: pytest.MonkeyPatch) -> Cluster:
 def test_ignored_drift_is_reported_again_when_it_changes(cluster: Cluster) -> None:
     session, toy = cluster
     state = ClusterState(session.profile)
-    one = Drift("toy/bell/node1", "Bell", "node1", "loud", running="silent")
+    one = Drift("toy/bell/node1", "Bell", "node1", "loud", running_value="silent")
     toy.found = (one._replace(key="toy/small", severity=Severity.INFO), one)
     first = read_drift(session, state, JOB)
     assert keys(first.drifts) == ["toy/bell/node1", "toy/small"]
@@ -229,7 +244,7 @@ def test_ignored_drift_is_reported_again_when_it_changes(cluster: Cluster) -> No
     ignored = read_drift(session, state, JOB)
     assert keys(ignored.drifts) == ["toy/small", "toy/bell/node1"]
     assert keys(ignored.details) == ["toy/small"]
-    toy.found = (one._replace(running="broken"),)
+    toy.found = (one._replace(running_value="broken"),)
     assert keys(read_drift(session, state, JOB).details) == [one.key]
     FilesDriver().run("", plan_unignore(ignored, one.key, "lab").steps[0].command, JOB)
     toy.found = (one,)
@@ -241,7 +256,7 @@ def test_failed_comparison_is_reported_as_unknown(cluster: Cluster) -> None:
     toy.found = (Drift("toy/bell", "Bell"), Unreachable("node1"))
     first, drift = read_drift(session, ClusterState(session.profile), JOB).drifts
     assert first.key == "toy/bell"
-    assert (drift.severity, drift.what) == (Severity.UNKNOWN, "Not compared: toy")
+    assert (drift.severity, drift.setting) == (Severity.UNKNOWN, "Not compared: toy")
     found = DriftReport((drift,))
     with pytest.raises(InvalidInput):
         plan_enforce(found, drift.key, "lab")

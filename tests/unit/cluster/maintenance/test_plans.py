@@ -71,7 +71,7 @@ def test_node_is_drained_rebooted_and_undrained() -> None:
     assert begun == {step.command for step in plan.steps if step.closing}
     reboot = next(step for step in plan.steps if step.title == "Reboot node2")
     assert (reboot.check, reboot.follow, reboot.args["boot"]) == ("go", "back", "boot2")
-    assert plan.then is None
+    assert plan.follow_up is None
 
 
 def test_leaders_go_last_and_each_node_has_its_own_plan() -> None:
@@ -82,7 +82,7 @@ def test_leaders_go_last_and_each_node_has_its_own_plan() -> None:
         "Reboot node2", "Reboot node3", "Reboot node4", "Reboot node1",
     ]  # fmt: skip
     assert "Transfer leadership from node1 to node2" in titles(with_follow_ups(plan))
-    assert plan_maintenance(FACTS, BOOTS, REBOOT, pause=True).then is None
+    assert plan_maintenance(FACTS, BOOTS, REBOOT, pause=True).follow_up is None
 
 
 def test_plan_shows_the_current_reboot_decisions() -> None:

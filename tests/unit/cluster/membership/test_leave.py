@@ -108,7 +108,7 @@ def test_draining_node_is_reported_and_its_disks_are_unavailable() -> None:
     facts = next(p for p in find_problems(after) if p.key == "etcd/drain/node3")
     assert (facts.severity, facts.since) == (Severity.INFO, 1000.0)
     assert "By anna@desk since" in facts.text
-    maintained = replace(after, states={"etcd": replace(etcd, maintained=etcd.drains)})
+    maintained = replace(after, states={"etcd": replace(etcd, pending_maintenance=etcd.drains)})
     # not reported twice
     assert [p.key for p in find_problems(maintained) if "node3" in p.title] == ["etcd/maintenance"]
     assert not any(p.subject for p in find_problems(maintained) if p.key == "etcd/maintenance"), "node3 may be silenced"

@@ -118,7 +118,7 @@ def test_unknown_updates_are_never_reported_as_none() -> None:
             "1 upgraded, 0 newly installed, 0 to remove and 2 not upgraded.\n@@end\n",
         ),
     )
-    assert (one.security, one.held) == (1, 2)
+    assert (one.security, one.held_back) == (1, 2)
     assert status_text.updates_text(one)[0].startswith("At least 1 update")
 
 
@@ -145,7 +145,7 @@ def test_health_from_published_smartctl_output(name: str, health: DiskHealth) ->
 
 
 @pytest.mark.parametrize(
-    ("name", "silence"),
+    ("name", "unavailable_reason"),
     [
         ("usb-bridge", SmartUnavailable.USB_BRIDGE),
         ("standby", SmartUnavailable.ASLEEP),
@@ -154,17 +154,17 @@ def test_health_from_published_smartctl_output(name: str, health: DiskHealth) ->
         ("smart-off", SmartUnavailable.OFF),
     ],
 )
-def test_unavailable_reason_from_published_smartctl_output(name: str, silence: SmartUnavailable) -> None:
+def test_unavailable_reason_from_published_smartctl_output(name: str, unavailable_reason: SmartUnavailable) -> None:
     found = smart(name)
-    assert found.silence is silence
+    assert found.unavailable_reason is unavailable_reason
     assert found.health is DiskHealth.UNKNOWN
-    assert status_text.smart_unavailable_text(found.silence)
+    assert status_text.smart_unavailable_text(found.unavailable_reason)
 
 
 def test_counters_from_published_smartctl_output() -> None:
     pending = smart("sata-pending")
     assert (pending.reallocated, pending.pending, pending.uncorrectable, pending.hours) == (16, 24, 24, 41877)
-    assert (pending.celsius, pending.logged) == (38, 12)
+    assert (pending.celsius, pending.logged_errors) == (38, 12)
     assert status_text.warning_signs(pending)[0] == "24 unreadable sectors"
     assert smart("sata-ssd-worn").wear == 96
     worn = smart("nvme-failing")
@@ -182,7 +182,7 @@ def test_truncated_smart_never_crashes_and_is_never_healthy(name: str) -> None:
 
 
 @pytest.mark.parametrize(
-    ("text", "silence"),
+    ("text", "unavailable_reason"),
     [
         ("", SmartUnavailable.NO_ANSWER),
         ("smartctl 6.6\n=======> INVALID ARGUMENT TO -j: c\n", SmartUnavailable.TOO_OLD),
@@ -198,9 +198,9 @@ def test_truncated_smart_never_crashes_and_is_never_healthy(name: str) -> None:
         ("[" * 5000, SmartUnavailable.UNREADABLE),
     ],
 )
-def test_malformed_smartctl_output_is_unknown(text: str, silence: SmartUnavailable) -> None:
+def test_malformed_smartctl_output_is_unknown(text: str, unavailable_reason: SmartUnavailable) -> None:
     found = parse_smart("/dev/sda", text)
-    assert found.silence is silence
+    assert found.unavailable_reason is unavailable_reason
     assert found.health is DiskHealth.UNKNOWN
 
 
@@ -208,9 +208,9 @@ def test_smart_report_lists_all_disks_or_missing_smartctl() -> None:
     text = f"@@smart /dev/sda\n{recorded('smart/sata-good.json')}\n@@smart /dev/sdb\n\n@@end\n"
     first, second = parse.parse_smart_report("node1", Result(0, text))
     assert (first.device, first.health) == ("/dev/sda", DiskHealth.GOOD)
-    assert second.silence is SmartUnavailable.NO_ANSWER
+    assert second.unavailable_reason is SmartUnavailable.NO_ANSWER
     (none,) = parse.parse_smart_report("node1", Result(0, "@@not-installed\n\n@@end\n"))
-    assert none.silence is SmartUnavailable.NOT_INSTALLED
+    assert none.unavailable_reason is SmartUnavailable.NOT_INSTALLED
     with pytest.raises(UnexpectedOutput):
         parse.parse_smart_report("node1", Result(0, text.replace("@@end\n", "")))
 
@@ -259,10 +259,10 @@ md9 : inactive sdx[0](S)
 unused devices: <none>
 """
     first, second, third = parse.parse_mdstat(text)
-    assert (first.name, first.level, first.lacks, first.members[1]) == ("md1", "raid5", 1, "sdc1 (F)")
+    assert (first.name, first.level, first.missing_members, first.members[1]) == ("md1", "raid5", 1, "sdc1 (F)")
     assert first.progress == "recovery 8.3% 312.5min"
-    assert (second.lacks, second.progress) == (0, "")
-    assert (third.state, third.lacks) == ("inactive", None)
+    assert (second.missing_members, second.progress) == (0, "")
+    assert (third.state, third.missing_members) == ("inactive", None)
     assert parse.parse_mdstat("garbage\x00\nmd : \n") == ()
 
 

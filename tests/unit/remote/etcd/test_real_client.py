@@ -452,7 +452,7 @@ def test_user_is_limited_to_its_permissions(locked: EtcdCluster, client: ClientF
 def test_a_wrong_login_is_explained(locked: EtcdCluster, client: ClientFactory) -> None:
     with pytest.raises(StoreError, match="rejected the user nas with this password") as caught:
         with_user(client, locked, "nas", "secret-guess").get("/cluster/x")
-    assert caught.value.login
+    assert caught.value.login_failed
     assert "secret-guess" not in repr(caught.value.__dict__) + str(caught.value) + repr(caught.value.__cause__)
     with pytest.raises(StoreError, match="the profile has no etcd user"):
         with_user(client, locked, "", "").get("/cluster/x")

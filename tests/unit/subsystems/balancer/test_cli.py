@@ -172,7 +172,9 @@ def test_persistence_and_redirect_can_be_disabled(session: FakeSession) -> None:
 
 
 def test_automatic_rollback_is_reported(session: FakeSession, capsys: pytest.CaptureFixture[str]) -> None:
-    session.state = with_host(session.state, "node2", reverted="“x” was rolled back: it was not confirmed in time.")
+    session.state = with_host(
+        session.state, "node2", rollback_message="“x” was rolled back: it was not confirmed in time."
+    )
     run(session, "list")
     assert "not confirmed in time" in capsys.readouterr().err
 

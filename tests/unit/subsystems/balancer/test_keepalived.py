@@ -47,7 +47,8 @@ def cluster(*texts: str, holder: int = 1, **first_node: bytes) -> BalancerState:
         name = f"node{number}"
         found = vrrp.instances(with_config_id(text.encode(), name)) if not first_node or number > 1 else ()
         dump = [
-            dump_entry(ip.name, ip.router_id, ip.addresses[0], ip.routers[0].base, number == holder) for ip in found
+            dump_entry(ip.name, ip.router_id, ip.addresses[0], ip.routers[0].base_priority, number == holder)
+            for ip in found
         ]
         ips = [f"10.0.0.{number}", *(ip.ips[0] for ip in found if number == holder)]
         links = [{"ifname": "eth0", "addr_info": [{"local": ip, "prefixlen": 24, "scope": "global"} for ip in ips]}]
@@ -64,9 +65,9 @@ def cluster(*texts: str, holder: int = 1, **first_node: bytes) -> BalancerState:
     return BalancerState(
         hosts=tuple(HaproxyNode(node, "2.6", running=True) for node in nodes),
         balancers=(Balancer("shop", binds=(":80",)),),
-        addresses=virtual_ips(nodes),
-        vrrp={node: found.text for node, found in nodes.items()},
-        links={node: found.interface_addresses for node, found in nodes.items()},
+        virtual_ips=virtual_ips(nodes),
+        keepalived_configs={node: found.text for node, found in nodes.items()},
+        interface_addresses={node: found.interface_addresses for node, found in nodes.items()},
         vrrp_errors={node: found.unknown_reason for node, found in nodes.items() if found.unknown_reason},
     )
 
@@ -134,7 +135,7 @@ def test_unparsable_config_blocks_go_and_router_id_assignment(text: str, parts: 
 def test_state_dump_reveals_instances_missing_from_files(json_version: int) -> None:
     entries = [dump_entry("hidden", 12, "10.0.0.92/24", 80, master=False)]
     state = cluster("", routers=json.dumps(entries if json_version == 1 else {"vrrp": entries}).encode())
-    (hidden,) = state.addresses
+    (hidden,) = state.virtual_ips
     assert (hidden.name, hidden.router_id, hidden.addresses, hidden.standby_nodes) == (
         "hidden",
         12,
@@ -150,7 +151,7 @@ def test_instances_are_matched_by_address_regardless_of_name() -> None:
     left = instance("one", 1, "10.0.0.91/24", "priority 120") + instance("two", 2, "10.0.0.92/24", "priority 120")
     right = instance("two", 1, "10.0.0.91/24", "priority 110") + instance("one", 2, "10.0.0.92/24", "priority 110")
     state = cluster(left, right)
-    assert [(ip.name, ip.instance_on("node2"), ip.standby_nodes) for ip in state.addresses] == [
+    assert [(ip.name, ip.instance_on("node2"), ip.standby_nodes) for ip in state.virtual_ips] == [
         ("one", "two", ("node2",)),
         ("two", "one", ("node2",)),
     ]
@@ -239,7 +240,7 @@ def test_no_go_if_successor_has_no_haproxy() -> None:
 
 
 def test_remedy_for_invalid_config_copies_from_healthy_node() -> None:
-    state = with_host(replace(healthy(), addresses=()), "node2", text=b"listen x\n blance\n", stale=True)
+    state = with_host(replace(healthy(), virtual_ips=()), "node2", text=b"listen x\n blance\n", stale=True)
 
     def run(command: Command, _job: Job) -> Result:
         return Result(5, "", "[ALERT] (1) : config : parsing [/etc/haproxy/haproxy.cfg:2] : unknown keyword 'blance'")
@@ -258,10 +259,10 @@ def test_maintenance_waits_for_what_worked_before() -> None:
         return list(BALANCER.pending_recovery(before, now, manager, Mock(), "node1", Job("wait")))
 
     before = healthy()
-    (address,) = before.addresses
+    (address,) = before.virtual_ips
     booting = replace(
         with_host(before, "node1", running=False),
-        addresses=(replace(address, routers=(replace(address.routers[0], state=""), *address.routers[1:])),),
+        virtual_ips=(replace(address, routers=(replace(address.routers[0], state=""), *address.routers[1:])),),
         balancers=(replace(api(), servers=(replace(api().servers[0], status=ServerStatus.DOWN),)),),
     )
     everything = ["HAProxy", "virtual IP 10.20.0.100", "server api/node1"]

@@ -104,8 +104,8 @@ def test_pending_config_and_rollback_reason_are_parsed() -> None:
         "reverted", b"lost web/one web/two\nWrong port\n"
     )
     (host,) = build_state({"a": parsed_output(more=more)}, {}).hosts
-    assert host.trial == PendingConfig("Add a server", 100.0, 280.0)
-    assert host.reverted == "“Wrong port” was rolled back: it caused web/one, web/two to go down."
+    assert host.pending_config == PendingConfig("Add a server", 100.0, 280.0)
+    assert host.rollback_message == "“Wrong port” was rolled back: it caused web/one, web/two to go down."
 
 
 def test_node_without_haproxy_and_malformed_output() -> None:

@@ -131,7 +131,7 @@ def test_configuration_is_copied_from_one_node() -> None:
 
 
 def test_confirm_and_rollback_run_on_all_pending_nodes() -> None:
-    state = with_host(pending_confirmation(1000.0), "node3", trial=None, text=FILE + b"#")
+    state = with_host(pending_confirmation(1000.0), "node3", pending_config=None, text=FILE + b"#")
     keep = plans.plan_confirm(state, "lab")
     revert = plans.plan_revert(state, "lab")
     assert keep.nodes == revert.nodes == ("node1", "node2")
@@ -185,6 +185,8 @@ class SleeplessJob(Job):
 def test_next_node_follows_only_if_first_has_not_rolled_back() -> None:
     step = plans.plan_create(busy(), NEW, "lab").steps[3]
     FOLLOWS[step.follow](lambda _job: pending_confirmation(1000.0), step, SleeplessJob("look"))
-    lost = with_host(pending_confirmation(1000.0), "node1", trial=None, reverted="node1 lost web-ui/node2.")
+    lost = with_host(
+        pending_confirmation(1000.0), "node1", pending_config=None, rollback_message="node1 lost web-ui/node2."
+    )
     with pytest.raises(NasError, match="node1 lost web-ui/node2"):
         FOLLOWS[step.follow](lambda _job: lost, step, SleeplessJob("look"))

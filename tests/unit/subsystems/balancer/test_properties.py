@@ -140,7 +140,7 @@ def keepalived_text(rng: random.Random) -> tuple[bytes, dict[str, tuple[int, int
 
 
 def parsed_instances(raw: bytes) -> dict[str, tuple[int, int, str]]:
-    return {ip.name: (ip.router_id, ip.routers[0].base, ", ".join(ip.addresses)) for ip in vrrp.instances(raw)}
+    return {ip.name: (ip.router_id, ip.routers[0].base_priority, ", ".join(ip.addresses)) for ip in vrrp.instances(raw)}
 
 
 @pytest.mark.parametrize("seed", SEEDS)

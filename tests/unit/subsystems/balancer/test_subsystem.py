@@ -99,10 +99,12 @@ def test_healthy_balancers_have_no_problems() -> None:
 
 def test_events_between_two_readings() -> None:
     before = replace(busy(), balancers=(api(), smb()))
-    moved = replace(address(), routers=(VrrpRouter("node1", "master", holds=True), VrrpRouter("node2", "backup")))
+    moved = replace(
+        address(), routers=(VrrpRouter("node1", "master", holds_address=True), VrrpRouter("node2", "backup"))
+    )
     degraded = with_server_status(with_server_status(api(), 2, ServerStatus.DOWN), 0, ServerStatus.NOT_LOADED)
-    after = replace(before, balancers=(degraded, with_server_status(smb(), 2, ServerStatus.UP)), addresses=(moved,))
-    after = with_host(with_host(after, "node1", running=False), "node2", reverted="node3 of web-ui was lost")
+    after = replace(before, balancers=(degraded, with_server_status(smb(), 2, ServerStatus.UP)), virtual_ips=(moved,))
+    after = with_host(with_host(after, "node1", running=False), "node2", rollback_message="node3 of web-ui was lost")
     titles = [(event.severity, event.title) for event in BALANCER.events(before, after)]
     assert titles == [
         (Severity.WARN, "api: node3 went down"),
@@ -152,7 +154,7 @@ def test_subsystem_is_absent_without_haproxy_nodes_in_profile() -> None:
 def steady() -> BalancerState:
     """Return a state that matches the file and has no virtual IP."""
     servers = tuple(replace(s, status=ServerStatus.UP) for s in smb().servers)
-    return replace(busy(), balancers=(web(), replace(smb(), servers=servers)), addresses=())
+    return replace(busy(), balancers=(web(), replace(smb(), servers=servers)), virtual_ips=())
 
 
 def test_node_is_drained_and_undrained_in_all_balancers() -> None:

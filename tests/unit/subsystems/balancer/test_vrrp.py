@@ -78,7 +78,7 @@ def test_hand_written_file_is_parsed() -> None:
     (office,) = instances(HAND_WRITTEN)
     assert (office.name, office.router_id, office.interface) == ("office", 7, "ens18")
     assert office.addresses == ("192.0.2.10/24", "192.0.2.11/24")
-    assert office.routers[0].base == 101
+    assert office.routers[0].base_priority == 101
     part = instance_block(HAND_WRITTEN, "office")
     assert part is not None
     assert [entry.words for entry in part.entries("track_script")] == [["alive"]]
@@ -161,12 +161,14 @@ def cluster(*texts: bytes, holder: int = 1) -> BalancerState:
     nodes = {}
     for n, text in enumerate(texts, 1):
         moved = tuple(address for ip in instances(text) for address in ip.addresses) if n == holder else ()
-        routers = {ip.name: ("master" if n == holder else "backup", ip.routers[0].base) for ip in instances(text)}
+        routers = {
+            ip.name: ("master" if n == holder else "backup", ip.routers[0].base_priority) for ip in instances(text)
+        }
         nodes[f"node{n}"] = KeepalivedReading(text, {"lo": (), "eth0": (f"10.0.0.{n}/24", *moved)}, routers)
     hosts = tuple(HaproxyNode(node, "2.6", running=True) for node in nodes)
     texts_ = {n: k.text for n, k in nodes.items()}
     links = {n: k.interface_addresses for n, k in nodes.items()}
-    return BalancerState(hosts, addresses=virtual_ips(nodes), vrrp=texts_, links=links)
+    return BalancerState(hosts, virtual_ips=virtual_ips(nodes), keepalived_configs=texts_, interface_addresses=links)
 
 
 VIP_SPEC = VirtualIpSpec("web", "10.0.0.100/24", 51, ("node1", "node2"))
@@ -178,7 +180,7 @@ def step_modes(plan: Plan) -> list[tuple[str, str]]:
 
 
 def state_after(state: BalancerState, plan: Plan, holder: int = 1) -> BalancerState:
-    files = dict(state.vrrp)
+    files = dict(state.keepalived_configs)
     for step in plan.steps:
         if step.command.argv[6] not in ("check", "free"):
             files[step.node] = step.command.stdin
@@ -190,9 +192,11 @@ def test_create_starts_with_preferred_node() -> None:
     plan = plan_set_vip(empty, VIP_SPEC, "lab")
     assert step_modes(plan) == [("node1", "free"), ("node2", "free"), ("node1", "take"), ("node2", "stay")]
     created = state_after(empty, plan)
-    (web,) = created.addresses
-    assert [(router.node, router.base) for router in web.routers] == [("node1", 200), ("node2", 190)]
-    assert b"unicast_src_ip 10.0.0.2\n    unicast_peer {\n        10.0.0.1\n    }" in created.vrrp["node2"]
+    (web,) = created.virtual_ips
+    assert [(router.node, router.base_priority) for router in web.routers] == [("node1", 200), ("node2", 190)]
+    assert (
+        b"unicast_src_ip 10.0.0.2\n    unicast_peer {\n        10.0.0.1\n    }" in created.keepalived_configs["node2"]
+    )
     with pytest.raises(AlreadyInEffect):
         plan_set_vip(created, VIP_SPEC, "lab")
     assert plan.rollback
@@ -212,7 +216,7 @@ def test_move_changes_only_priorities() -> None:
     created = state_after(cluster(b"", b""), plan_set_vip(cluster(b"", b""), VIP_SPEC, "lab"))
     plan = plan_move_vip(created, "web", "node2", "lab")
     assert step_modes(plan) == [("node1", "check"), ("node2", "check"), ("node1", ""), ("node2", "take")]
-    assert [changed_lines(created.vrrp[s.node], s.command.stdin) for s in plan.steps[2:]] == [
+    assert [changed_lines(created.keepalived_configs[s.node], s.command.stdin) for s in plan.steps[2:]] == [
         [b"    priority 190"],
         [b"    priority 200"],
     ]
@@ -252,7 +256,7 @@ def test_move_preserves_custom_settings() -> None:
     )
     state = cluster(here, there)
     plan = plan_move_vip(state, "far", "node2", "lab")
-    now = [changed_lines(state.vrrp[step.node], step.command.stdin) for step in plan.steps[2:]]
+    now = [changed_lines(state.keepalived_configs[step.node], step.command.stdin) for step in plan.steps[2:]]
     assert now == [[b"    priority 100"], [b"    priority 101"]]
 
 

@@ -40,7 +40,7 @@ def password(text: str) -> str:
 )
 def test_settings_that_routers_must_share(first: str, second: str, keywords: list[str]) -> None:
     state = cluster(first, first)
-    found = dict(disagreements(state, state.addresses[0], "node2", second.encode()))
+    found = dict(disagreements(state, state.virtual_ips[0], "node2", second.encode()))
     assert found.get("node1", []) == keywords
 
 
@@ -53,7 +53,7 @@ def test_different_password_blocks_reboot_and_is_not_shown() -> None:
     (effect,) = BALANCER.check_reboot(state, manager, Mock(nodes={"node2": node}), frozenset({"node2"}), Job("check"))
     assert (effect.harm, effect.title) == (Harm.OUTAGE, "node2 and node1 could both claim 10.0.0.100 after the reboot")
     (drift,) = drifts(state, None, Mock(), Job("drift"))
-    assert (drift.node, drift.file) == ("node2", "differs in: authentication")
+    assert (drift.node, drift.file_value) == ("node2", "differs in: authentication")
     assert "pear" not in f"{effect} {drift}"
 
 
@@ -83,4 +83,6 @@ def test_overridden_server_address_is_detected(written: str, options: str, runni
     difference = postconditions.VERIFIERS[condition.verifier](state, condition.args)
     expected = f"HAProxy on node1 connects to app/a at {running} instead of {written}." if overridden else ""
     assert difference.partition(" A server state file")[0] == expected
-    assert [drift.running for drift in drifts(state, None, Mock(), Job("drift"))] == ([running] if overridden else [])
+    assert [drift.running_value for drift in drifts(state, None, Mock(), Job("drift"))] == (
+        [running] if overridden else []
+    )

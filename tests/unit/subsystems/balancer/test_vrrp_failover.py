@@ -22,7 +22,7 @@ SLOW = KEEPALIVED.replace(b"priority %d", b"priority 100\n    advert_int 2.5\n  
 def sample_state(**more: object) -> BalancerState:
     """Return a state in which node2 holds the virtual IP."""
     state = busy()
-    return replace(state, links={**state.links, "node2": LINKS}, **more)  # type: ignore[arg-type]
+    return replace(state, interface_addresses={**state.interface_addresses, "node2": LINKS}, **more)  # type: ignore[arg-type]
 
 
 def test_simulated_failure_removes_all_vips_of_node() -> None:
@@ -34,8 +34,8 @@ def test_simulated_failure_removes_all_vips_of_node() -> None:
         "path": "/",
     }
     second = VirtualIp("two", ("10.30.0.100/24",), 52, "eth1", address().routers)
-    slow = {**busy().vrrp, "node2": SLOW}
-    plan = plan_failover_test(sample_state(addresses=(address(), second), vrrp=slow), "VI_51", "lab")
+    slow = {**busy().keepalived_configs, "node2": SLOW}
+    plan = plan_failover_test(sample_state(virtual_ips=(address(), second), keepalived_configs=slow), "VI_51", "lab")
     assert "keeps the virtual IP" in plan.consequences[0].text
     (step,) = plan.steps
     assert step.command.argv[-3:] == ("14", "10.20.0.100/24 dev eth0", "10.30.0.100/24 dev eth1")
@@ -47,11 +47,11 @@ def test_tcp_balancer_is_probed_by_connecting() -> None:
 
 
 def test_failover_test_is_refused_without_standby_or_probe_target() -> None:
-    weak = VrrpRouter("node1", "backup", priority=90, base=190)
+    weak = VrrpRouter("node1", "backup", priority=90, base_priority=190)
     alone = VirtualIp("alone", ("10.30.0.100/24",), 52, "eth1", (weak, address().routers[1]))
     stopped = tuple(replace(host, running=host.node == "node2") for host in busy().hosts)
     for state, why in (
-        (sample_state(addresses=(address(), alone)), "No other node is ready to take over alone"),
+        (sample_state(virtual_ips=(address(), alone)), "No other node is ready to take over alone"),
         (sample_state(hosts=stopped), "No other node is ready to take over VI_51"),
         (TROUBLES["nobody has the address"], "but is held by 0"),
         (TROUBLES["two have the address"], "but is held by 2"),
@@ -77,4 +77,4 @@ def test_result_is_reported(monkeypatch: pytest.MonkeyPatch) -> None:
     assert job.finding.endswith(expected)
     assert job.facts == {"seconds": 1.62, "failed": 32, "tries": 220, "nodes": ("node2",)}
     with pytest.raises(NasError, match="is now held by nobody"):
-        driver.FOLLOWS[step.follow](lambda _job: sample_state(addresses=()), step, job)
+        driver.FOLLOWS[step.follow](lambda _job: sample_state(virtual_ips=()), step, job)

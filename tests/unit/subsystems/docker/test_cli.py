@@ -199,7 +199,7 @@ def test_swarm_init_join_and_force_new_cluster(session: FakeSession, capsys: pyt
     assert run(session, "swarm init node1 --dry-run") is Exit.OK
     assert "--advertise-addr 10.20.0.11" in capsys.readouterr().out
     lone = replace(busy(), members=busy().members[:3])
-    engines = (*lone.engines[:3], replace(lone.engines[3], swarm="inactive", id=""))
+    engines = (*lone.engines[:3], replace(lone.engines[3], local_node_state="inactive", id=""))
     session.state = replace(lone, engines=engines)
     assert run(session, "swarm join node4 --dry-run") is Exit.OK
     assert "node4" in capsys.readouterr().out

@@ -33,7 +33,7 @@ from tests.support.docker_states import container, engine, service, task
 )
 def test_daemon_json(flags: str, text: str, swarm: str, reason: str) -> None:
     output = f"/usr/sbin/dockerd -H fd:// {flags}\n/etc/docker/daemon.json\n\n{text}"
-    effects = list(evaluate_daemon_config(engine(2, swarm=swarm), output))
+    effects = list(evaluate_daemon_config(engine(2, local_node_state=swarm), output))
     assert [effect.harm >= Harm.UNKNOWN and reason in effect.text for effect in effects] == ([True] if reason else [])
 
 
@@ -118,7 +118,7 @@ def test_boot_order_of_mounts_is_checked(bind: BindMount, line: str, docker_afte
 
 def test_update_with_unschedulable_task_is_stuck() -> None:
     web = service("web", task(1, 0, "pending", error=NO_NODE), task(1, 2))
-    (problem,) = problems(healthy(replace(web, desired_tasks=1, update=UpdateStatus("updating"))))
+    (problem,) = problems(healthy(replace(web, desired_tasks=1, update_status=UpdateStatus("updating"))))
     assert (problem.severity, problem.title) == (Severity.WARN, "The update of service web is stuck")
 
 

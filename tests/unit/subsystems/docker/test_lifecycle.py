@@ -23,7 +23,7 @@ def test_cluster_without_swarm_has_no_steps() -> None:
 
 
 def test_node_joins_as_worker() -> None:
-    state = with_engine(4, swarm="inactive", id="")
+    state = with_engine(4, local_node_state="inactive", id="")
     state = replace(state, members=state.members[:3])
     (step,) = DOCKER.lifecycle_steps(state, "node4", "join").steps
     assert (step.node, step.args["is"]) == ("node4", "worker")

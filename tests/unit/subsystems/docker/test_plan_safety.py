@@ -79,7 +79,7 @@ def test_conversion_is_rejected_with_reason() -> None:
     with_data = spec("grafana", "grafana:1", mount="type=volume,source=data,target=/data")
     with pytest.raises(InvalidInput, match="are not in a swarm"):
         services.plan_convert_container(no_swarm(), "node2", "grafana", with_data, "lab")
-    outside = with_engine(4, container("grafana"), swarm="inactive", id="")
+    outside = with_engine(4, container("grafana"), local_node_state="inactive", id="")
     with pytest.raises(InvalidInput, match=r"^node4 is not in the swarm"):
         services.plan_convert_container(
             replace(outside, members=outside.members[:3]), "node4", "grafana", with_data, "lab"
@@ -152,7 +152,7 @@ def test_replacing_tasks_warns_of_their_anonymous_volumes() -> None:
 
 def test_disruptive_rollback_is_not_safe() -> None:
     web = service("web", task(1, 1))
-    state = healthy(replace(web, previous=web.spec.with_setting("image", "web:0")))
+    state = healthy(replace(web, previous_spec=web.spec.with_setting("image", "web:0")))
     assert services.plan_rollback(state, "web", "lab").risk is Risk.CAUTION
 
 

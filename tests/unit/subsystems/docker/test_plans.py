@@ -53,7 +53,7 @@ def test_reading_older_than_step_is_ignored() -> None:
     readings = iter(
         [
             replace(shop, services=(), queried_manager=""),
-            with_service_changes(shop, "shop_web", update=UpdateStatus("completed")),
+            with_service_changes(shop, "shop_web", update_status=UpdateStatus("completed")),
         ]
     )
     step = replace(services.plan_create(shop, NEW, "lab").steps[0], args={"services": "shop_web"})
@@ -115,7 +115,7 @@ def test_change_lists_differences_and_undo_restores_exact_image() -> None:
 
 
 def test_paused_update_resumes_without_change() -> None:
-    state = with_service_changes(busy(), "media", update=UpdateStatus("paused"))
+    state = with_service_changes(busy(), "media", update_status=UpdateStatus("paused"))
     plan = services.plan_change(state, "media", state.services_by_name["media"].spec, "lab")
     assert step_lines(plan) == ["node1$ docker service update --detach media"]
     assert "The paused update is resumed" in consequence_text(plan)
@@ -206,7 +206,7 @@ def test_join_plan_contains_no_token() -> None:
     state = replace(
         state,
         members=state.members[:3],
-        engines=(*state.engines[:3], replace(state.engines[3], swarm="inactive", id="")),
+        engines=(*state.engines[:3], replace(state.engines[3], local_node_state="inactive", id="")),
     )
     plan = swarm.plan_join(state, ["node4"], True, "lab")
     assert step_lines(plan) == ["node4$ docker swarm join --token '***' 10.20.0.11:2377"]
@@ -250,7 +250,7 @@ def test_removing_last_manager_destroys_swarm() -> None:
     state = replace(busy(), manager_count=1, reachable_managers=1)
     state = replace(state, engines=tuple(replace(e, manager=e.node == "node1") for e in state.engines))
     plan = swarm.plan_leave(state, "node1", "lab")
-    assert (plan.risk, plan.confirm, plan.steps[-1].node) == (Risk.DESTRUCTIVE, "node1", "node1")
+    assert (plan.risk, plan.confirmation_name, plan.steps[-1].node) == (Risk.DESTRUCTIVE, "node1", "node1")
     assert len(plan.steps) == 4
 
 
@@ -284,7 +284,7 @@ def test_forcing_new_cluster_backs_up_first_and_removes_other_managers() -> None
     assert [step.command.argv[0] for step in plan.steps] == ["cp", "docker", "docker", "systemctl"]
     assert "--force-new-cluster" in plan.steps[1].line
     assert plan.steps[2].line == "docker node rm --force m2 m3"
-    assert (plan.confirm, plan.risk) == ("node1", Risk.DESTRUCTIVE)
+    assert (plan.confirmation_name, plan.risk) == ("node1", Risk.DESTRUCTIVE)
     with pytest.raises(InvalidInput, match="no need to force a new cluster"):
         swarm.plan_force_new_cluster(busy(), "node1", "lab")
 

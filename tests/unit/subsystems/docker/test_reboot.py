@@ -199,7 +199,7 @@ def test_maintenance_waits_for_what_ran_before() -> None:
     assert not_recovered_names(with_engine(2, container("db")), with_engine(2, container("db", "restarting"))) == [
         "container db"
     ]
-    assert not_recovered_names(healthy(), with_engine(2, swarm="locked")) == ["the swarm's unlock key"]
+    assert not_recovered_names(healthy(), with_engine(2, local_node_state="locked")) == ["the swarm's unlock key"]
     assert not_recovered_names(healthy(), with_engine(2, error="It hangs.")) == ["Docker"]
 
 

@@ -210,10 +210,14 @@ def test_abandoned_task_has_no_scheduling_error() -> None:
 
 def test_paused_update_is_complete_once_all_tasks_are_current() -> None:
     """Docker reports it as paused forever, even after the cause was fixed."""
-    web = replace(service("web", desired_tasks=2), update=UpdateStatus("paused"), spec_hash=2)
+    web = replace(service("web", desired_tasks=2), update_status=UpdateStatus("paused"), spec_hash=2)
     old, new = (tuple(replace(task(slot, slot), spec_hash=made) for slot in (1, 2)) for made in (1, 2))
-    assert with_tasks(web, new).update.state == "completed"
-    assert with_tasks(web, (new[0], old[1])).update.state == with_tasks(web, new[:1]).update.state == "paused"
+    assert with_tasks(web, new).update_status.state == "completed"
+    assert (
+        with_tasks(web, (new[0], old[1])).update_status.state
+        == with_tasks(web, new[:1]).update_status.state
+        == "paused"
+    )
 
 
 def test_completed_job_is_missing_no_tasks() -> None:
@@ -242,7 +246,7 @@ def test_events_between_two_readings() -> None:
     more = with_service_changes(before, "web", spec=web.spec.with_setting("replicas", "3"))
     assert told(before, more) == [(INFO, "web: 2 → 3 replicas")]
     image = with_service_changes(
-        before, "web", spec=web.spec.with_setting("image", "web:2"), update=UpdateStatus("completed")
+        before, "web", spec=web.spec.with_setting("image", "web:2"), update_status=UpdateStatus("completed")
     )
     assert told(before, image) == [(INFO, "Service web was changed"), (OK, "Service web was updated")]
     assert "web:2" in DOCKER.events(before, image)[0].text
@@ -273,7 +277,7 @@ def test_node_components_and_topology_edges() -> None:
 
 
 def test_nodes_outside_swarm_and_first_step_suggestion() -> None:
-    outside = with_engine(4, swarm="inactive", id="")
+    outside = with_engine(4, local_node_state="inactive", id="")
     outside = replace(outside, members=outside.members[:3])
     assert DOCKER.incomplete_nodes(outside, PROFILE) == {"node4": "not in the swarm"}
     assert DOCKER.incomplete_nodes(no_swarm(), PROFILE) == {}

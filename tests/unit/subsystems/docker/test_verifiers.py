@@ -56,7 +56,7 @@ def test_every_step_has_existing_verifiers() -> None:
         (expect.member_role(member(4), "manager"), with_member(4, manager=True)),
         (expect.member_labels(member(1), {"rack": "a"}, ["disk"]), with_member(1, labels=(("rack", "a"),))),
         (expect.members_removed([member(4)]), replace(BEFORE, members=BEFORE.members[:3])),
-        (expect.left_swarm("node4"), with_engine(4, swarm="inactive")),
+        (expect.left_swarm("node4"), with_engine(4, local_node_state="inactive")),
     ],
 )
 def test_condition_holds_only_after_change(condition: Postcondition, after: DockerState) -> None:

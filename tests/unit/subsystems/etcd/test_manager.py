@@ -133,7 +133,7 @@ def test_one_member_is_offline() -> None:
 
 def test_rejected_login_is_reported() -> None:
     client = FakeClient(recorded_statuses())
-    client.keys = StoreError("etcd rejected the user nas with this password.", hint="Enter it anew.", login=True)
+    client.keys = StoreError("etcd rejected the user nas with this password.", hint="Enter it anew.", login_failed=True)
     state = read(client)
     assert state.login_refused
     (problem,) = problems(state)

@@ -228,7 +228,7 @@ def test_rack_diversity_takes_priority_over_size() -> None:
 
 
 def test_used_and_faulty_disks_are_skipped() -> None:
-    disks = [disk(1), disk(2, problem="read-only"), disk(3, used_by=("data",)), disk(4)]
+    disks = [disk(1), disk(2, unusable_reason="read-only"), disk(3, used_by=("data",)), disk(4)]
     assert [[d.node for d in group] for group in arrange_disks(disks, 2)] == [["node1", "node4"]]
     assert arrange_disks(disks, 3) == ()
 

@@ -85,7 +85,7 @@ def made(request: pytest.FixtureRequest) -> Iterator[ManagerFactory]:
 
 
 def read(manager: GlusterManager) -> GlusterState:
-    return manager.read(Job("poll", quiet=True), patience=5.0)
+    return manager.read(Job("poll", quiet=True), status_timeout=5.0)
 
 
 ALL_UP = {
@@ -144,7 +144,7 @@ def test_slow_node_does_not_delay_status_of_other_bricks(made: ManagerFactory) -
     pool.nodes.script = answer
     manager = made(pool)
     try:
-        while not (found := manager.read(Job("poll", quiet=True), patience=0.05).volumes[0]).bricks[0].online:
+        while not (found := manager.read(Job("poll", quiet=True), status_timeout=0.05).volumes[0]).bricks[0].online:
             pass
         assert [(b.online, b.status_pending) for b in found.bricks] == [(True, False), (False, False), (None, True)]
         assert found.bricks[0].size == 1006632960
@@ -264,7 +264,7 @@ def test_hung_status_query_does_not_block_poll(made: ManagerFactory) -> None:
     pool.nodes.script = answer
     manager = made(pool)
     for _ in range(3):
-        state = manager.read(Job("poll"), patience=0.0)
+        state = manager.read(Job("poll"), status_timeout=0.0)
         assert state.volumes[0].bricks[0].online is None
     release.set()
     assert read(manager).volumes[0].bricks[0].online is True

@@ -11,12 +11,13 @@ from typing import Any
 
 import pytest
 
+from nasclustergui.core.codec import to_plain
 from nasclustergui.core.resources import resource
 from nasclustergui.subsystems.scaling.manager import build_state
 from nasclustergui.subsystems.scaling.model import ScalingEngine, ScalingPolicy, ScalingState
 from tests.support.etcd_cluster import EtcdCluster, Pki, require_etcd
 
-BUSY = ScalingPolicy("web", seconds=0.0, cooldown=0.0, observe=False)
+BUSY = ScalingPolicy("web", seconds=0.0, cooldown=0.0, observe_only=False)
 
 
 class Killed(BaseException):
@@ -104,7 +105,7 @@ def decisions_of(code: Any) -> list[tuple[int, int, str, str]]:
 
 
 def policy(code: Any, **fields: object) -> None:
-    write(code, "policies/web", {**BUSY.__dict__, **fields})
+    write(code, "policies/web", {**to_plain(BUSY), **fields})
 
 
 def kill_at(swarm: FakeSwarm, moment: str) -> Callable[[], None]:
@@ -196,7 +197,7 @@ def test_concurrent_manual_change_wins(code: Any, swarm: FakeSwarm) -> None:
     with pytest.raises(Killed):
         engine.look()
     swarm.tasks = 1
-    write(code, "policies/web", {**BUSY.__dict__, "enabled": False})
+    write(code, "policies/web", {**to_plain(BUSY), "enabled": False})
     engine.look()
     assert (swarm.tasks, swarm.updates) == (1, [])
     assert state(code).decisions[0].error == "Someone else changed the number of replicas in the meantime."
@@ -225,8 +226,8 @@ def test_engine_reports_busiest_hour_of_its_node(code: Any, swarm: FakeSwarm) ->
     engine.look()
     week = state(code).engines[0].peak_usage
     assert week.hours == 1
-    assert 0 <= week.busy <= week.cores
-    assert 0 < week.used < week.memory
+    assert 0 <= week.cores_used <= week.cores
+    assert 0 < week.memory_used < week.memory
 
 
 def test_only_central_prometheus_result_is_used(code: Any, swarm: FakeSwarm, monkeypatch: pytest.MonkeyPatch) -> None:

@@ -109,7 +109,7 @@ def test_policy_rows_show_status() -> None:
 
 def test_manual_scaling_warns_about_active_policy() -> None:
     plan = plan_scale(swarm(), "media", 5, "lab")
-    now = replace(active_scaling(), policies=(ScalingPolicy("media", observe=False),))
+    now = replace(active_scaling(), policies=(ScalingPolicy("media", observe_only=False),))
     said = SCALING.plan_consequence(now, plan)
     assert said is not None
     assert said.title == "A scaling policy will change the number of replicas again"

@@ -117,7 +117,7 @@ def test_policy_is_validated_and_saved_atomically() -> None:
     with pytest.raises(AlreadyInEffect):
         plans.plan_save_policy(now, CPU, "office")
     used = replace(now, usage=(ServiceUsage("web", 1, 50.0, 5.0),))
-    soon = plans.plan_save_policy(used, replace(CPU, minimum=2, observe=False), "office").consequences[0]
+    soon = plans.plan_save_policy(used, replace(CPU, minimum=2, observe_only=False), "office").consequences[0]
     assert soon.title == "web is scaled from 1 to 2"
     assert (
         plans.plan_save_policy(used, replace(CPU, service="wbe"), "office")
@@ -138,14 +138,14 @@ def test_scaling_can_be_paused_only_once() -> None:
     assert "del" in plans.plan_resume_scaling(now, "office").steps[0].line
     plan = plans.plan_pause_scaling(ScalingState(), "bert", "office")
     assert "bert" in plan.steps[0].line
-    assert (plan.guarded, plan.touches, plan.recipe) == (False, (), None), "it waits for nobody"
+    assert (plan.takes_cluster_lock, plan.touches, plan.recipe) == (False, (), None), "it waits for nobody"
 
 
 def test_engine_is_installed_only_where_it_can_run() -> None:
     now = ScalingState((ENGINE, ScalingEngine("node2", 1, True, True, in_swarm=True), ScalingEngine("node3")))
     plan = plans.plan_install_engine(now, ("node1", "node2"), "office")
     assert plan.nodes == ("node1",)
-    scales = replace(now, policies=(CPU, replace(CPU, service="shop", observe=False)))
+    scales = replace(now, policies=(CPU, replace(CPU, service="shop", observe_only=False)))
     said = [
         [
             line.title

@@ -36,9 +36,9 @@ def spare_nodes_in_swarm(cluster_state: DockerState) -> list[str]:
 
 def test_worker_is_spare_if_others_can_carry_its_load() -> None:
     assert spare_nodes(spare()) == ["node4"]
-    assert spare_nodes(with_weekly_usage(busy=3.1)) == ["node4"], "12.4 of 16 processors, with one more node off"
-    assert spare_nodes(with_weekly_usage(busy=3.3)) == []
-    assert spare_nodes(with_weekly_usage(used=13 * GIB)) == []
+    assert spare_nodes(with_weekly_usage(cores_used=3.1)) == ["node4"], "12.4 of 16 processors, with one more node off"
+    assert spare_nodes(with_weekly_usage(cores_used=3.3)) == []
+    assert spare_nodes(with_weekly_usage(memory_used=13 * GIB)) == []
     assert spare_nodes(with_weekly_usage(hours=167)) == []
 
 

@@ -385,7 +385,7 @@ def login_text(access: AccessState) -> str:
 def denied_text(access: AccessState) -> str:
     if (error := access.error) is None:
         return ""
-    if error.denied:
+    if error.permission_denied:
         return _("{user} is not allowed to administer etcd: sign in as root.").format(
             user=access.acting_user or _("This user")
         )

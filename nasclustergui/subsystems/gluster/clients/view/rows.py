@@ -81,7 +81,7 @@ def _client_row(client: VolumeClient, number: int, listing: ClientList) -> Row:
     tip = _("Not connected to {bricks}").format(bricks=", ".join(missing)) if missing else ", ".join(client.bricks)
     pid = _("PID {pid}").format(pid=client.pid) if client.pid is not None else ""
     cells = (
-        Cell(client.where or kind_label(client), CellKind.NAME, "link" if real else "settings", sub=pid),
+        Cell(client.mount_point or kind_label(client), CellKind.NAME, "link" if real else "settings", sub=pid),
         Cell(kind_label(client)),
         Cell(bricks, CellKind.STATE, state=DisplayState.WARNING, tip=tip)
         if missing and real

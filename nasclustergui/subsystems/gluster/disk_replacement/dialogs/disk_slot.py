@@ -59,8 +59,10 @@ class DiskSlot(QWidget):
 
     def set_disk(self, disk: Disk) -> bool:
         """Select the disk. If it can't hold a brick, emit `refused` and return False."""
-        if disk.problem:
-            self.refused.emit(_("{node} {disk}: {reason}").format(node=disk.node, disk=disk.label, reason=disk.problem))
+        if disk.unusable_reason:
+            self.refused.emit(
+                _("{node} {disk}: {reason}").format(node=disk.node, disk=disk.label, reason=disk.unusable_reason)
+            )
             return False
         self.disk = disk
         self._notify_changed()
@@ -129,8 +131,12 @@ class DiskSlot(QWidget):
         rect = QRectF(self.rect()).adjusted(1, 1, -1, -1)
         dragged = self._disks_by_key.get(self._dragged_key)
         if dragged is not None:
-            text = _("Not here: {reason}").format(reason=dragged.problem) if dragged.problem else _("Drop here")
-            draw_drop_target(painter, rect, "critical" if dragged.problem else "info", text)
+            text = (
+                _("Not here: {reason}").format(reason=dragged.unusable_reason)
+                if dragged.unusable_reason
+                else _("Drop here")
+            )
+            draw_drop_target(painter, rect, "critical" if dragged.unusable_reason else "info", text)
         elif self.disk is not None:
             slot_paint.draw_disk(painter, rect, self.disk, arbiter=False, hover_remove=None)
         else:

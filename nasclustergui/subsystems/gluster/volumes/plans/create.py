@@ -7,7 +7,7 @@ from collections.abc import Iterator, Sequence
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.recipe import planned
+from nasclustergui.core.recipe import replannable
 from nasclustergui.core.units import count, size
 from nasclustergui.subsystems.gluster import commands, layout
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus, VolumeType
@@ -28,7 +28,7 @@ from nasclustergui.subsystems.gluster.postconditions import has_bricks, volume_d
 from nasclustergui.subsystems.gluster.volumes.plans.lifecycle import plan_start
 
 
-@planned
+@replannable
 def plan_create_volume(spec: layout.VolumeSpec, state: GlusterState, cluster: str, resume: bool = False) -> Plan:
     """Plan to create the volume and, if the spec says so, to start it.
 
@@ -64,7 +64,7 @@ def plan_create_volume(spec: layout.VolumeSpec, state: GlusterState, cluster: st
         steps=tuple(steps),
         consequences=consequences,
         undo=undo,
-        confirm=name,
+        confirmation_name=name,
         touches=touches,
         seconds=4.0,
         cancel_effect=cancel_effect,
@@ -140,7 +140,7 @@ def created_volume(plan: Plan) -> str:
     return next((step.args["volume"] for step in plan.steps if creation_checks <= set(step.check.split())), "")
 
 
-@planned
+@replannable
 def plan_add_brick(
     volume: Volume,
     bricks: Sequence[layout.BrickSpec],
@@ -179,7 +179,7 @@ def plan_add_brick(
         steps=tuple(steps),
         consequences=consequences,
         undo=undo,
-        confirm=volume.name,
+        confirmation_name=volume.name,
         touches=touches,
         seconds=seconds,
         cancel_effect=cancel_effect,

@@ -9,7 +9,7 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk
-from nasclustergui.core.recipe import planned
+from nasclustergui.core.recipe import replannable
 from nasclustergui.core.units import count, size
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.connected_clients import ConnectedClients, client_consequences
@@ -36,7 +36,7 @@ from nasclustergui.subsystems.gluster.plans.steps import (
 from nasclustergui.subsystems.gluster.postconditions import volume_deleted
 
 
-@planned
+@replannable
 def plan_start(volume: Volume, state: GlusterState, cluster: str, force: bool = False) -> Plan:
     """Plan to start a volume or, with `force`, the offline bricks and daemons of a started one."""
     name = volume.name
@@ -75,7 +75,7 @@ def plan_start(volume: Volume, state: GlusterState, cluster: str, force: bool = 
         steps=steps,
         consequences=tuple(consequences),
         undo=undo,
-        confirm=name,
+        confirmation_name=name,
         touches=volume_resources(name),
         seconds=4.0,
         cancel_effect=cancel_effect,
@@ -83,7 +83,7 @@ def plan_start(volume: Volume, state: GlusterState, cluster: str, force: bool = 
     )
 
 
-@planned
+@replannable
 def plan_stop(volume: Volume, state: GlusterState, cluster: str, clients: ConnectedClients | None = None) -> Plan:
     """Plan to stop a volume. A running rebalance is stopped first, as GlusterFS requires.
 
@@ -108,7 +108,7 @@ def plan_stop(volume: Volume, state: GlusterState, cluster: str, clients: Connec
         steps=steps,
         consequences=consequences,
         undo=undo,
-        confirm=volume.name,
+        confirmation_name=volume.name,
         touches=touches,
         seconds=5.0,
         cancel_effect=cancel_effect,
@@ -116,7 +116,7 @@ def plan_stop(volume: Volume, state: GlusterState, cluster: str, clients: Connec
     )
 
 
-@planned
+@replannable
 def plan_delete(volume: Volume, state: GlusterState, cluster: str, clients: ConnectedClients | None = None) -> Plan:
     """Plan to delete a volume, stopping it first if necessary.
 
@@ -159,7 +159,7 @@ def plan_delete(volume: Volume, state: GlusterState, cluster: str, clients: Conn
         steps=steps,
         consequences=consequences,
         undo=undo,
-        confirm=name,
+        confirmation_name=name,
         touches=touches,
         seconds=seconds,
         cancel_effect=cancel_effect,
@@ -184,7 +184,7 @@ def _delete_consequences(volume: Volume, clients: ConnectedClients | None) -> tu
     return (*consequences, Consequence(Severity.INFO, _("The brick directories and their files are kept"), text))
 
 
-@planned
+@replannable
 def plan_rebalance(volume: Volume, state: GlusterState, cluster: str, fix_layout: bool = False) -> Plan:
     """Plan to spread the files evenly over all sets or, with `fix_layout`, only to let new files use the new sets."""
     require_started(volume)
@@ -211,7 +211,7 @@ def plan_rebalance(volume: Volume, state: GlusterState, cluster: str, fix_layout
         steps=(step,),
         consequences=tuple(consequences),
         undo=undo,
-        confirm=volume.name,
+        confirmation_name=volume.name,
         touches=touches,
         seconds=None,
         cancel_effect=cancel_effect,
@@ -219,7 +219,7 @@ def plan_rebalance(volume: Volume, state: GlusterState, cluster: str, fix_layout
     )
 
 
-@planned
+@replannable
 def plan_rebalance_stop(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     if running_rebalance(volume) is None:
         raise AlreadyInEffect(_("No rebalance is running on volume {volume}.").format(volume=volume.name))
@@ -236,7 +236,7 @@ def plan_rebalance_stop(volume: Volume, state: GlusterState, cluster: str) -> Pl
         steps=steps,
         consequences=consequences,
         undo=undo,
-        confirm=volume.name,
+        confirmation_name=volume.name,
         touches=touches,
         seconds=2.0,
         cancel_effect=cancel_effect,
@@ -244,7 +244,7 @@ def plan_rebalance_stop(volume: Volume, state: GlusterState, cluster: str) -> Pl
     )
 
 
-@planned
+@replannable
 def plan_heal(volume: Volume, state: GlusterState, cluster: str, full: bool = False) -> Plan:
     """Plan an index heal or a full heal. Offline bricks on connected peers are started first."""
     name = volume.name
@@ -267,7 +267,7 @@ def plan_heal(volume: Volume, state: GlusterState, cluster: str, full: bool = Fa
         steps=tuple(steps),
         consequences=consequences,
         undo=undo,
-        confirm=name,
+        confirmation_name=name,
         touches=volume_resources(name, "heal"),
         seconds=None,
         cancel_effect=cancel_effect,

@@ -31,7 +31,7 @@ from nasclustergui.ui.dialogs.errors import ErrorDialog
 from nasclustergui.ui.theme import style
 
 PROFILE = Profile("fra-storage", (NodeProfile("node1", "10.0.0.11"),))
-DENIED = StoreError("This etcd user does not have permission for this operation.", denied=True)
+DENIED = StoreError("This etcd user does not have permission for this operation.", permission_denied=True)
 ACCESS = AccessState(
     True,
     (EtcdUser("nasadmin", ("nas",)), EtcdUser("root", ("root",))),
@@ -134,7 +134,7 @@ def test_auth_toggle_depends_on_current_state(section: AccessSection) -> None:
     proposed: list[Plan] = []
     section.plan_proposed.connect(proposed.append)
     section._toggle_auth(ACCESS)
-    assert proposed.pop().confirm == "fra-storage"
+    assert proposed.pop().confirmation_name == "fra-storage"
     section._toggle_auth(AccessState(False, profile_user="nas", read_at=1e9))
     dialog = section.dialog
     assert isinstance(dialog, EnableAuthDialog)

@@ -238,7 +238,7 @@ def test_export_and_delete(section: ChangesSection, qtbot: QtBot, tmp_path: Path
     view.delete_button.click()
     view.read()  # a refresh at this moment must not cancel the request
     qtbot.waitUntil(lambda: bool(plans), timeout=TIMEOUT_MS)
-    assert (plans[0].confirm, plans[0].risk) == ("/cluster/", Risk.DESTRUCTIVE)
+    assert (plans[0].confirmation_name, plans[0].risk) == ("/cluster/", Risk.DESTRUCTIVE)
     view.prefix_edit.setText("/none/")
     view.count_button.click()
     qtbot.waitUntil(lambda: view.stats is not None, timeout=TIMEOUT_MS)

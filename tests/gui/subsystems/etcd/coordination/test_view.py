@@ -106,7 +106,7 @@ def test_own_and_foreign_queue_entries(
     section.queues.tree.select_key(f"place:{ELECTION}/{leader:x}")
     assert section.release_button.text() == "Force resignation…"
     section.release_button.click()
-    assert [(plan.risk, plan.confirm) for plan in plans] == [(Risk.SAFE, ""), (Risk.DESTRUCTIVE, ELECTION)]
+    assert [(plan.risk, plan.confirmation_name) for plan in plans] == [(Risk.SAFE, ""), (Risk.DESTRUCTIVE, ELECTION)]
 
 
 def test_leases_show_their_purpose(
@@ -228,7 +228,7 @@ def test_dialogs_propose_plans(qtbot: QtBot, section: CoordinationSection) -> No
     assert [str(plan.steps[0].command).split()[:2] for plan in plans] == [
         ["etcdctl", "lock"], ["etcdctl", "elect"], ["etcdctl", "lease"],
     ]  # fmt: skip
-    assert not any(plan.guarded for plan in plans)
+    assert not any(plan.takes_cluster_lock for plan in plans)
 
 
 @pytest.mark.parametrize(

@@ -155,7 +155,7 @@ def test_force_new_cluster_needs_confirmation_and_warns_of_data_loss(scene: Memb
     press(scene, "force")
     qtbot.waitUntil(lambda: bool(scene.plans))
     plan = scene.plans[0]
-    assert (plan.risk, plan.confirm) == (Risk.DESTRUCTIVE, "node3")
+    assert (plan.risk, plan.confirmation_name) == (Risk.DESTRUCTIVE, "node3")
     assert "has not received are lost" in plan.consequences[0].title
     assert any("ETCD_FORCE_NEW_CLUSTER=true" in line for line in command_lines(plan))
     assert any("cp -a -T" in line for line in command_lines(plan))
@@ -186,7 +186,7 @@ def test_transfer_leadership_and_remove_member(scene: MembersTabHarness) -> None
     QTest.keyClick(scene.section.tree, Qt.Key.Key_Delete)
     plan = scene.plans[-1]
     assert command_lines(plan) == ["etcdctl member remove a2"]
-    assert (plan.confirm, plan.risk) == ("node2", Risk.DESTRUCTIVE)  # 2 voting members tolerate no failure
+    assert (plan.confirmation_name, plan.risk) == ("node2", Risk.DESTRUCTIVE)  # 2 voting members tolerate no failure
     assert (
         plan.consequences[0].text
         == "Afterwards, 2 voting members tolerate no failure: the next failure blocks all changes."

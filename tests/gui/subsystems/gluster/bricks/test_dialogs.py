@@ -158,7 +158,7 @@ def test_removing_sets_and_removing_replicas_are_separate_modes(page: StoragePag
     assert dialog.migration_tile.accessibleName() == "To migrate Nothing every file keeps 1 replica"
     dialog.review_button.click()
     (plan,) = plans
-    assert (plan.risk, plan.confirm) == (Risk.DESTRUCTIVE, "office")
+    assert (plan.risk, plan.confirmation_name) == (Risk.DESTRUCTIVE, "office")
     assert "replica 1" in str(plan.steps[0].command)
 
 

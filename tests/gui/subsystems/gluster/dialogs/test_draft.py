@@ -48,7 +48,7 @@ def test_next_position_fills_set_from_other_nodes_then_starts_new_set() -> None:
 
 def test_next_position_rejects_unusable_and_assigned_disks() -> None:
     draft = filled(REPLICA3, "node1")
-    assert draft.next_position(disk("node2", "sdx", problem="it has no file system yet")) is None
+    assert draft.next_position(disk("node2", "sdx", unusable_reason="it has no file system yet")) is None
     assert draft.next_position(draft.members(0)[0]) is None
 
 
@@ -230,7 +230,7 @@ def test_drop_hints() -> None:
     assert drop_hint(draft, disk("node1", "sdz"), SlotPosition(0, 2)).state == "warn"
     refused = drop_hint(draft, disk("node3", "sdb"), SlotPosition(0, 0))
     assert (refused.state, refused.text) == ("critical", "Not here: occupied by node1 sdb")
-    bare = disk("node3", "sdb", problem="it has no file system yet")
+    bare = disk("node3", "sdb", unusable_reason="it has no file system yet")
     assert drop_hint(draft, bare, SlotPosition(0, 2)).text == "Not here: it has no file system yet"
 
 

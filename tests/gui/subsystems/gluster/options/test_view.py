@@ -238,7 +238,7 @@ def test_reset_all_is_replanned_from_current_options(
     pool = GlusterManager(FakeNodes(script), {}, "fra-storage").pool
     now = Replanner(plan_input_readers(pool, lambda _job: sharded), Job("t")).replan(proposed[0])
     assert [step.args["option"] for step in now.steps] == ["performance.cache-size", "features.shard"]
-    assert (now.risk, now.confirm) == (Risk.DESTRUCTIVE, "data")
+    assert (now.risk, now.confirmation_name) == (Risk.DESTRUCTIVE, "data")
     assert now.consequences[0].severity is Severity.CRITICAL
 
 

@@ -119,7 +119,7 @@ def test_detach_is_offered_when_nothing_blocks_it(qtbot: QtBot) -> None:
     select(section, "node1")
     assert not section.card.buttons["detach"].isEnabled()
     section.card.buttons["detach-force"].click()
-    assert made[1].confirm == "node1"
+    assert made[1].confirmation_name == "node1"
 
 
 def test_peer_table_is_shown_when_nodes_cannot_be_queried(qtbot: QtBot) -> None:

@@ -161,7 +161,7 @@ def test_delete_key_applies_to_volumes_but_not_bricks(page: StoragePage) -> None
     page.tree.select_key("scratch")
     QTest.keyClick(page.tree, Key.Key_Delete)
     assert plans[0].title == "Delete volume scratch"
-    assert plans[0].confirm == "scratch"
+    assert plans[0].confirmation_name == "scratch"
 
 
 def test_enter_expands_and_collapses_volume(page: StoragePage) -> None:

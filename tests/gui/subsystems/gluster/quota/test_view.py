@@ -191,7 +191,7 @@ def test_settings_and_disable_propose_plans(section: QuotaSection) -> None:
     dialog.review_button.click()
     assert str(proposed[0].steps[0].command).endswith("volume quota dist hard-timeout 1s")
     section.disable_button.click()
-    assert (proposed[1].risk, proposed[1].confirm) == (Risk.DESTRUCTIVE, "dist")
+    assert (proposed[1].risk, proposed[1].confirmation_name) == (Risk.DESTRUCTIVE, "dist")
     assert "5 directories lose their limits" in proposed[1].consequences[0].title
 
 

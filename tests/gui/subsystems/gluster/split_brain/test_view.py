@@ -169,7 +169,7 @@ def test_plan_is_proposed_if_nodes_have_backup_space(page: StoragePage, desk: Fa
     plans = collect_plans(page)
     select_policy(section, ResolutionPolicy.BIGGER_FILE)
     section.policy_bar.resolve_all_button.click()
-    assert plans[0].confirm == "vm-images"
+    assert plans[0].confirmation_name == "vm-images"
     assert any("Back up" in step.title for step in plans[0].steps)
     section.policy_bar.backup_checkbox.setChecked(False)
     section.policy_bar.resolve_all_button.click()

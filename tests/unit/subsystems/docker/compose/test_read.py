@@ -436,7 +436,7 @@ def test_whole_stack_is_rolled_back() -> None:
         )
         for n, name in enumerate(("old", "new", "never"))
     )
-    changed = tuple(replace(each, previous=each.spec.with_setting("image", "web:0")) for each in (old, new))
+    changed = tuple(replace(each, previous_spec=each.spec.with_setting("image", "web:0")) for each in (old, new))
     plan = plans.plan_stack_rollback(replace(busy(), services=(*changed, never)), "shop", "lab")
     assert plan_commands(plan) == [f"docker service rollback --detach shop_{name}" for name in ("new", "old")]
     assert "shop_never is left unchanged" in consequence_text(plan)

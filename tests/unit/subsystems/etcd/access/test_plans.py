@@ -163,7 +163,7 @@ def test_enable_auth_creates_missing_users_and_roles() -> None:
 
 def test_disable_auth_warns_and_requires_the_cluster_name() -> None:
     plan = plan_disable_auth(ACCESS, "lab", requires_client_cert=False)
-    assert (plan.risk, plan.confirm) == (Risk.DESTRUCTIVE, "lab")
+    assert (plan.risk, plan.confirmation_name) == (Risk.DESTRUCTIVE, "lab")
     assert "Anyone who can reach etcd's client port" in plan.consequences[0].title
     assert (
         "certificate from etcd's CA"

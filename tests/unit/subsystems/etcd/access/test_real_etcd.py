@@ -73,10 +73,10 @@ def test_enable_auth_with_certificate_login_causes_no_lockout(cluster: EtcdClust
         access = current_access(etcd)
         assert access.auth_enabled
         assert access.error is not None
-        assert access.error.denied
+        assert access.error.permission_denied
         with pytest.raises(StoreError, match="rejected the user root") as refused:
             etcd.store.sign_in("root", Secret("wrong"))
-        assert refused.value.login
+        assert refused.value.login_failed
         assert etcd.store.admin_login.user == ""
         etcd.store.sign_in("root", ROOT_PASSWORD)
         access = current_access(etcd)

@@ -286,7 +286,7 @@ def test_selected_keys_are_restored_in_one_transaction() -> None:
     assert plan.risk is Risk.DESTRUCTIVE  # it deletes a key that was created later
     assert any("with a lease is skipped" in m.title for m in plan.consequences)
     one = plan_restore_keys(found, found.differences[-1:], "lab")
-    assert (one.risk, one.confirm) == (Risk.SAFE, "/p/removed")
+    assert (one.risk, one.confirmation_name) == (Risk.SAFE, "/p/removed")
     with pytest.raises(InvalidInput, match="None of the selected"):
         plan_restore_keys(found, found.differences[2:3], "lab")
     old = read_comparison(store_with_differences().store, "/p/", 5, 6, Job("t"))

@@ -183,7 +183,7 @@ def test_import_writes_differences_and_keeps_other_keys(tmp_path: Path) -> None:
     equal = plan_import(
         read_import_preview(store.store, saved, Job("t")), "x", "lab", delete_extra=True, backup=tmp_path / "c.json"
     )
-    assert (equal.risk, equal.confirm) == (Risk.DESTRUCTIVE, "/cluster/config/")
+    assert (equal.risk, equal.confirmation_name) == (Risk.DESTRUCTIVE, "/cluster/config/")
     run(store, equal)
     assert b"/cluster/config/extra" not in store.states[-1]
     with pytest.raises(InvalidInput, match="already contains everything"):
@@ -236,7 +236,7 @@ def test_a_deletion_is_counted_backed_up_and_can_be_undone(tmp_path: Path) -> No
     store = filled_store(300)
     found = read_prefix_stats(store.store, PREFIX, Job("t"))
     plan = plan_delete_prefix(found, tmp_path / "b.json", "lab")
-    assert (plan.risk, plan.confirm, len(plan.steps)) == (Risk.DESTRUCTIVE, "/cluster/config/", 2)
+    assert (plan.risk, plan.confirmation_name, len(plan.steps)) == (Risk.DESTRUCTIVE, "/cluster/config/", 2)
     assert "300 keys will be deleted" in plan.consequences[0].title
     job = Job("t")
     printed = run(store, plan, job)
@@ -269,7 +269,7 @@ def test_most_severe_consequence_comes_first() -> None:
     assert "Node registrations are included" in titles
     assert "2 of the keys have leases" in titles
     whole = plan_delete_prefix(read_prefix_stats(store.store, b"", Job("t")), Path("b.json"), "lab")
-    assert whole.confirm == ""  # the cluster's name must be typed instead
+    assert whole.confirmation_name == ""  # the cluster's name must be typed instead
     store.put("/cluster/configuration", "x")
     beside = plan_delete_prefix(read_prefix_stats(store.store, b"/cluster/config", Job("t")), Path("b.json"), "lab")
     assert "The prefix ends in the middle of a name" in [meaning.title for meaning in beside.consequences]

@@ -245,7 +245,7 @@ def test_breaking_the_lock(store: MemoryStore, anna: ClusterLock, bert: ClusterL
     hold = anna.hold(plan(), Job("x"), 0.0)
     second = anna.hold(plan("Save a key"), Job("y"), 0.0)
     broke = plan_break_lock(parse_holder(store.keys[LOCK_KEY_BYTES]), "lab")
-    assert (broke.confirm, broke.risk, broke.guarded) == ("anna@desk-3", Risk.DESTRUCTIVE, False)
+    assert (broke.confirmation_name, broke.risk, broke.takes_cluster_lock) == ("anna@desk-3", Risk.DESTRUCTIVE, False)
     run_txn(_ClientOnlyStore(store), broke.steps[0].command, Job("z"))  # type: ignore[arg-type]
     with pytest.raises(LockLost, match="broke"):
         hold.check(Job("x"))
@@ -271,7 +271,7 @@ class _ClientOnlyStore:
 )  # fmt: skip
 def test_foreign_lock_values_are_parsed_safely(raw: bytes, who: str) -> None:
     holder = parse_holder(KeyValue(LOCK_KEY_BYTES, raw, 7))
-    assert (holder.user, holder.started, holder.more, holder.create_revision) == (who, 0.0, 0, 7)
+    assert (holder.user, holder.started, holder.other_plan_count, holder.create_revision) == (who, 0.0, 0, 7)
     assert "since —" in holder.description
 
 

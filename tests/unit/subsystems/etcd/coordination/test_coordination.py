@@ -209,7 +209,7 @@ def test_queue_name() -> None:
 
 def test_lease_is_granted_kept_alive_and_revoked(store: Store, memory: MemoryStore) -> None:
     plan = plans.plan_grant_lease("lab", 60)
-    assert (str(plan.steps[0].command), plan.guarded) == ("etcdctl lease grant 60", False)
+    assert (str(plan.steps[0].command), plan.takes_cluster_lock) == ("etcdctl lease grant 60", False)
     said = run(store, plan)[0]
     lease = next(iter(memory.leases))
     assert said == f"lease {lease:x} granted with TTL(60s)\n"
@@ -227,7 +227,7 @@ def test_revoking_a_foreign_lease_needs_confirmation_and_unchanged_keys(store: S
     lease = memory.lease(15)
     memory.put("/cluster/nodes/node1/ip", "10.0.0.1", lease=lease)
     plan = plans.plan_revoke_lease("lab", store.client.time_to_live(lease))
-    assert (plan.risk, plan.confirm, plan.guarded) == (Risk.DESTRUCTIVE, f"{lease:x}", True)
+    assert (plan.risk, plan.confirmation_name, plan.takes_cluster_lock) == (Risk.DESTRUCTIVE, f"{lease:x}", True)
     assert [m.title for m in plan.consequences] == ["1 key is deleted immediately", "node1 appears offline"]
     memory.put("/other", "x", lease=lease)
     with pytest.raises(PlanOutdated, match="keys attached to the lease have changed"):
@@ -242,7 +242,7 @@ def test_lock_is_released_normally_or_by_force(store: Store, memory: MemoryStore
     run(store, plans.plan_lock("lab", LOCK, 30))
     queue = read_queue(store, LOCK, Job("x"))
     ours = plans.plan_release("lab", queue, plans.require_owner(queue), ours=True)
-    assert (ours.risk, ours.confirm, ours.title) == (Risk.SAFE, "", f"Release lock {LOCK}")
+    assert (ours.risk, ours.confirmation_name, ours.title) == (Risk.SAFE, "", f"Release lock {LOCK}")
     run(store, ours)
     assert not memory.keys
     other = memory.lease(60)
@@ -250,7 +250,7 @@ def test_lock_is_released_normally_or_by_force(store: Store, memory: MemoryStore
     memory.put("/other", "x", lease=other)
     queue = read_queue(store, LOCK, Job("x"))
     forced = plans.plan_release("lab", queue, plans.require_owner(queue), ours=False)
-    assert (forced.risk, forced.confirm, forced.guarded) == (Risk.DESTRUCTIVE, LOCK, True)
+    assert (forced.risk, forced.confirmation_name, forced.takes_cluster_lock) == (Risk.DESTRUCTIVE, LOCK, True)
     assert forced.consequences[0].title == "The owner is not notified and keeps running"
     run(store, forced)
     assert list(memory.keys) == [b"/other"]

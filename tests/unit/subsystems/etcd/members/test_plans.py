@@ -113,7 +113,7 @@ def test_failed_member_is_removed_and_added_again() -> None:
         in plan.consequences[0].text
     )
     assert not any(word == "rm" for step in plan.steps for word in step.command.argv)
-    assert plan.confirm == ""
+    assert plan.confirmation_name == ""
     profile = Profile("lab", tuple(NodeProfile(f"node{n}", f"10.0.0.{n}") for n in (1, 2, 3)))
     assert "'/srv/etcd data'" in to_script(plan, profile).replace("'\"'\"'", "'")
 
@@ -138,7 +138,7 @@ def test_force_new_cluster_warns_of_data_loss_and_unreachable_members() -> None:
     plan = plan_force_new_cluster(
         state=NO_QUORUM, cluster="lab", settings=one, member=NO_QUORUM.members[0], others=[SETTINGS], now=NOW
     )
-    assert (plan.risk, plan.confirm) == (Risk.DESTRUCTIVE, "node1")
+    assert (plan.risk, plan.confirmation_name) == (Risk.DESTRUCTIVE, "node1")
     assert [m.severity for m in plan.consequences[:2]] == [Severity.CRITICAL, Severity.CRITICAL]
     assert plan.consequences[1].title == "Cannot be stopped from this workstation: node2"
     order = [line.split()[0] for line in command_lines(plan)]

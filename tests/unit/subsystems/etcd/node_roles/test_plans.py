@@ -367,7 +367,7 @@ def test_demoting_the_leader_transfers_leadership_and_needs_confirmation() -> No
         "nasclustergui",
     ]
     assert plan.risk is Risk.DESTRUCTIVE
-    assert plan.confirm == "node1"
+    assert plan.confirmation_name == "node1"
     four = replace(STATE, members=(*STATE.members, member(4)))
     assert plan_demote(demotion_candidate(4, four), PROFILE).risk is Risk.CAUTION
 

@@ -182,7 +182,7 @@ def test_heal_plan() -> None:
     good = {file.key: copies((CopyIntegrity.VERIFIED, CHECKSUM), (CopyIntegrity.VERIFIED, CHECKSUM))}
     plan = plan_heal_corrupted(ENABLED_VOLUME, [file], good, state(ENABLED_VOLUME), "lab")
     assert from_json(to_json(plan)) == plan
-    assert (plan.risk, plan.confirm) == (Risk.DESTRUCTIVE, "data")
+    assert (plan.risk, plan.confirmation_name) == (Risk.DESTRUCTIVE, "data")
     remove, look, heal = plan.steps
     assert remove.node == "node1"
     assert remove.command.argv[4:] == (ENABLED_VOLUME.bricks[0].path, GFID, "/dir/a b")

@@ -214,7 +214,7 @@ def test_no_action_is_offered_without_removal() -> None:
 def test_forced_removal_is_destructive_and_warns_of_loss() -> None:
     plan = plan_force_removal(DISTRIBUTED, names(DISTRIBUTED, 4), state(DISTRIBUTED), "lab")
     assert command_lines(plan) == ["volume remove-brick data node4:/bricks/d1/data3 force"]
-    assert (plan.risk, plan.confirm) == (Risk.DESTRUCTIVE, "data")
+    assert (plan.risk, plan.confirmation_name) == (Risk.DESTRUCTIVE, "data")
     assert plan.consequences[0].severity is Severity.CRITICAL
     assert "will not migrate files" in plan.prompts[0]
     found = with_removal(DISTRIBUTED, TaskState.FAILED)
@@ -245,7 +245,7 @@ def test_reducing_replicas_needs_force_and_typed_name() -> None:
     found = healed(REPLICA_3)
     plan = plan_reduce_replicas(found, names(REPLICA_3, 3), state(found), "lab")
     assert command_lines(plan) == ["volume remove-brick data replica 2 node3:/bricks/d1/data0 force"]
-    assert (plan.risk, plan.confirm) == (Risk.DESTRUCTIVE, "data")
+    assert (plan.risk, plan.confirmation_name) == (Risk.DESTRUCTIVE, "data")
     assert "not_only_copy" in plan.steps[0].check
     assert "Every file will have 2 replicas instead of 3 replicas" in consequence_titles(plan)
     assert "Two replicas without an arbiter are prone to split-brain" in consequence_titles(plan)

@@ -100,7 +100,7 @@ def test_processes_are_classified_by_command_line() -> None:
 
 def test_clients_are_grouped_by_process_and_host() -> None:
     found = read_clients(pool_of(ClientNodes()), REP3, Job("t"))
-    known = {(c.host, c.kind, c.where): c for c in found.clients}
+    known = {(c.host, c.kind, c.mount_point): c for c in found.clients}
     mount = known["node1", ClientKind.MOUNT, "/mnt/data"]
     assert mount.bricks == ("node1:/bricks/d1/rep3", "node2:/bricks/d1/rep3")
     assert mount.pid == 600

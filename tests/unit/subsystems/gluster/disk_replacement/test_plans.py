@@ -215,7 +215,7 @@ def command_lines(plan: Plan) -> list[str]:
         assert set(step.check.split()) <= known
         assert step.follow in ("", *follows())
         assert step.undo_text
-    assert plan.confirm == "data"
+    assert plan.confirmation_name == "data"
     assert plan.undo
     assert plan.cancel_effect
     return [str(s.command).removeprefix(OPTIONS) if s.command.argv[0] == "gluster" else "sh" for s in plan.steps]

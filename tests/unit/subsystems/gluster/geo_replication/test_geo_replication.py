@@ -138,7 +138,11 @@ def test_start_stop_pause_resume_delete() -> None:
     assert subcommands(plans.plan_pause(RUNNING, pool, "lab")) == ["pause"]
     assert subcommands(plans.plan_resume(paused, pool, "lab")) == ["resume"]
     delete = plans.plan_delete(RUNNING, pool, "lab")
-    assert (subcommands(delete), delete.risk, delete.confirm) == (["stop", "delete"], Risk.DESTRUCTIVE, "data")
+    assert (subcommands(delete), delete.risk, delete.confirmation_name) == (
+        ["stop", "delete"],
+        Risk.DESTRUCTIVE,
+        "data",
+    )
     assert subcommands(plans.plan_delete(STOPPED, pool, "lab", reset_sync_time=True)) == ["delete reset-sync-time"]
     for call in (
         lambda: plans.plan_start(RUNNING, pool, "lab"),

@@ -247,6 +247,6 @@ def test_backlog_without_self_heal_daemon_is_not_waited_for(more, advice):
 
 
 def test_nodes_in_separate_pools_are_reported():
-    (problem,) = health.find_problems(state(peers=[peer(1)], standalone=("node1", "node2")))
+    (problem,) = health.find_problems(state(peers=[peer(1)], standalone_nodes=("node1", "node2")))
     assert problem.todo == ("Join them one at a time: nasclustergui node join node2",)
-    assert not health.find_problems(state(peers=[peer(1)], standalone=("node1",)))
+    assert not health.find_problems(state(peers=[peer(1)], standalone_nodes=("node1",)))

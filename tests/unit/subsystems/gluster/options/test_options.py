@@ -329,7 +329,7 @@ def test_disabling_sharding_needs_typed_confirmation() -> None:
     for wanted in ("off", None):
         found = OptionSet("data", {"features.shard": VolumeOption("features.shard", "on", "off", True)}, 1.0)
         plan = plan_options(configured, {"features.shard": wanted}, found, state(), "lab")
-        assert (plan.risk, plan.confirm) == (Risk.DESTRUCTIVE, "data")
+        assert (plan.risk, plan.confirmation_name) == (Risk.DESTRUCTIVE, "data")
 
 
 @pytest.mark.parametrize(
@@ -343,7 +343,7 @@ def test_disabling_sharding_needs_typed_confirmation() -> None:
 )
 def test_quorum_that_allows_split_brain_needs_typed_confirmation(wanted: dict[str, str]) -> None:
     plan = plan_options(volume(), wanted, options(), state(), "lab")
-    assert (plan.risk, plan.confirm) == (Risk.DESTRUCTIVE, "data")
+    assert (plan.risk, plan.confirmation_name) == (Risk.DESTRUCTIVE, "data")
 
 
 def test_quorum_none_warns_even_if_gluster_already_shows_none() -> None:
@@ -354,7 +354,7 @@ def test_quorum_none_warns_even_if_gluster_already_shows_none() -> None:
 def test_server_quorum_that_stops_bricks_needs_typed_confirmation() -> None:
     low = replace(state(), peers=tuple(replace(p, connected=n == 0) for n, p in enumerate(state().peers)))
     plan = plan_options(volume(), {"cluster.server-quorum-type": "server"}, options(), low, "lab")
-    assert (plan.risk, plan.confirm) == (Risk.DESTRUCTIVE, "data")
+    assert (plan.risk, plan.confirmation_name) == (Risk.DESTRUCTIVE, "data")
     assert "stop immediately" in plan.consequences[0].text
 
 

@@ -219,7 +219,7 @@ def test_detach_that_glusterfs_would_refuse_is_refused_first() -> None:
 def test_forced_detach_is_destructive_and_needs_typed_name() -> None:
     away = (pools.peer(1), pools.peer(2), pools.peer(3, PeerState.DISCONNECTED))
     plan = plan_detach(away[2], state(peers=away), "lab", force=True)
-    assert (plan.risk, plan.confirm, plan.steps[0].undo) == (Risk.DESTRUCTIVE, "node3", None)
+    assert (plan.risk, plan.confirmation_name, plan.steps[0].undo) == (Risk.DESTRUCTIVE, "node3", None)
     assert plan.consequences[0].severity is Severity.CRITICAL
 
 
@@ -319,7 +319,7 @@ def test_repair_that_interrupts_volume_needs_typed_name() -> None:
     alone = pools.volume(nodes=(1, 2, 3))
     hurt = pools.with_bricks(alone, {"online": False})
     plan = plan_repair_peer("node3", found, state(hurt), "lab")
-    assert (plan.risk, plan.confirm) == (Risk.DESTRUCTIVE, "node3")
+    assert (plan.risk, plan.confirmation_name) == (Risk.DESTRUCTIVE, "node3")
     assert plan_repair_peer("node3", found, state(alone), "lab").risk is Risk.CAUTION
 
 

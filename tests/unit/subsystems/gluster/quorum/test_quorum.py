@@ -158,7 +158,7 @@ def test_rules_that_allow_split_brain_need_typed_confirmation() -> None:
     volume = pools.volume()
     for kind, n in (("none", 0), ("fixed", 1)):
         plan = plan_client_quorum(volume, kind, n, pools.state(volume), "lab")
-        assert (plan.risk, plan.confirm) == (Risk.DESTRUCTIVE, "data")
+        assert (plan.risk, plan.confirmation_name) == (Risk.DESTRUCTIVE, "data")
         assert plan.consequences[0].title == "Split-brain becomes possible"
     pair = pools.volume(nodes=(1, 2))
     plan = plan_client_quorum(pair, "auto", 0, pools.state(pair), "lab")

@@ -283,7 +283,7 @@ def test_enable_and_disable() -> None:
     assert plan.consequences[0].severity is Severity.BUSY
     disable_plan = plan_disable(target(DirectoryQuota("/a", limit()), DirectoryQuota("/b\n", limit())))
     assert command_line(disable_plan) == "volume quota data disable"
-    assert (disable_plan.risk, disable_plan.confirm) == (Risk.DESTRUCTIVE, "data")
+    assert (disable_plan.risk, disable_plan.confirmation_name) == (Risk.DESTRUCTIVE, "data")
     assert disable_plan.prompts == (
         "Disabling quota will delete all the quota configuration. Do you want to continue?",
     )

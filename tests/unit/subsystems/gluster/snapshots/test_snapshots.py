@@ -194,7 +194,7 @@ def test_restore_saves_current_state_and_activates_first() -> None:
         "volume start data",
     ]
     assert plan.steps[0].undo is None  # a rollback must not delete the snapshot that can undo the restore
-    assert (plan.risk, plan.confirm, plan.rollback) == (Risk.DESTRUCTIVE, "data", True)
+    assert (plan.risk, plan.confirmation_name, plan.rollback) == (Risk.DESTRUCTIVE, "data", True)
     assert "snapshot_running" in plan.steps[2].check
     assert "snapshot_running" in plan.steps[3].check
     assert plan.steps[2].args["snapshot"] == "one"
@@ -227,9 +227,9 @@ def test_clone_activate_deactivate_delete() -> None:
     deactivate = plans.plan_deactivate(INVENTORY.snapshots[1], pool, "lab")
     assert "inaccessible" in deactivate.prompts[0]
     one = plans.plan_delete(SNAPSHOT, pool, "lab")
-    assert (one.risk, one.confirm, command_lines(one)) == (Risk.DESTRUCTIVE, "one", ["snapshot delete one"])
+    assert (one.risk, one.confirmation_name, command_lines(one)) == (Risk.DESTRUCTIVE, "one", ["snapshot delete one"])
     every = plans.plan_delete_all("data", INVENTORY, pool, "lab")
-    assert (every.risk, every.confirm, command_lines(every)) == (
+    assert (every.risk, every.confirmation_name, command_lines(every)) == (
         Risk.DESTRUCTIVE,
         "data",
         ["snapshot delete volume data"],

@@ -331,7 +331,7 @@ def test_plan_backs_up_resolves_and_verifies() -> None:
     assert str(second.command).endswith(f"split-brain source-brick {TWO} /d/name")
     assert heal.follow == "split_brain_equal"
     assert plan.risk is Risk.DESTRUCTIVE
-    assert plan.confirm == "sb"
+    assert plan.confirmation_name == "sb"
     assert all(step.check == "split_brain_unchanged" for step in (kept, first, second))
     assert "2 losing copies" in plan.consequences[0].title
 

@@ -120,7 +120,7 @@ def test_forced_start_has_no_undo() -> None:
 def test_stop() -> None:
     plan = plans.plan_stop(volume(), state(), "lab")
     assert checked_commands(plan) == ["volume stop data"]
-    assert (plan.risk, plan.prompts, plan.confirm) == (Risk.CAUTION, (STOP_PROMPT,), "data")
+    assert (plan.risk, plan.prompts, plan.confirmation_name) == (Risk.CAUTION, (STOP_PROMPT,), "data")
     assert plan.consequences[0].severity is Severity.CRITICAL
     with pytest.raises(InvalidInput, match="not started"):
         plans.plan_stop(STOPPED, state(), "lab")
@@ -138,7 +138,7 @@ def test_stop_stops_rebalance_first() -> None:
 def test_delete_checks_peers_and_stops_volume_first() -> None:
     plan = plans.plan_delete(volume(), state(), "lab")
     assert checked_commands(plan) == ["volume stop data", "volume delete data"]
-    assert (plan.risk, plan.confirm, plan.rollback) == (Risk.DESTRUCTIVE, "data", True)
+    assert (plan.risk, plan.confirmation_name, plan.rollback) == (Risk.DESTRUCTIVE, "data", True)
     assert plan.prompts == (STOP_PROMPT, DELETE_PROMPT)
     assert "peers_connected" in plan.steps[0].check
     assert str(plan.steps[0].undo) == OPTIONS + "volume start data"

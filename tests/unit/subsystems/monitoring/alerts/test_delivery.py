@@ -100,7 +100,7 @@ def test_setup_syncs_missed_rule_and_silences() -> None:
     assert rule_states(state)["queue"] == "Not loaded"
     assert [problem.title.rpartition(": ")[2] for problem in health.delivery_problems(state)] == ["queue", "benchmark"]
     (difference,) = drift.silences_drift(state, state.nodes[0])
-    assert difference.running == "missing: benchmark; extra: 3"
+    assert difference.running_value == "missing: benchmark; extra: 3"
     assert plan_setup(state, "node1", 15, "lab").expected_results[-4:] == (
         "Prometheus has loaded the rules",
         "Alertmanager has the silence",
@@ -150,7 +150,7 @@ def test_unreachable_node_does_not_make_rules_look_enabled() -> None:
 def test_drift_names_what_is_missing_and_what_was_not_compared() -> None:
     text = rules_file((replace(BUILTIN_RULES[0], threshold=99), *BUILTIN_RULES[2:], EXTRA))
     (difference,) = drift.rules_drift(cluster(), "node1", Result(0, f"5\n{text}"), 5.0)
-    assert difference.file == "missing: disk-waits; different: cpu; extra: queue"
+    assert difference.file_value == "missing: disk-waits; different: cpu; extra: queue"
     nothing: Any = None
     for state in (without_central_node(), cluster(error="node1: no answer within 5 s")):
         with pytest.raises(NasError, match="node1"):
