@@ -15,6 +15,7 @@ LOCALES = resource("locale")
 
 _translations = gettext.NullTranslations()
 _language = "en"
+_source_texts: dict[str, str] = {}  # Translation → the English text that most recently produced it
 
 
 def languages() -> tuple[str, ...]:
@@ -31,6 +32,7 @@ def set_language(language: str | None = None) -> None:
     if selected == _language:  # The window calls this again after loading the settings.
         return
     _language = selected
+    _source_texts.clear()
     _translations = gettext.translation(DOMAIN, LOCALES, languages=[selected], fallback=True)
 
 
@@ -48,7 +50,18 @@ def _from_environment() -> list[str]:
 
 def _(message: str) -> str:
     # gettext translates the empty string to the catalogue's header.
-    return _translations.gettext(message) if message else message
+    return _note_source(message, _translations.gettext(message)) if message else message
+
+
+def _note_source(message: str, translation: str) -> str:
+    if _language != "en":
+        _source_texts[translation] = message
+    return translation
+
+
+def source_text(translation: str) -> str:
+    """Return the English original of a text that has just been translated, as an ID for all languages."""
+    return _source_texts.get(translation, translation)
 
 
 def N_(message: str) -> str:
@@ -58,7 +71,7 @@ def N_(message: str) -> str:
 
 def pgettext(context: str, message: str) -> str:
     """Translate an ambiguous text, such as "Open" as a state or an action. `context` selects the meaning."""
-    return _translations.pgettext(context, message)
+    return _note_source(message, _translations.pgettext(context, message))
 
 
 def ngettext(singular: str, plural: str, n: int) -> str:

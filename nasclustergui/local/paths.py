@@ -27,6 +27,11 @@ def settings_file() -> Path:
     return config_dir() / "settings.toml"
 
 
+def columns_file() -> Path:
+    """Return the path of the remembered table columns."""
+    return config_dir() / "columns.json"
+
+
 def audit_file() -> Path:
     """Return the path of the audit log."""
     return data_dir() / "audit.jsonl"

@@ -36,6 +36,7 @@ from nasclustergui.window.host_key_dialog import HostKeyPrompter
 from nasclustergui.window.main_window import MainWindow
 from nasclustergui.window.menu_bar import MenuBar
 from nasclustergui.window.player import OpenRecording, RecordingPlayer, load_recording
+from nasclustergui.window.table_storage import FileTableStorage
 from nasclustergui.window.welcome import WelcomePage
 from nasclustergui.window.workspace import Workspace
 
@@ -62,6 +63,7 @@ class ClusterOpener(QObject):
         self.main_window = frame
         self.launch_options = launch
         self.jobs = Jobs(self)
+        self._table_storage = FileTableStorage(frame, self.jobs)
         self.app_features = AppFeatures(frame, self.jobs, settings, launch.smoke)
         self.workspace: Workspace | None = None
         self.player: RecordingPlayer | None = None

@@ -40,7 +40,7 @@ class ActionBar(QWidget):
         if self.actions_button is not None:
             self._row.addWidget(self.actions_button)
         self.setLayout(col(self._row, self._separator, gap=0))
-        self.setSizePolicy(QSizePolicy.Policy.Preferred, QSizePolicy.Policy.Fixed)
+        self.setSizePolicy(QSizePolicy.Policy.Preferred, QSizePolicy.Policy.Minimum)
 
     def set_status(self, text: str) -> None:
         self._status.set_text(text)

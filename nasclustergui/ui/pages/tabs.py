@@ -12,11 +12,15 @@ from PySide6.QtWidgets import QTabBar, QWidget
 from nasclustergui.core.i18n import _
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.details_splitter import DetailsSplitter
+from nasclustergui.ui.tables.table_menu import TableMenu
 from nasclustergui.ui.tables.tree import Tree
+from nasclustergui.ui.widgets.buttons import Button
 from nasclustergui.ui.widgets.card import Panel, Separator
 from nasclustergui.ui.widgets.fields import SearchField
 from nasclustergui.ui.widgets.layout import box, col, row
 from nasclustergui.ui.widgets.scrolling import PageStack
+
+_FILTER_STRETCH = 100  # The filter reaches its full width before any space is left empty
 
 
 class TabContent(QWidget):
@@ -30,12 +34,14 @@ class TabContent(QWidget):
             into the row of the filter.
         details_pane: The details of the selected row. `TabView` places them; hide them while there are none.
         tree: The table, for the filter and "Copy row". Set by subclasses that have one.
+        table_menu: The menu of a table that is not a `Tree`.
     """
 
     filter_hint = ""
     filter_controls: Sequence[QWidget] = ()
     action_bar: ActionBar | None = None
     details_pane: QWidget | None = None
+    table_menu: TableMenu | None = None
     tree: Tree
 
     def set_filter(self, text: str) -> None:
@@ -80,6 +86,7 @@ class TabView(QWidget):
     Attributes:
         bar: The row of tabs.
         filter: The filter field. Each tab keeps its own text.
+        table_button: Opens the menu of the current tab's table.
         created: The contents that exist so far, by tab ID.
         splitter: Holds the card and the details.
 
@@ -99,9 +106,13 @@ class TabView(QWidget):
         self._filter_texts: dict[str, str] = {}
         self.created: dict[str, QWidget] = {}
         self.bar = tab_bar(name, ())
-        self.filter = SearchField(_("Filter"), 240)
+        self.filter = SearchField(_("Filter"), width=240, min_width=120)
+        self.table_button = Button("", "quiet", "table", small=True, tip=_("Columns and export"))
+        self.table_button.clicked.connect(self._open_table_menu)
         self._stack = PageStack()
-        self._top_row = row(self.bar, None, self.filter, gap=8, margins=(8, 6, 12, 6))
+        self._top_row = row(
+            self.bar, None, (self.filter, _FILTER_STRETCH), self.table_button, gap=8, margins=(8, 6, 12, 6)
+        )
         self._top_row.addStrut(self.filter.height())  # The tabs stay in place if one of them has no filter
         self._top = box(col(self._top_row, Separator(), gap=0))
         self.splitter = DetailsSplitter(Panel(col(self._top, (self._stack, 1), gap=0, margins=(1, 1, 1, 8))))
@@ -206,7 +217,7 @@ class TabView(QWidget):
         if content.action_bar is not None and self._is_single:
             content.action_bar.remove_frame()
             self._top_row.insertWidget(0, content.action_bar, 1)
-            self._top_row.setStretch(2, 0)
+            self._top_row.setStretch(2, 0)  # The action bar takes the place of the empty space
 
     def _on_tab_changed(self) -> None:
         self._show_current()
@@ -224,10 +235,15 @@ class TabView(QWidget):
             self.filter.setText(text)
         for tab_id, controls in self._controls.items():
             controls.setVisible(tab_id == self.current_id)
+        self.table_button.setVisible(_table_menu_of(content) is not None)
         has_tools = bool(hint or self._controls or getattr(content, "action_bar", None))
         self._top.setVisible(has_tools or not self._is_single)
         details = content.details_pane if isinstance(content, TabContent) else None
         self.splitter.show_details(details, _table_of(content))
+
+    def _open_table_menu(self) -> None:
+        if (menu := _table_menu_of(self.current_content())) is not None:
+            menu.popup(self.table_button.mapToGlobal(self.table_button.rect().bottomLeft()))
 
     def _on_filter_changed(self, text: str) -> None:
         if text == self._filter_texts.get(self.current_id, ""):
@@ -239,7 +255,14 @@ class TabView(QWidget):
 
 
 def _table_of(content: QWidget) -> Tree | None:
-    return getattr(content, "tree", None)
+    table = content if isinstance(content, Tree) else getattr(content, "tree", None)
+    return table if isinstance(table, Tree) else None
+
+
+def _table_menu_of(content: QWidget) -> TableMenu | None:
+    if (table := _table_of(content)) is not None:
+        return table.table_menu
+    return content.table_menu if isinstance(content, TabContent) else None
 
 
 def tab_bar(name: str, titles: Iterable[str]) -> QTabBar:

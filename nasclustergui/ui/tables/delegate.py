@@ -195,7 +195,7 @@ class CellDelegate(QStyledItemDelegate):
     def _tip_lines(self, view: QAbstractItemView, option: QStyleOptionViewItem, index: Index) -> list[str]:
         cell = self._model.cell(index)
         lines = [cell.tip] if cell.tip else []
-        if not lines and _needed_width(cell) > option.rect.width():
+        if not lines and needed_width(cell) > option.rect.width():
             lines.append(cell_text(cell))
         if isinstance(view, QTreeView) and index.column() == 0 and (row := self._model.row(index)) is not None:
             for column, (title, other) in enumerate(zip(self._model.titles(), row.cells, strict=False)):
@@ -231,18 +231,32 @@ def _elide(text: str, style: str, tabular: bool, middle: bool, width: int, _scal
     return shown, measure.horizontalAdvance(shown)
 
 
-def _needed_width(cell: Cell) -> float:
+def needed_width(cell: Cell) -> float:
     """Return the width at which nothing in the cell is cut off."""
+    return _measure(cell, theme.text_scale_factor())
+
+
+def essential_width(cell: Cell) -> float:
+    """Return the width of what cannot be shortened: a number, or a status without its secondary text."""
+    if cell.kind == CellKind.NUMBER or (cell.kind == CellKind.STATE and cell.state):
+        return needed_width(cell._replace(sub="") if cell.sub else cell)
+    return 0.0
+
+
+@lru_cache(maxsize=4096)
+def _measure(cell: Cell, _scale: float) -> float:
     sub = font_metrics("caption").horizontalAdvance(cell.sub) + 8 if cell.sub else 0.0
     if cell.kind == CellKind.STATE:
         return badge_width(cell.text) + sub + 18
     if cell.kind == CellKind.NAME:
         style = "strong" if cell.strong else "body"
-        return font_metrics(style).horizontalAdvance(cell.text) + sub + (px(16) + 8 if cell.icon else 0) + 14
+        return font_metrics(style).horizontalAdvance(cell.text) + sub + (px(16) + 8 if cell.icon else 0) + 18
     if cell.kind == CellKind.PROGRESS:
         return font_metrics("body", True).horizontalAdvance(cell.text) + px(_PROGRESS_WIDTH) + 30
     if cell.kind == CellKind.METER:
         return 0.0
+    if cell.kind == CellKind.NUMBER:
+        return font_metrics("body", True).horizontalAdvance(cell.text) + 21
     if cell.kind == CellKind.MONO:
         return font_metrics("mono").horizontalAdvance(cell.text) + 20
     return font_metrics("body").horizontalAdvance(cell.text) + sub + 20

@@ -5,8 +5,8 @@ Rows are matched by key, so selection, scrolling and expansion survive a poll.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Container, Iterable, Sequence
-from itertools import count
+from collections.abc import Callable, Container, Iterable, Iterator, Sequence
+from itertools import chain, count, islice
 
 from PySide6.QtCore import QAbstractItemModel, QModelIndex, QObject, QPersistentModelIndex, Qt, Signal
 
@@ -75,14 +75,14 @@ class TreeModel(QAbstractItemModel):
 
     def __init__(
         self,
-        heads: Sequence[str],
-        right: Iterable[int] = (),
+        titles: Sequence[str],
+        right_aligned: Iterable[int] = (),
         severity_first: bool = True,
         parent: QObject | None = None,
     ) -> None:
         super().__init__(parent)
-        self._titles = tuple(heads)
-        self._right_aligned = frozenset(right)
+        self._titles = tuple(titles)
+        self._right_aligned = frozenset(right_aligned)
         self._numbers = count(1)
         self._root = TreeItem(0, Row("", ()), parent=None)
         self._items: dict[int, TreeItem] = {0: self._root}
@@ -164,6 +164,20 @@ class TreeModel(QAbstractItemModel):
     def shown_count(self) -> int:
         """Return the number of top-level rows that pass the filter."""
         return len(self._root.shown)
+
+    def item_count(self) -> int:
+        """Return the number of rows on all levels, whether they pass the filter or not."""
+        return len(self._items_by_key)
+
+    def rows_with_depth(self, limit: int, item_ids: Iterable[int] = ()) -> Iterator[tuple[Row, int]]:
+        """Yield up to `limit` rows of any level, and those with these internal IDs, each with its depth from 0."""
+        for item in chain(islice(self._items_by_key.values(), limit), map(self._items.get, item_ids)):
+            if item is not None:
+                yield item.row, _depth(item)
+
+    def shown_rows(self) -> list[Row]:
+        """Return the rows and their children as they are filtered and sorted."""
+        return [_as_shown(item) for item in self._root.shown]
 
     def take_newly_open(self) -> list[str]:
         """Return the keys of the rows with `open` that were added since the last call."""
@@ -462,6 +476,14 @@ class TreeModel(QAbstractItemModel):
                 self.dataChanged.emit(
                     self.createIndex(item.pos, left, item.id), self.createIndex(item.pos, right, item.id)
                 )
+
+
+def _depth(item: TreeItem) -> int:
+    return -1 if item.parent is None else _depth(item.parent) + 1
+
+
+def _as_shown(item: TreeItem) -> Row:
+    return item.row._replace(children=tuple(map(_as_shown, item.shown))) if item.children else item.row
 
 
 def _renumber(items: list[TreeItem], start: int = 0) -> None:

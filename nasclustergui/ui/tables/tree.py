@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Mapping, Sequence
-from math import ceil
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 
 from PySide6.QtCore import QEvent, QModelIndex, QPersistentModelIndex, QPoint, QRect, Qt, Signal
 from PySide6.QtGui import (
@@ -15,25 +14,33 @@ from PySide6.QtGui import (
     QPainter,
     QPaintEvent,
     QResizeEvent,
+    QShowEvent,
 )
 from PySide6.QtWidgets import QAbstractItemView, QFrame, QMenu, QStyleOptionViewItem, QTreeView, QWidget
 
-from nasclustergui.ui.tables.cell import Row, cell_text
+from nasclustergui.core.i18n import _
+from nasclustergui.ui.tables.cell import NUMERIC_KINDS, Row, cell_text
+from nasclustergui.ui.tables.column_manager import ColumnManager, SampledRow
 from nasclustergui.ui.tables.delegate import CellDelegate
 from nasclustergui.ui.tables.model import TreeModel
+from nasclustergui.ui.tables.table_menu import TableMenu
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.manager import draw_icon, role_color
-from nasclustergui.ui.theme.style import size_columns, use_fusion
+from nasclustergui.ui.theme.style import use_fusion
+from nasclustergui.ui.timers import single_shot_timer
 
 Index = QModelIndex | QPersistentModelIndex
-_PREFERRED_NAME_WIDTH = 140
-_TITLE_PADDING = 21  # Pixels around a column title
-_MIN_NAME_WIDTH = 80  # Minimum name width before columns without a `hide_below` entry are hidden too
+_SAMPLED_ROWS = 60  # Measured for the column widths, besides the visible ones
+_MEASURE_DELAY_MS = 400  # For tables with more rows than that
 _SelectionMode = QAbstractItemView.SelectionMode
 
 
 class Tree(QTreeView):
     """A table or tree of keyed rows. Signals carry the row's key, or "" for none.
+
+    Attributes:
+        columns: Sizes the columns and remembers the user's choices.
+        table_menu: The menu for columns, sorting and export.
 
     Signals:
         row_changed: Another row became current.
@@ -60,15 +67,15 @@ class Tree(QTreeView):
     ) -> None:
         """Create the view.
 
-        Columns are also hidden when the name gets too narrow: first those in `hide_below`, then from the right.
-        The values of hidden columns appear in the tooltip.
+        The columns share the width according to their content. If it does not fit, columns are hidden: first those in
+        `hide_below`, then from the right. Their values appear in the tooltip.
 
         Args:
-            headers: (title, width) of each column. The one with a negative width stretches.
+            headers: (title, suggested width) of each column. The main text column has a negative width.
             right_aligned: The right-aligned columns.
             flat: Whether the rows have no children.
-            hide_below: Maps a column to the view width below which it is hidden.
-            name: The accessible name.
+            hide_below: Maps each optional column to the view width that it is meant for; the highest is hidden first.
+            name: The accessible name. The user's choice of columns is remembered under it.
             severity_first: Whether the rows are sorted by severity by default.
             multi_select: Whether several rows can be selected.
             parent: The parent widget.
@@ -78,14 +85,9 @@ class Tree(QTreeView):
         # header and scroll bars keep the application's style.
         use_fusion(self)
         self._right_aligned = frozenset(right_aligned)
-        self._hide_below = dict(hide_below or {})
         self._flat = flat
         self._configure(multi_select)  # Before there is a model, or each setting would trigger a layout
-        self._titles = [title for title, _width in headers]
-        self._widths = [width for _title, width in headers]
-        # Widths that leave space for the titles
-        self._title_widths = [0] * len(headers)
-        self._effective_widths = self._widths
+        self._placeholder = ""
         self._hovered_id = 0
         self._build_menu: Callable[[Row], QMenu | None] | None = None
         self._open_before_filter: set[str] | None = None
@@ -97,6 +99,17 @@ class Tree(QTreeView):
         self.setItemDelegate(CellDelegate(self._model, flat, "row", self))
         self.setAccessibleName(name)
         self._configure_header()
+        self.columns = ColumnManager(
+            view=self,
+            header=self.header(),
+            headers=headers,
+            sample=self._sample_rows,
+            right_aligned=self._right_aligned,
+            hide_below=hide_below,
+        )
+        self.table_menu = TableMenu(self, self.header(), self.columns, export_rows=self._model.shown_rows)
+        self._measure_timer = single_shot_timer(self, _MEASURE_DELAY_MS, self.columns.measure)
+        self.verticalScrollBar().valueChanged.connect(self._schedule_measuring)
         self.entered.connect(lambda index: self._set_hover(index.internalId()))
         self.doubleClicked.connect(lambda index: self.row_activated.emit(self._model.key(index)))
         self.restyle()
@@ -119,27 +132,24 @@ class Tree(QTreeView):
         header.setStretchLastSection(False)
         header.setSectionsMovable(False)
         header.setSectionsClickable(True)
-        header.setMinimumSectionSize(24)
         header.sectionClicked.connect(self._on_header_clicked)
 
     def restyle(self) -> None:
         self.setIndentation(theme.size("indent"))
         indent = 0 if self._flat else theme.size("indent") - 6
-        self._title_widths = [theme.text_width(title, "label") + _TITLE_PADDING for title in self._titles]
-        self._title_widths[0] += indent
-        fitting = zip(self._widths, self._title_widths, strict=True)
-        self._effective_widths = [
-            width if width < 0 else max(width, ceil(least / theme.text_scale_factor())) for width, least in fitting
-        ]
-        size_columns(self.header(), self._effective_widths, indent)
-        self._hide_columns_to_fit()
+        self.columns.restyle(title_indent=indent)
         self.scheduleDelayedItemsLayout()
 
     # ---- Rows
 
     def update_rows(self, rows: Sequence[Row]) -> None:
         """Show these rows, updating only what changed."""
+        was_empty = not self._model.item_count()
         self._model.update(rows)
+        if self.isVisible() and (was_empty or self._model.item_count() <= _SAMPLED_ROWS):
+            self.columns.measure()
+        else:
+            self._schedule_measuring()
         for key in self._model.take_newly_open():
             index = self._model.find(key)
             if index.isValid():
@@ -193,6 +203,8 @@ class Tree(QTreeView):
         if text.strip() and self._open_before_filter is None:
             self._open_before_filter = self._open_keys()
         self._model.set_filter(text)
+        self.set_placeholder(no_match_text(text))
+        self._schedule_measuring()
         if text.strip():
             self.expandAll()
         elif self._open_before_filter is not None:
@@ -201,6 +213,16 @@ class Tree(QTreeView):
                 self.expand_key(key)
             self._open_before_filter = None
             self.scrollTo(self.currentIndex())
+
+    def set_placeholder(self, text: str) -> None:
+        """Set the text that is shown while there are no rows. `set_filter` replaces it."""
+        if text != self._placeholder:
+            self._placeholder = text
+            self.viewport().update()
+
+    def placeholder(self) -> str:
+        """Return the text that is shown in place of rows, or "" if there are rows."""
+        return "" if self._model.shown_count() else self._placeholder
 
     def _open_keys(self) -> set[str]:
         result = set()
@@ -219,13 +241,12 @@ class Tree(QTreeView):
         self._build_menu = build
 
     def set_width(self, column: int, width: int) -> None:
-        """Change a column's width, in pixels before text scaling; see `state_column_width`."""
-        self._widths[column] = width
-        self.restyle()
+        """Change a column's suggested width, in pixels before text scaling; see `state_column_width`."""
+        self.columns.suggest_width(column, width)
 
     def copy_text(self) -> str:
         """Return the visible columns of the selected rows as tab-separated text."""
-        columns = [column_index for column_index in range(len(self._widths)) if not self.isColumnHidden(column_index)]
+        columns = list(filter(self.columns.is_shown, range(self._model.columnCount())))
         lines = (
             [cell_text(row.cells[column_index]) for column_index in columns if column_index < len(row.cells)]
             for row in self.selected_rows()
@@ -234,47 +255,34 @@ class Tree(QTreeView):
 
     # ---- Columns
 
+    def showEvent(self, event: QShowEvent) -> None:
+        super().showEvent(event)
+        self.columns.load_choices()
+        self.columns.measure()
+        self.columns.fit()
+
     def resizeEvent(self, event: QResizeEvent) -> None:
-        self._hide_columns_to_fit()
+        self.columns.fit()
         super().resizeEvent(event)
 
-    def _hide_columns_to_fit(self) -> None:
-        width = self.viewport().width()
-        hidden = {column_index for column_index, limit in self._hide_below.items() if self.width() < theme.px(limit)}
-        free = width - sum(
-            theme.px(column_width)
-            for column_index, column_width in enumerate(self._effective_widths)
-            if column_width > 0 and column_index not in hidden
-        )
-        others = [
-            column_index
-            for column_index, column_width in enumerate(self._effective_widths)
-            if column_index and column_width > 0 and column_index not in self._hide_below
-        ]
-        stretch_title_width = next(
-            (
-                least
-                for column_width, least in zip(self._effective_widths, self._title_widths, strict=True)
-                if column_width < 0
-            ),
-            0,
-        )
-        least = dict.fromkeys(
-            sorted(set(self._hide_below) - hidden, key=lambda column_index: -self._hide_below[column_index]),
-            _PREFERRED_NAME_WIDTH,
-        )
-        for column_index, wanted in (least | dict.fromkeys(reversed(others), _MIN_NAME_WIDTH)).items():
-            if free < max(theme.px(wanted), stretch_title_width) and -1 in self._widths:
-                hidden.add(column_index)
-                free += theme.px(self._effective_widths[column_index])
-        for column_index in (*self._hide_below, *others):
-            if self.isColumnHidden(column_index) != (column_index in hidden):
-                self.setColumnHidden(column_index, column_index in hidden)
+    def _schedule_measuring(self) -> None:
+        if not self._measure_timer.isActive() and self.isVisible():
+            self._measure_timer.start()
+
+    def _sample_rows(self) -> Iterator[SampledRow]:
+        visible_ids = self._visible_rows() if self._model.item_count() > _SAMPLED_ROWS else ()
+        step = 0 if self._flat else self.indentation()
+        for row, depth in self._model.rows_with_depth(_SAMPLED_ROWS, visible_ids):
+            yield SampledRow(row.cells, indent=step * (depth + 1))
+
+    def _is_numeric(self, column: int) -> bool:
+        cells = (row.cells[column] for row, _depth in self._model.rows_with_depth(_SAMPLED_ROWS) if row.cells[column:])
+        return column in self._right_aligned or any(cell.kind in NUMERIC_KINDS for cell in cells)
 
     def _on_header_clicked(self, column: int) -> None:
         """Cycle through sorting by the column (numbers largest first), the reverse, and the default order."""
         sorted_column, descending = self._model.sorted_by()
-        descending_first = column in self._right_aligned
+        descending_first = self._is_numeric(column)
         if sorted_column != column:
             self._sort(column, descending_first)
         elif descending == descending_first:
@@ -309,14 +317,17 @@ class Tree(QTreeView):
         by_key = event.reason() == QContextMenuEvent.Reason.Keyboard
         index = self.currentIndex() if by_key else self.indexAt(event.pos())
         row = self._model.row(index)
-        if row is None or self._build_menu is None:
+        position = self.viewport().mapToGlobal(self.visualRect(index).bottomLeft()) if by_key else event.globalPos()
+        menu = None
+        if row is not None and self._build_menu is not None:
+            self.setCurrentIndex(index.siblingAtColumn(0))
+            menu = self._build_menu(row)
+        if menu is None:
+            self.table_menu.popup(position)
             return
-        self.setCurrentIndex(index.siblingAtColumn(0))
-        menu = self._build_menu(row)
-        if menu is not None:
-            menu.setAttribute(Qt.WidgetAttribute.WA_DeleteOnClose)
-            below = self.viewport().mapToGlobal(self.visualRect(index).bottomLeft())
-            menu.popup(below if by_key else event.globalPos())
+        self.table_menu.add_to(menu)
+        menu.setAttribute(Qt.WidgetAttribute.WA_DeleteOnClose)
+        menu.popup(position)
 
     def currentChanged(self, current: Index, previous: Index) -> None:
         super().currentChanged(current, previous)
@@ -370,6 +381,8 @@ class Tree(QTreeView):
         parts = iter(event.region())  # type: ignore[call-overload]  # Missing from the stubs
         area_of_parts = self.viewport().width() * sum(part.height() for part in parts)
         super().paintEvent(QPaintEvent(bounds) if bounds.width() * bounds.height() < area_of_parts else event)
+        if text := self.placeholder():
+            draw_placeholder(self.viewport(), text)
 
     def drawRow(self, painter: QPainter, options: QStyleOptionViewItem, index: Index) -> None:
         rect: QRect = options.rect
@@ -396,6 +409,18 @@ class Tree(QTreeView):
                 y=rect.center().y() - side // 2,
                 size=side,
             )
+
+
+def no_match_text(filter_text: str) -> str:
+    """Return the placeholder for a table whose rows are all hidden by this filter; "" if there is no filter."""
+    return _("No row matches “{text}”.").format(text=filter_text.strip()) if filter_text.strip() else ""
+
+
+def draw_placeholder(viewport: QWidget, text: str) -> None:
+    """Draw a line of text at the top of a table without rows."""
+    rect = QRect(12, 0, viewport.width() - 24, min(viewport.height(), 3 * theme.size("row")))
+    elided = theme.font_metrics("body").elidedText(text, Qt.TextElideMode.ElideMiddle, rect.width())
+    theme.draw_text(QPainter(viewport), rect, elided, role="text2", align=Qt.AlignmentFlag.AlignCenter)
 
 
 def state_column_width(texts: Iterable[str], sub: str = "") -> int:

@@ -68,6 +68,7 @@ _PRIMITIVES: dict[QStyle.PrimitiveElement, DrawFunction] = {
     _Primitive.PE_IndicatorBranch: style_views.draw_branch,
     _Primitive.PE_PanelItemViewItem: style_views.draw_item_background,
     _Primitive.PE_PanelMenu: style_menus.draw_panel,
+    _Primitive.PE_IndicatorHeaderArrow: _draw_nothing,  # The title has its own sort arrow
     _Primitive.PE_FrameMenu: _draw_nothing,
     _Primitive.PE_PanelTipLabel: style_menus.draw_panel,
     _Primitive.PE_Frame: style_menus.draw_popup_frame,

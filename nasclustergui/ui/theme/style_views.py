@@ -32,6 +32,9 @@ def draw_header_section(option: QStyleOption, painter: QPainter, widget: QWidget
         ),
     )
     painter.fillRect(QRect(option.rect.left(), option.rect.bottom(), option.rect.width(), 1), role_color("line"))
+    last_positions = (QStyleOptionHeader.SectionPosition.End, QStyleOptionHeader.SectionPosition.OnlyOneSection)
+    if isinstance(option, QStyleOptionHeader) and option.position not in last_positions:  # Marks the border to drag
+        painter.fillRect(option.rect.adjusted(option.rect.width() - 1, 8, 0, -8), role_color("line"))
 
 
 def draw_header_label(option: QStyleOptionHeader, painter: QPainter, widget: QWidget | None) -> None:

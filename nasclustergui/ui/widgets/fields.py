@@ -119,9 +119,11 @@ class SearchField(QLineEdit):
 
     down_pressed = Signal()
 
-    def __init__(self, hint: str, width: int = 220) -> None:
+    def __init__(self, hint: str, width: int = 220, min_width: int | None = None) -> None:
+        """With a `min_width`, the field shrinks when space is short."""
         super().__init__()
         self._width = width
+        self._min_width = min_width
         self.setPlaceholderText(hint)
         self.setAccessibleName(hint)
         self.setClearButtonEnabled(True)
@@ -138,6 +140,8 @@ class SearchField(QLineEdit):
     def restyle(self) -> None:
         hint = theme.text_width(self.placeholderText()) + theme.px(16) + 28
         self.setFixedSize(max(theme.px(self._width), hint), theme.size("input"))
+        if self._min_width is not None:
+            self.setMinimumWidth(theme.px(self._min_width))
 
     def keyPressEvent(self, event: QKeyEvent) -> None:
         """Let Esc clear the filter before it closes anything."""

@@ -31,7 +31,7 @@ def _no_constants(monkeypatch: pytest.MonkeyPatch) -> None:
 
 
 def model(**more: Any) -> TreeModel:
-    out = TreeModel(["Name", "State", "Value"], right=[2], **more)
+    out = TreeModel(["Name", "State", "Value"], right_aligned=[2], **more)
     QAbstractItemModelTester(out, QAbstractItemModelTester.FailureReportingMode.Fatal, out)
     return out
 

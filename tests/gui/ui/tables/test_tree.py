@@ -109,7 +109,7 @@ def test_copying_takes_the_visible_columns(qtbot: QtBot, tree: Tree) -> None:
 def test_narrow_view_hides_columns_and_shows_them_in_tooltip(tree: Tree) -> None:
     tree.update_rows(rows(count=2))
     assert not tree.isColumnHidden(1)
-    tree.resize(480, 300)
+    tree.resize(420, 300)
     assert tree.isColumnHidden(1)
     assert tree.isColumnHidden(4)
     index = tree.rows.find("node1")
@@ -138,7 +138,7 @@ def test_header_clicks_cycle_through_sort_orders(qtbot: QtBot, tree: Tree) -> No
     for _click in range(3):
         tree.header().sectionClicked.emit(3)
         seen.append((order(), tree.header().isSortIndicatorShown()))
-    assert seen == [(["a", "c", "b"], True), (["b", "c", "a"], True), (["c", "a", "b"], False)]
+    assert seen == [(["b", "c", "a"], True), (["a", "c", "b"], True), (["c", "a", "b"], False)]
     tree.header().sectionClicked.emit(4)
     assert tree.rows.sorted_by() == (4, True)
 
@@ -153,6 +153,7 @@ def test_filter_expands_matches_and_restores_expansion(tree: Tree) -> None:
     assert tree.isExpanded(tree.rows.find("node4"))
 
 
+@pytest.mark.qt_log_ignore("grabbing the keyboard", extend=True)
 def test_context_menu_is_built_for_current_row(qtbot: QtBot, tree: Tree) -> None:
     tree.update_rows(rows(count=3))
     asked: list[str] = []
@@ -169,6 +170,7 @@ def test_context_menu_is_built_for_current_row(qtbot: QtBot, tree: Tree) -> None
     event = QContextMenuEvent(QContextMenuEvent.Reason.Keyboard, QPoint(), QPoint())
     QApplication.sendEvent(tree.viewport(), event)
     assert asked == ["node2"]
+    QApplication.activePopupWidget().close()
 
 
 def test_only_visible_rows_are_signalled_when_thousands_change(qtbot: QtBot, tree: Tree) -> None:

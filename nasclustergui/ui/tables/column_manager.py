@@ -1,0 +1,217 @@
+"""Sizes the columns of a view to their content, and lets the user resize and choose them."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from dataclasses import replace
+from typing import NamedTuple
+
+from PySide6.QtCore import QObject
+from PySide6.QtWidgets import QAbstractItemView, QHeaderView
+
+from nasclustergui.core.column_choices import ColumnChoices
+from nasclustergui.core.i18n import source_text
+from nasclustergui.ui.tables.cell import NUMERIC_KINDS, Cell, CellKind
+from nasclustergui.ui.tables.column_widths import ColumnDemand, share_width
+from nasclustergui.ui.tables.delegate import essential_width, needed_width
+from nasclustergui.ui.tables.storage import storage_for
+from nasclustergui.ui.theme import manager as theme
+from nasclustergui.ui.theme.style import TITLE_PADDING, size_columns
+from nasclustergui.ui.timers import single_shot_timer
+
+# Widths of the stretching column, in pixels
+_SMALLEST_STRETCH = 80
+_UNMEASURED_STRETCH = 140
+_PROTECTED_STRETCH = 220  # Optional columns give way to this much of its text, even in a narrow view
+_SLACK = 6  # Pixels after the longest text, against rounding
+_SORT_ARROW_WIDTH = 14
+_SAVE_DELAY_MS = 300  # Dragging a border changes the width many times
+
+
+class SampledRow(NamedTuple):
+    """The cells of a row to measure, and the pixels before its first cell."""
+
+    cells: Sequence[Cell]
+    indent: int = 0
+
+
+class ColumnManager(QObject):
+    """The columns of one view. The view calls `restyle`, `fit`, `measure` and `load_choices` as events arrive.
+
+    Columns only grow with their content, and only when it would be cut off, so that polls do not move them about.
+
+    Attributes:
+        titles: The column titles.
+        table_id: Identifies the table in every language; empty for a table without a name, which is not remembered.
+        choices: What the user has changed.
+        stretch_share: The fraction of the width that a long text in the stretching column may take from optional ones.
+    """
+
+    def __init__(
+        self,
+        view: QAbstractItemView,
+        header: QHeaderView,
+        headers: Sequence[tuple[str, int]],
+        sample: Callable[[], Iterable[SampledRow]],
+        right_aligned: Iterable[int] = (),
+        hide_below: Mapping[int, int] | None = None,
+    ) -> None:
+        """`sample` returns the rows to measure. See `Tree` for the other arguments."""
+        super().__init__(view)
+        self._view = view
+        self._header = header
+        self._sample = sample
+        self._right_aligned = frozenset(right_aligned)
+        self._hide_below = dict(hide_below or {})
+        self._suggested_widths = [width for _title, width in headers]
+        self.titles = [title for title, _width in headers]
+        name = view.accessibleName()
+        self.table_id = f"{source_text(name)}: {', '.join(map(source_text, self.titles))}" if name else ""
+        self.choices = ColumnChoices()
+        self.stretch_share = 0.3
+        self._title_widths = [0] * len(headers)
+        self._content_widths = [0] * len(headers)
+        self._essential_widths = [0] * len(headers)
+        self._main_text_width = 0  # Of the stretching column, without secondary texts
+        self._is_measured = False
+        self._is_resizing = False
+        self._save_timer = single_shot_timer(self, _SAVE_DELAY_MS, self._save_choices)
+        header.setMinimumSectionSize(24)
+        header.sectionResized.connect(self._on_section_resized)
+        header.sectionHandleDoubleClicked.connect(self.fit_to_content)
+
+    # ---- Called by the view
+
+    def restyle(self, title_indent: int) -> None:
+        """Start over with the current font. `title_indent` is the space before the first title."""
+        padding = TITLE_PADDING + (theme.px(_SORT_ARROW_WIDTH) if self._header.sectionsClickable() else 0)
+        self._title_widths = [theme.text_width(title, "label") + padding for title in self.titles]
+        self._title_widths[0] += title_indent
+        self._content_widths = [0] * len(self.titles)
+        self._essential_widths = [0] * len(self.titles)
+        self._main_text_width = 0
+        self._is_measured = False
+        self._is_resizing = True
+        widths = [width if width >= 0 else _UNMEASURED_STRETCH for width in self._suggested_widths]
+        size_columns(self._header, widths, title_indent, resizable=True)
+        self._is_resizing = False
+        if self._view.isVisible():
+            self.measure()
+            self.fit()
+
+    def suggest_width(self, column: int, width: int) -> None:
+        self._suggested_widths[column] = width
+        self.fit()
+
+    def measure(self) -> None:
+        """Measure the sampled rows, and fit the columns again if something is cut off."""
+        needs_fit = False
+        for cells, indent in self._sample():
+            needs_fit = needs_fit or not self._is_measured
+            self._is_measured = True
+            for column, cell in enumerate(cells[: len(self.titles)]):
+                content, essential = self._cell_widths(column, cell)
+                offset = 0 if column else indent
+                content += offset
+                if self._suggested_widths[column] < 0 and content > self._main_text_width:
+                    main_text = round(needed_width(cell._replace(sub=""))) + offset + _SLACK
+                    self._main_text_width = max(self._main_text_width, main_text)
+                if content > self._content_widths[column] or essential > self._essential_widths[column]:
+                    self._content_widths[column] = max(content, self._content_widths[column])
+                    self._essential_widths[column] = max(essential, self._essential_widths[column])
+                    needs_fit = needs_fit or content > self._header.sectionSize(column) > 0
+        if needs_fit:
+            self.fit()
+
+    def fit(self) -> None:
+        """Share the view's width among the columns, hiding those that do not fit."""
+        available = self._view.viewport().width()
+        widths = share_width(available, {column: self._demand(column, available) for column in self.wanted_columns()})
+        was_resizing = self._is_resizing
+        self._is_resizing = True
+        for column in range(len(self.titles)):
+            if self._header.isSectionHidden(column) == (column in widths):
+                self._header.setSectionHidden(column, column not in widths)
+            if column in widths:
+                self._header.resizeSection(column, widths[column])
+        self._is_resizing = was_resizing
+
+    def load_choices(self) -> None:
+        storage = storage_for(self._view)
+        if storage is not None and self.table_id and not self._save_timer.isActive():
+            self.choices = storage.choices(self.table_id)
+
+    # ---- The user's choices
+
+    def wanted_columns(self) -> list[int]:
+        """Return the columns that the user has not switched off. The first one always stays."""
+        return [column for column in range(len(self.titles)) if not column or self.choices.visible.get(column, True)]
+
+    def is_shown(self, column: int) -> bool:
+        return not self._header.isSectionHidden(column)
+
+    def set_visible(self, column: int, visible: bool) -> None:
+        self._choose(replace(self.choices, visible=self.choices.visible | {column: visible}))
+
+    def fit_to_content(self, column: int) -> None:
+        self.measure()
+        self._choose_widths({column: max(self._content_widths[column], self._title_widths[column])})
+
+    def reset(self) -> None:
+        self._choose(ColumnChoices())
+
+    def _on_section_resized(self, column: int, old_width: int, width: int) -> None:
+        """Keep a dragged width, and those of the columns before it, so that the border follows the pointer."""
+        if not self._is_resizing and old_width and width:
+            shown = filter(self.is_shown, range(column + 1))
+            self._choose_widths({each: self._header.sectionSize(each) for each in shown})
+
+    def _choose_widths(self, widths: Mapping[int, int]) -> None:
+        unscaled = {column: round(width / theme.text_scale_factor()) for column, width in widths.items()}
+        self._choose(replace(self.choices, widths=self.choices.widths | unscaled))
+
+    def _choose(self, choices: ColumnChoices) -> None:
+        self.choices = choices
+        self.fit()
+        self._save_timer.start()
+
+    def _save_choices(self) -> None:
+        storage = storage_for(self._view)
+        if storage is not None and self.table_id:
+            storage.remember(self.table_id, self.choices)
+
+    # ---- Demands
+
+    def _cell_widths(self, column: int, cell: Cell) -> tuple[int, int]:
+        """Return the width of the whole cell, and of the part that must not be cut off."""
+        if not cell.text:
+            return 0, 0
+        content = round(needed_width(cell)) + _SLACK
+        if cell.kind in NUMERIC_KINDS and cell.kind != CellKind.NUMBER:  # Bars and charts adapt to their column
+            return max(content, theme.px(self._suggested_widths[column])), 0
+        return content, round(essential_width(cell))
+
+    def _demand(self, column: int, available: int) -> ColumnDemand:
+        suggested = theme.px(self._suggested_widths[column])
+        stretches = self._suggested_widths[column] < 0
+        floor = max(self._title_widths[column], self._essential_widths[column])
+        if stretches:
+            content = self._content_widths[column] if self._is_measured else theme.px(_UNMEASURED_STRETCH)
+            protected = max(theme.px(_PROTECTED_STRETCH), round(available * self.stretch_share))
+            minimum = max(floor, min(self._main_text_width or content, protected))
+            suggested = available if column == len(self.titles) - 1 else theme.px(_PROTECTED_STRETCH)
+            smallest = min(minimum, max(floor, theme.px(_SMALLEST_STRETCH)))
+        else:
+            content = self._content_widths[column] if self._is_measured else suggested
+            minimum = smallest = max(floor, min(content, suggested))
+        chosen = self.choices.widths.get(column)
+        return ColumnDemand(
+            smallest=smallest,
+            minimum=minimum,
+            content=content,
+            preferred=suggested,
+            drop_priority=self._hide_below.get(column, 0),
+            required=stretches or column == 0 or self.choices.visible.get(column, False),
+            right_aligned=column in self._right_aligned,
+            chosen=None if chosen is None else theme.px(chosen),
+        )

@@ -1,0 +1,78 @@
+"""Share a table's width among its columns. No Qt."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import NamedTuple
+
+MAX_PADDING = 140  # Pixels; a column gets no more empty space than this while another one can take it
+
+
+class ColumnDemand(NamedTuple):
+    """The widths that one column asks for, in pixels.
+
+    Attributes:
+        smallest: Below this, the column is of no use.
+        minimum: Optional columns are dropped to keep this much.
+        content: Nothing is cut off.
+        preferred: The width that its page suggests.
+        drop_priority: Positive for an optional column; the highest is dropped first.
+        required: Whether it is never dropped.
+        right_aligned: Whether padding would move its values away from the previous column.
+        chosen: The width that the user has set, if any.
+    """
+
+    smallest: int
+    minimum: int
+    content: int
+    preferred: int
+    drop_priority: int = 0
+    required: bool = False
+    right_aligned: bool = False
+    chosen: int | None = None
+
+
+def share_width(available: int, demands: Mapping[int, ColumnDemand]) -> dict[int, int]:
+    """Return the width of each column that fits. The widths add up to `available`."""
+    shown = _columns_that_fit(available, demands)
+    if not shown:
+        return {}
+    widths = dict.fromkeys(shown, 0)
+    limits = {column: demand.chosen or available for column, demand in shown.items()}
+    _grow(widths, {column: min(demand.smallest, limits[column]) for column, demand in shown.items()}, available)
+    _grow(widths, {column: min(demand.minimum, limits[column]) for column, demand in shown.items()}, available)
+    for column, demand in shown.items():
+        if demand.chosen is not None:
+            _grow(widths, {column: demand.chosen}, available)
+    automatic = [column for column, demand in shown.items() if demand.chosen is None]
+    _grow(widths, {column: shown[column].content for column in automatic}, available)
+    _grow(widths, {column: shown[column].preferred for column in automatic}, available)
+    _grow(widths, {column: widths[column] + MAX_PADDING for column in automatic}, available)
+    last = max(shown)
+    if shown[last].right_aligned:
+        _grow(widths, {column: widths[column] + available for column in automatic[1:]}, available)
+    widths[last] += available - sum(widths.values())
+    return widths
+
+
+def _columns_that_fit(available: int, demands: Mapping[int, ColumnDemand]) -> dict[int, ColumnDemand]:
+    """Drop optional columns until the rest have their minimum, and then others from the right."""
+    shown = dict(demands)
+    droppable = [column for column, demand in demands.items() if not demand.required]
+    optional = [column for column in droppable if demands[column].drop_priority]
+    for column in sorted(optional, key=lambda column: -demands[column].drop_priority):
+        if sum(demand.minimum for demand in shown.values()) > available:
+            del shown[column]
+    for column in reversed(droppable):
+        if column in shown and sum(demand.smallest for demand in shown.values()) > available:
+            del shown[column]
+    return shown
+
+
+def _grow(widths: dict[int, int], targets: Mapping[int, int], available: int) -> None:
+    """Widen columns towards their targets. If space is short, each gets the same fraction of what it lacks."""
+    lacking = {column: target - widths[column] for column, target in targets.items() if target > widths[column]}
+    total = sum(lacking.values())
+    granted = min(total, available - sum(widths.values()))
+    for column, amount in lacking.items():
+        widths[column] += amount * granted // total
