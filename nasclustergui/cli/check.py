@@ -107,7 +107,7 @@ def plugin_result(state: ClusterState) -> tuple[PluginStatus, str]:
         status = PluginStatus.UNKNOWN
         label = _plugin_label(Severity.UNKNOWN)
         title = unreadable_reason
-    other_count = sum(not item.quiet for item in verdict.other_problems)
+    other_count = sum(not item.quiet for item in current_problems[1:] if verdict.problem is not None)
     others = (
         ngettext("{n} more problem.", "{n} more problems.", other_count).format(n=other_count) if other_count else ""
     )

@@ -6,6 +6,7 @@ import re
 from collections.abc import Mapping
 from dataclasses import dataclass, replace
 
+from nasclustergui.cluster.alerts.grouping import AlertGroup, group_problems
 from nasclustergui.cluster.discovery.findings import discovery_problems, dismissed_summary, unscanned_nodes
 from nasclustergui.cluster.membership.leave.spare import spare_node_suggestion
 from nasclustergui.cluster.nodes.machine.health import machine_problems
@@ -19,6 +20,8 @@ from nasclustergui.machines.model import Link
 from nasclustergui.registry import configured_subsystems, subsystems
 from nasclustergui.session.state import ClusterState
 
+MAINTENANCE_KEY_PREFIX = "maintenance/"
+
 
 @dataclass(frozen=True)
 class Verdict:
@@ -26,7 +29,9 @@ class Verdict:
 
     Attributes:
         problem: The most urgent problem.
-        other_problems: The remaining problems, most severe first.
+        other_problems: The most severe problem of each other alert, most severe first.
+        related_problems: The other problems that have the same cause as `problem`.
+        alerts: All problems, grouped by cause.
     """
 
     severity: Severity
@@ -35,6 +40,20 @@ class Verdict:
     text: str = ""
     problem: Problem | None = None
     other_problems: tuple[Problem, ...] = ()
+    related_problems: tuple[Problem, ...] = ()
+    alerts: tuple[AlertGroup, ...] = ()
+
+    @property
+    def state(self) -> str:
+        """The name of the display state. Only a cluster of which everything is known and nothing silenced is "ok"."""
+        if self.problem is not None and (self.problem.quiet or self.problem.planned):
+            return problem_state(self.problem)
+        return (Severity.OK if self.severity is Severity.INFO else self.severity).name.lower()
+
+    @property
+    def alert_count(self) -> int:
+        """The number of alerts that need attention, as shown everywhere in the window."""
+        return sum(alert.needs_attention for alert in self.alerts)
 
 
 def find_problems(state: ClusterState) -> tuple[Problem, ...]:
@@ -150,15 +169,17 @@ class FirstSeenTracker:
 
 def compute_verdict(state: ClusterState, problems: tuple[Problem, ...]) -> Verdict:
     """Return the verdict for the sorted result of `find_problems`."""
+    alerts = group_problems(problems, state)
+    has_fault = any(problem.severity > Severity.INFO or problem.quiet for problem in problems)
     if not state.read_at and not problems:
         return Verdict(Severity.UNKNOWN, _("Unknown"), _("Reading cluster status…"))
-    if not problems and (waiting := _waiting_for(state)):
+    if not has_fault and (waiting := _waiting_for(state)):
         title = _("Waiting for {nodes}").format(nodes=waiting)
-        return Verdict(Severity.UNKNOWN, _("Unknown"), title, _online_summary(state))
+        return Verdict(Severity.UNKNOWN, _("Unknown"), title, _online_summary(state), alerts=alerts)
     unscanned = unscanned_nodes(state)
     if unscanned and all(problem.severity <= Severity.INFO for problem in problems):
         title = _("Discovering services on {nodes}").format(nodes=summarize_names(unscanned))
-        return Verdict(Severity.UNKNOWN, _("Unknown"), title, _online_summary(state))
+        return Verdict(Severity.UNKNOWN, _("Unknown"), title, _online_summary(state), alerts=alerts)
     if not problems:
         summaries = filter(
             None,
@@ -168,14 +189,18 @@ def compute_verdict(state: ClusterState, problems: tuple[Problem, ...]) -> Verdi
             ),
         )
         return Verdict(Severity.OK, _("Healthy"), _online_summary(state), " · ".join(summaries))
-    worst = problems[0]
+    # a silenced fault says more about the cluster than a piece of information does
+    worst = max(problems, key=lambda problem: (problem.severity, bool(problem.quiet)))
+    worst_alert = next(alert for alert in alerts if worst in alert.problems)
     return Verdict(
         severity=worst.severity,
         label=problem_label(worst),
         title=worst.title,
         text=worst.text,
         problem=worst,
-        other_problems=problems[1:],
+        other_problems=tuple(alert.worst for alert in alerts if alert is not worst_alert),
+        related_problems=tuple(problem for problem in worst_alert.problems if problem is not worst),
+        alerts=alerts,
     )
 
 
@@ -198,7 +223,16 @@ def severity_label(severity: Severity) -> str:
 
 
 def problem_label(problem: Problem) -> str:
+    if problem.planned:
+        return _("In maintenance")
     return _("Silenced") if problem.quiet else severity_label(problem.severity)
+
+
+def problem_state(problem: Problem) -> str:
+    """Return the name of the problem's display state. It is never green."""
+    if problem.planned:
+        return "maint"
+    return "stopped" if problem.quiet else max(problem.severity, Severity.INFO).name.lower()
 
 
 def _online_summary(state: ClusterState) -> str:
@@ -219,17 +253,16 @@ class HeadlineTracker:
 
     def update(self, verdict: Verdict, at: float) -> tuple[Event, ...]:
         """Return an event for a new headline or for the end of the last problem, or () if nothing changed."""
-        active_keys = {
-            problem.key
-            for problem in (verdict.problem, *verdict.other_problems)
-            if problem is not None and not problem.quiet
-        }
+        grouped = (problem for alert in verdict.alerts for problem in alert.problems)
+        problems = (verdict.problem, *verdict.other_problems, *grouped)
+        active_keys = {problem.key for problem in problems if problem is not None and not problem.quiet}
         before = self._reported
         self._reported = {headline for headline in self._reported if headline[0] in active_keys}
         if verdict.problem is not None and verdict.severity > Severity.INFO:
             return self._report(verdict.problem, at)
         resolved = verdict.problem is None or not verdict.problem.quiet
-        if before and not self._reported and resolved and verdict.severity <= Severity.INFO:
+        had_fault = any(not key.startswith(MAINTENANCE_KEY_PREFIX) for key, _severity, _title in before)
+        if had_fault and not self._reported and resolved and verdict.severity <= Severity.INFO:
             return (Event(at, Severity.OK, _("All problems resolved"), verdict.title),)
         return ()
 

@@ -57,6 +57,11 @@ class Problem:
         explained_by: If this node is unreachable, that explains the problem, which is then not shown separately.
         nodes: The nodes whose faults fully explain the problem. Silencing them silences it too.
         quiet: A sentence on why the problem is silenced. If set, the problem is only informational.
+        caused_by_nodes: The nodes whose joint outage would explain the problem. While they are down, it is listed
+            as a consequence of that outage.
+        caused_by_problems: The keys of problems that would each explain this one. It is listed as a consequence of
+            the first that exists.
+        planned: Whether it is a running maintenance, or is expected because of one.
     """
 
     key: str
@@ -72,6 +77,9 @@ class Problem:
     explained_by: str = ""
     nodes: tuple[str, ...] = ()
     quiet: str = ""
+    caused_by_nodes: tuple[str, ...] = ()
+    caused_by_problems: tuple[str, ...] = ()
+    planned: bool = False
 
 
 @dataclass(frozen=True)

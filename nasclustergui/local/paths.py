@@ -37,6 +37,11 @@ def audit_file() -> Path:
     return data_dir() / "audit.jsonl"
 
 
+def timeline_dir() -> Path:
+    """Return the directory with the stored events, one folder per cluster. See `local.timeline_store`."""
+    return data_dir() / "timeline"
+
+
 def bugs_file() -> Path:
     """Return the path of the bug log."""
     return data_dir() / "bugs.log"

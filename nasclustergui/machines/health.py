@@ -12,6 +12,7 @@ from nasclustergui.machines.model import Link, NodesState, NodeState
 
 DISK_FULL_PERCENT = 90.0
 MEMORY_FULL_PERCENT = 95.0
+ALL_UNREACHABLE_KEY = "nodes/all"
 
 
 def problems(state: NodesState, running: Collection[str] = ()) -> tuple[Problem, ...]:
@@ -50,7 +51,7 @@ def _all_unreachable_problems(state: NodesState, powered_on: Collection[str]) ->
     todo = tuple(filter(None, (hint if show_hint else "", check, _("Ask a user whether the files are accessible."))))
     retry = Action("gluster.read", subject="", label=_("Connect now"))
     yield Problem(
-        key="nodes/all",
+        key=ALL_UNREACHABLE_KEY,
         severity=Severity.CRITICAL,
         title=title,
         text=join_sentences(cause, text),

@@ -13,6 +13,13 @@ from typing import Any
 
 from PySide6.QtCore import QObject, Qt, Signal, Slot
 
+from nasclustergui.cluster.alerts.event_nodes import EventNodes
+from nasclustergui.cluster.maintenance.status import (
+    RunningMaintenance,
+    find_running_maintenance,
+    mark_expected_events,
+    with_maintenance,
+)
 from nasclustergui.cluster.verdict import HeadlineTracker, Verdict, compute_verdict, find_problems
 from nasclustergui.core.bugs import as_nas_error
 from nasclustergui.core.clock import wall_time
@@ -90,6 +97,7 @@ class ClusterController(QObject):
         self.disks: tuple[Disk, ...] = ()
         self.series_store = SeriesStore()
         self.event_log = PlaybackEventLog(session) if session.playback is not None else EventLog(session)
+        self._maintenance: RunningMaintenance | None = None
         self._headlines = HeadlineTracker()
         self._before_jump: set[str] = set()  # subsystems whose state is still from before a jump in the recording
         self._samples: deque[tuple[str, Sample]] = deque()
@@ -227,6 +235,8 @@ class ClusterController(QObject):
     def _on_tick(self) -> None:
         self._drain_samples()
         self._read_nodes()
+        if find_running_maintenance(self.session, self.state) != self._maintenance:
+            self._evaluate()
         self.ticked.emit()
 
     def _drain_samples(self) -> None:
@@ -250,7 +260,7 @@ class ClusterController(QObject):
             self.state = replace(self.state, nodes=new)
             self.sampled.emit()
             return
-        self.event_log.add(events)
+        self._add_events(events)
         self._merge(nodes=new)
         # during playback, states follow the recording's clock
         if was_online == online or self.session.playback is not None:
@@ -268,6 +278,11 @@ class ClusterController(QObject):
             self.session.nodes.retry_early(node.name for node in new.nodes if node.link is Link.LOST)
         if online - was_online and not self._disk_read_timer.isActive():
             self._disk_read_timer.start()
+
+    def _add_events(self, events: tuple[Event, ...]) -> None:
+        if events:
+            maintenance = find_running_maintenance(self.session, self.state)
+            self.event_log.add(tuple(mark_expected_events(events, maintenance, EventNodes(self.session.profile))))
 
     def _on_read(self, name: str, new: object) -> None:
         if name in self._pending_readings:
@@ -290,7 +305,7 @@ class ClusterController(QObject):
         if name in self._before_jump:
             self._before_jump.discard(name)
         elif before is not None:
-            self.event_log.add(subsystem.events(before, new))
+            self._add_events(subsystem.events(before, new))
             # the subsystem sees these nodes again before our next connection attempt
             reappeared = subsystem.online_nodes(new) - subsystem.online_nodes(before)
             offline = (node.name for node in self.state.nodes.nodes if not node.online)
@@ -343,7 +358,9 @@ class ClusterController(QObject):
         if gap_keys - self._gap_keys:  # the scan may be older than the reading that contradicts it
             self._scan_again()
         self._gap_keys = gap_keys
-        self.problems = self.event_log.with_start_times(find_problems(self.state))
+        self._maintenance = find_running_maintenance(self.session, self.state)
+        problems = self.event_log.with_start_times(find_problems(self.state))
+        self.problems = with_maintenance(problems, self._maintenance)
         self.verdict = compute_verdict(self.state, self.problems)
         self.event_log.add(self._headlines.update(self.verdict, wall_time()))
         self.changed.emit()

@@ -1,4 +1,4 @@
-"""Desktop notifications for new problems while the window is not active."""
+"""Desktop notifications for new alerts while the window is not active."""
 
 from __future__ import annotations
 
@@ -7,12 +7,13 @@ from collections.abc import Callable, Sequence
 from PySide6.QtCore import QObject, Signal
 from PySide6.QtWidgets import QApplication, QSystemTrayIcon, QWidget
 
-from nasclustergui.core.events import Problem, Severity
+from nasclustergui.cluster.alerts.grouping import AlertGroup
+from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 
 
 class DesktopNotifier(QObject):
-    """Notifies once per problem of one open cluster, and never while the window is active.
+    """Notifies once per cause of one open cluster, and never while the window is active.
 
     Attributes:
         min_severity: Returns the minimum severity to notify about, as stored in the settings.
@@ -28,19 +29,28 @@ class DesktopNotifier(QObject):
         self._window = window
         self._cluster = cluster
         self.min_severity: Callable[[], str] = lambda: "warn"
-        self._notified: frozenset[str] = frozenset()
+        self._notified: dict[str, Severity] = {}  # the severity of its alert, by problem key
         self._tray: QSystemTrayIcon | None = None
 
-    def update(self, problems: Sequence[Problem]) -> None:
-        """Notify about the new ones among the current `problems`, which are sorted by severity."""
+    def update(self, alerts: Sequence[AlertGroup]) -> None:
+        """Notify about those of the sorted `alerts` that are new or have become more severe.
+
+        An alert is not new if one of its problems was reported, since a consequence may be noticed before its cause.
+        """
         threshold = {"critical": Severity.CRITICAL, "warn": Severity.WARN}.get(self.min_severity())
-        urgent = [problem for problem in problems if threshold is not None and problem.severity >= threshold]
-        new = [problem for problem in urgent if problem.key not in self._notified]
-        self._notified = frozenset(problem.key for problem in urgent)
+        urgent = [alert for alert in alerts if threshold is not None and alert.severity >= threshold]
+        new = [alert for alert in urgent if self._is_new(alert)]
+        self._notified = {problem.key: alert.severity for alert in urgent for problem in alert.problems}
         if new and not self._window.isActiveWindow():
             more = len(new) - 1
             rest = _("and {n} more").format(n=more) if more else ""
-            self.notify(self._cluster, "\n".join(filter(None, (new[0].title, new[0].text, rest))), new[0].severity)
+            first = new[0]
+            detail = first.cause.text if first.worst is first.cause else first.worst.title
+            self.notify(self._cluster, "\n".join(filter(None, (first.title, detail, rest))), first.severity)
+
+    def _is_new(self, alert: AlertGroup) -> bool:
+        reported = max(self._notified.get(problem.key, Severity.OK) for problem in alert.problems)
+        return alert.severity > reported
 
     def notify(self, title: str, text: str, severity: Severity) -> None:
         """Show a notification. If the desktop has none, highlight the window in the task bar instead."""

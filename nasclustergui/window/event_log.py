@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from bisect import bisect_right
+from collections.abc import Callable
 from typing import TYPE_CHECKING
 
 from nasclustergui.cluster.verdict import FirstSeenTracker
@@ -13,17 +14,22 @@ from nasclustergui.recording.event_stream import EVENT_STREAM, EventBatch, write
 if TYPE_CHECKING:
     from nasclustergui.session.session import Session
 
-MAX_EVENTS = 500
+MAX_EVENTS = 5000
 Events = tuple[Event, ...]
 Problems = tuple[Problem, ...]
 
 
 class EventLog:
-    """The event log of a live cluster. It is also written to the recording, if there is one."""
+    """The event log of a live cluster. It is also written to the recording, if there is one.
+
+    Attributes:
+        on_added: Called with new events, oldest first.
+    """
 
     def __init__(self, session: Session) -> None:
         self._session = session
         self._events: Events = ()
+        self.on_added: Callable[[Events], None] = lambda _events: None
         self._tracker = FirstSeenTracker()
         self._first_seen: dict[str, float] = {}
 
@@ -37,6 +43,7 @@ class EventLog:
         if new := (*events, *plan_events):
             self._events = (*reversed(new), *self._events)[:MAX_EVENTS]
             self._record(events, plan_events)
+            self.on_added(new)
 
     def with_start_times(self, problems: Problems) -> Problems:
         """Return the problems with their start times filled in."""

@@ -11,7 +11,8 @@ from PySide6.QtWidgets import QDialog
 
 from nasclustergui.cluster.alerts.history import EventHistory
 from nasclustergui.cluster.alerts.log_links import resolve_logs_command
-from nasclustergui.cluster.alerts.page import AlertsPage, TimelinePage, nodes_badge
+from nasclustergui.cluster.alerts.page import AlertsPage, nodes_badge
+from nasclustergui.cluster.alerts.timeline_page import TimelinePage
 from nasclustergui.cluster.audit.page import AuditPage
 from nasclustergui.cluster.discovery.flow import DiscoveryFlow
 from nasclustergui.cluster.drift.view import DriftSection
@@ -82,7 +83,7 @@ class Workspace(QObject):
         self.nodes.detail.tabs.monitor = self.machine_monitor
         self.nodes.detail.reboot_check_bar.use_session(session, jobs)
         self.drift = DriftSection(session, jobs)
-        self.alerts = AlertsPage(self.drift)
+        self.alerts = AlertsPage()
         self.timeline = TimelinePage()
         self.audit = AuditPage(session.audit.path, session.profile.name, jobs)
         self.event_history = EventHistory(session, session.audit.path, jobs, self)
@@ -126,6 +127,7 @@ class Workspace(QObject):
         controller.sampled.connect(self._show_samples)
         controller.ticked.connect(self._on_tick)
         self.event_history.changed.connect(self._show_timeline)
+        controller.event_log.on_added = self.event_history.writer.add
         controller.plan_ended.connect(self._on_plan_ended)
         frame.page_changed.connect(self._on_page_changed)
         self.notifier.opened.connect(self._on_notification_clicked)
@@ -153,6 +155,7 @@ class Workspace(QObject):
             signal.connect(self._show_running_jobs)
 
     def start(self) -> None:
+        self.event_history.start()
         self.controller.start()
         self.controller.watch_discovery(self.session.discovery)
         self.refresh()
@@ -192,15 +195,15 @@ class Workspace(QObject):
         controller = self.controller
         state = self.controller.state
         self.overview.set_state(state, controller.verdict)
-        self.overview.set_events(controller.events[:60])
         self._show_nodes()
         self.machine_monitor.set_state(state)
         self.drift.set_state(state)
         for flow in self.flows:
             flow.set_state(state)
-        self.alerts.set_problems(controller.problems)
+        self.alerts.set_verdict(controller.verdict)
+        self.alerts.set_state(state)
         if self.session.playback is None:
-            self.notifier.update(controller.problems)
+            self.notifier.update(controller.verdict.alerts)
         self.nodes.badge_changed.emit(*nodes_badge(state, controller.problems))
         self._show_timeline()
         for name, page in self.services.items():
@@ -232,8 +235,8 @@ class Workspace(QObject):
             page.set_cluster(state.nodes, self.controller.series_store, events)
 
     def _events(self) -> tuple[Event, ...]:
-        """Return the events since the window was opened, followed by the earlier ones."""
-        return (*self.controller.events, *self.event_history.events)
+        """Return the whole timeline, newest first."""
+        return self.event_history.with_live_events(self.controller.events)
 
     def _on_notification_clicked(self) -> None:
         self.main_window.show_page("alerts")
@@ -241,7 +244,10 @@ class Workspace(QObject):
         self.main_window.activateWindow()
 
     def _show_timeline(self) -> None:
-        self.timeline.set_events(self._events(), self.event_history.coverage_text)
+        events = self._events()
+        self.timeline.set_events(events, self.event_history.unwatched, self.session.profile)
+        self.timeline.set_subtitle(self.event_history.coverage_text)
+        self.overview.set_events(self.event_history.recent_incidents)
 
     def _on_tick(self) -> None:
         self.nodes.refresh_charts()

@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 from PySide6.QtWidgets import QApplication, QDialog
 
-from nasclustergui.cluster.verdict import find_problems
+from nasclustergui.cluster.verdict import compute_verdict, find_problems
 from nasclustergui.core.events import Action
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
@@ -77,6 +77,7 @@ def show_state(space: Workspace, state: ClusterState) -> None:
     """Show the state as if it had been read."""
     space.controller.state = state
     space.controller.problems = find_problems(state)
+    space.controller.verdict = compute_verdict(state, space.controller.problems)
     space.refresh()
 
 

@@ -1,36 +1,50 @@
-"""Events from before the window was opened, read from the audit log, the nodes' journals and the services."""
+"""The whole timeline of a cluster: live events, stored ones, and those from the audit log, journals and services."""
 
 from __future__ import annotations
 
+import math
 from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 
 from PySide6.QtCore import QObject, Signal
 
+from nasclustergui.cluster.alerts.event_nodes import EventNodes
+from nasclustergui.cluster.alerts.incidents import summarize_incidents
+from nasclustergui.cluster.alerts.timeline import UnwatchedPeriod, merge_events, unwatched_periods
+from nasclustergui.cluster.alerts.timeline_writer import TimelineWriter
 from nasclustergui.cluster.audit.reader import INITIAL_READ_BYTES
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.events import Event, Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.job import Job
+from nasclustergui.core.units import exact_time
 from nasclustergui.local.audit_reader import AuditedChange, ChangeReader
+from nasclustergui.local.paths import timeline_dir
+from nasclustergui.local.timeline_store import RETENTION_DAYS, Segment, read_segments
 from nasclustergui.machines.journal import journal_events_query
+from nasclustergui.recording.retention import cluster_folder
 from nasclustergui.remote.node import run_query
 from nasclustergui.session.session import Session
 from nasclustergui.ui.jobs.runner import Jobs
 
-HISTORY_HOURS = 72
-MAX_EVENTS = 1000  # only the newest are kept
+HISTORY_HOURS = 72  # how far back the audit log, the journals and the services are read
+MAX_EVENTS = 5000  # only the newest are shown
+RECENT_EVENT_COUNT = 300  # how many events are grouped for the Overview
 Events = tuple[Event, ...]
 
 
 class EventHistory(QObject):
     """The event history of one open cluster.
 
-    Each source is read once, when the timeline is shown. Sources that failed are retried.
+    What windows have stored is read at the start and whenever the timeline is shown. Each other source is read once,
+    when the timeline is shown, and again if it failed. A recording has its own events, so nothing is stored for it.
 
     Attributes:
-        events: The events from before the window was opened, newest first.
+        events: The events that this window did not see itself, newest first.
+        unwatched: The periods in which no window was open.
+        recent_incidents: One event for each of the latest incidents, as of the last call of `with_live_events`.
+        writer: Stores this window's events.
         coverage_text: A description of how far back they go and which sources are missing.
     """
 
@@ -47,9 +61,46 @@ class EventHistory(QObject):
         self._events_by_source: dict[str, Events] = {}
         self._pending: dict[str, Job] = {}  # running reads, by source
         self._failed: set[str] = set()
+        self.unwatched: tuple[UnwatchedPeriod, ...] = ()
+        self.recent_incidents: Events = ()
+        self._is_live = session.playback is None
+        self._folder = timeline_dir() / cluster_folder(session.profile.name).name
+        self._other_windows: tuple[Segment, ...] = ()
+        self._stored_events: Events = ()
+        self._merged: tuple[Events, Events, Events] = ((), (), ())  # the last inputs and result of `with_live_events`
+        self.writer = TimelineWriter(self._folder, jobs, self)
+        self.writer.changed.connect(self._publish)
+
+    def start(self) -> None:
+        """Begin to store events, and read those that earlier windows stored."""
+        if self._is_live:
+            self.writer.start()
+        self._read_stored()
+
+    def with_live_events(self, live: Events) -> Events:
+        """Return the whole timeline, newest first. The same object is returned for as long as nothing changes."""
+        if (live, self.events) != self._merged[:2]:
+            merged = merge_events((live, self.events))[:MAX_EVENTS]
+            self._merged = (live, self.events, merged)
+            self.recent_incidents = summarize_incidents(merged[:RECENT_EVENT_COUNT], EventNodes(self._session.profile))
+        return self._merged[2]
+
+    def _read_stored(self) -> None:
+        if self._is_live:
+            read = partial(_read_other_windows, self._folder, self.writer.window)
+            self._jobs.submit_quiet(self, read, self._on_stored_read)
+
+    def _on_stored_read(self, result: tuple[tuple[Segment, ...], Events]) -> None:
+        self._other_windows, self._stored_events = result
+        self._merge_sources()
+        self._publish()
+
+    def _merge_sources(self) -> None:
+        self.events = merge_events((self._stored_events, *self._events_by_source.values()))[:MAX_EVENTS]
 
     def read(self) -> None:
         """Read the missing sources in the background, and publish each one as soon as it arrives."""
+        self._read_stored()
         for name, work in self._sources().items():
             if name not in self._events_by_source and name not in self._pending:
                 job = self._pending[name] = Job(f"past of {name}", quiet=True)
@@ -57,6 +108,7 @@ class EventHistory(QObject):
         self._publish()
 
     def stop(self) -> None:
+        self.writer.stop()
         for job in self._pending.values():
             job.cancel()
 
@@ -76,8 +128,7 @@ class EventHistory(QObject):
     def _on_read(self, name: str, events: Events) -> None:
         earliest = self.opened_at - HISTORY_HOURS * 3600
         self._events_by_source[name] = tuple(event for event in events if earliest <= event.at < self.opened_at)
-        known = (event for events in self._events_by_source.values() for event in events)
-        self.events = tuple(sorted(known, key=lambda event: -event.at))[:MAX_EVENTS]
+        self._merge_sources()
         self._failed.discard(name)
         self._finish_source(name)
 
@@ -90,14 +141,34 @@ class EventHistory(QObject):
         self._publish()
 
     def _publish(self) -> None:
-        days = HISTORY_HOURS // 24
+        if self._is_live:
+            other_periods = ((segment.since, segment.until) for segment in self._other_windows)
+            *earlier_periods, (watching_since, _heartbeat) = self.writer.periods
+            self.unwatched = unwatched_periods((*other_periods, *earlier_periods, (watching_since, math.inf)))
+        days = RETENTION_DAYS if self._is_live else HISTORY_HOURS // 24
         parts = [ngettext("Last {n} day", "Last {n} days", days).format(n=days)]
+        if len(self.events) == MAX_EVENTS:
+            parts = [_("Since {time}").format(time=exact_time(self.events[-1].at))]
+        if self.writer.error:
+            parts.append(_("new events cannot be saved: {reason}").format(reason=self.writer.error))
         if self._pending:
             parts.append(_("loading more…"))
         if failed := [name for name in self._sources() if name in self._failed and name not in self._pending]:
             parts.append(_("unavailable: {names}").format(names=", ".join(failed)))
         self.coverage_text = " · ".join(parts)
         self.changed.emit()
+
+
+def _read_other_windows(folder: Path, own_window: str) -> tuple[tuple[Segment, ...], Events]:
+    """Return the segments that other windows stored, and their events without duplicates, newest first."""
+    segments = tuple(segment for segment in read_segments(folder) if segment.window != own_window)
+    earliest = wall_time() - RETENTION_DAYS * 86400
+    by_window: dict[str, list[Event]] = {}
+    for segment in reversed(segments):
+        by_window.setdefault(segment.window, []).extend(
+            event for event in reversed(segment.events) if event.at >= earliest
+        )
+    return segments, merge_events(by_window.values())[:MAX_EVENTS]
 
 
 def _read_journal(session: Session, node: str, job: Job) -> Events:

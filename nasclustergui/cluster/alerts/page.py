@@ -1,120 +1,196 @@
-"""The Alerts page (current problems, most severe first) and the Timeline page (past events)."""
+"""The Alerts page: one row for each cause, most severe first, with its consequences folded below it."""
 
 from __future__ import annotations
 
 from collections.abc import Sequence
 
-from PySide6.QtCore import Qt
 from PySide6.QtWidgets import QWidget
 
+from nasclustergui.cluster.alerts.grouping import AlertGroup
 from nasclustergui.cluster.alerts.log_links import subject_logs_command
 from nasclustergui.cluster.incident.flow import export_incident_command
-from nasclustergui.cluster.verdict import problem_label
+from nasclustergui.cluster.verdict import Verdict, problem_label, problem_state
 from nasclustergui.core.clock import wall_time
-from nasclustergui.core.events import Event, Problem, Severity
-from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.events import Problem, Severity
+from nasclustergui.core.i18n import N_, _, ngettext
 from nasclustergui.core.units import exact_time
+from nasclustergui.machines.health import ALL_UNREACHABLE_KEY
 from nasclustergui.session.state import ClusterState
+from nasclustergui.subsystems.monitoring.alerts.readiness import SETUP_ACTION, notification_gap
+from nasclustergui.subsystems.monitoring.subsystem import MONITORING
+from nasclustergui.ui.pages.action_bar import ActionBar
+from nasclustergui.ui.pages.detail_page import DetailsPane
+from nasclustergui.ui.pages.layout import PageLayout
+from nasclustergui.ui.pages.menus import MenuEntry, MenuGroups, build_row_menu
 from nasclustergui.ui.pages.page import Page, badge_for
-from nasclustergui.ui.pages.section import Section, build_tabs
-from nasclustergui.ui.tables.cell import Cell, CellKind, Row
-from nasclustergui.ui.tables.tree import Tree
+from nasclustergui.ui.pages.tabs import Tab, TableTab
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.widgets.content_stack import ContentStack
-from nasclustergui.ui.widgets.event_list import SEVERITY_STATES, EventList
-from nasclustergui.ui.widgets.parts import Panel, box, button, col, label, row
+from nasclustergui.ui.widgets.parts import (
+    Cell,
+    CellKind,
+    ContentStack,
+    ProblemBanner,
+    Row,
+    Tree,
+    button,
+    col,
+    label,
+    row,
+)
+
+SHOW_ACTION = "alerts.show"
+MAX_LISTED_CONSEQUENCES = 8  # in the details; the table has all of them
 
 
 class AlertsPage(Page):
-    """Lists the current problems. `drift_section`, if given, is shown as a second tab."""
+    """Lists the current alerts, and says if nobody would be notified of them.
+
+    The action "alerts.show:KEY" selects the problem with that key.
+    """
 
     page_id = "alerts"
 
-    def __init__(self, drift_section: Section | None = None) -> None:
+    def __init__(self) -> None:
         super().__init__()
-        columns = [(_("Alert"), -1), (_("Status"), 170), (_("Subject"), 160), (_("Since"), 150)]
-        self.tree = Tree(columns, flat=True, hide_below={2: 620}, name=_("Alerts"))
-        self._title = label("", "heading", wrap=True)
-        self._text = label("", "body", "text2", wrap=True, select=True)
-        self._todo = label("", "body", wrap=True, select=True)
-        self.action_button = button("", "primary", small=True, on_click=self._on_action)
-        self.logs_button = button(_("Show logs"), icon="scroll-text", small=True, on_click=self._on_logs)
-        self.export_button = button(_("Export incident bundle…"), icon="save", small=True, on_click=self._on_export)
+        self._alerts: dict[str, AlertGroup] = {}  # by the key of the cause
+        columns = [(_("Alert"), -1), (_("Status"), 150), (_("Subject"), 130), (_("Since"), 140)]
+        self.tree = Tree(columns, hide_below={2: 760}, name=_("Alerts"), severity_first=False)
+        self._stack = ContentStack(self.tree, _("Reading cluster status…"))
+        self.notification_banner = ProblemBanner()
+        self.setup_button = button(
+            _("Set up notifications…"), icon="send", on_click=lambda: self.command.emit(SETUP_ACTION)
+        )
+        table = TableTab(
+            self.tree,
+            filter_hint=N_("Filter alerts"),
+            action_bar=self._create_action_bar(),
+            details=self._create_details(),
+            body=self._stack,
+        )
+        tabs = [Tab("alerts", _("Alerts"), table)]
+        self.set_page_layout(PageLayout(_("Alerts"), tabs, banners=[self.notification_banner]))
+        self.tree.set_menu(lambda _row: build_row_menu(self.tree, self._menu_groups()))
+        self.tree.row_changed.connect(lambda _key: self._show_selection())
+        self.tree.row_activated.connect(lambda _key: self._on_action())
+        self._show_selection()
+
+    def _create_action_bar(self) -> ActionBar:
         self.acknowledge_button = button(
             _("Acknowledge…"), icon="user", small=True, on_click=lambda: self._on_monitoring_action("acknowledge")
         )
-        self.silence_button = button(
-            _("Silence…"), icon="bell-off", small=True, on_click=lambda: self._on_monitoring_action("silence")
-        )
+        self.silence_button = button(_("Silence…"), icon="bell-off", small=True, on_click=self._on_silence)
         self.unsilence_button = button(
             _("Unsilence…"), icon="bell", small=True, on_click=lambda: self._on_monitoring_action("unsilence")
         )
-        buttons = row(
-            self.action_button,
-            self.acknowledge_button,
-            self.silence_button,
-            self.unsilence_button,
-            self.logs_button,
-            self.export_button,
-            None,
-            margins=(0, 4, 0, 0),
-        )
-        self._detail = Panel(col(self._title, self._text, self._todo, buttons, None, margins=(18, 14, 18, 14)))
-        self._detail.setMinimumHeight(theme.px(170))
-        table = Panel(col((self.tree, 1), margins=(1, 1, 1, 8)))
-        self._stack = ContentStack(box(col((table, 3), (self._detail, 2), gap=12)), _("Reading cluster status…"))
-        if drift_section is None:
-            self.setLayout(col(self._stack, margins=(24, 4, 24, 16)))
-        else:
-            views = {_("Alerts"): self._stack, _("Drift"): Panel(col(drift_section, margins=(1, 1, 1, 8)))}
-            self.tabs, pages = build_tabs(_("Alerts and drift"), views)
-            self.setLayout(col(self.tabs, (pages, 1), margins=(24, 4, 24, 16)))
-            drift_section.plan_proposed.connect(self.plan_proposed)
-            drift_section.notice.connect(self.notice)
-            drift_section.command.connect(self.command)
-        self.tree.row_changed.connect(lambda _key: self._show_detail())
-        self.tree.row_activated.connect(lambda _key: self._on_action())
+        self.logs_button = button(_("Show logs"), icon="scroll-text", small=True, on_click=self._on_logs)
+        buttons = [self.acknowledge_button, self.silence_button, self.unsilence_button, self.logs_button]
+        return ActionBar(buttons, menu=self._menu_groups)
 
-    def set_problems(self, problems: Sequence[Problem]) -> None:
-        self.tree.update_rows(
-            [_problem_row(problem) for problem in sorted(problems, key=lambda problem: bool(problem.quiet))]
-        )
-        if not problems:
+    def _create_details(self) -> DetailsPane:
+        self._text = label("", "body", "text2", wrap=True, select=True)
+        self._consequences = label("", "body", "text2", wrap=True, select=True)
+        self._advice = label("", "body", wrap=True, select=True)
+        self._consequences_title = label(_("Consequences"), "label", "text3")
+        self._advice_title = label(_("What to do"), "label", "text3")
+        self.action_button = button("", "primary", small=True, on_click=self._on_action)
+        advice = (self._advice_title, self._advice, row(self.action_button, None))
+        self._details = DetailsPane(col(self._text, *advice, self._consequences_title, self._consequences, None, gap=8))
+        return self._details
+
+    def header_actions(self) -> list[QWidget]:
+        return [self.setup_button]
+
+    def set_verdict(self, verdict: Verdict) -> None:
+        self._alerts = {alert.cause.key: alert for alert in verdict.alerts}
+        self.tree.update_rows([_alert_row(alert) for alert in sorted(verdict.alerts, key=_is_silenced)])
+        self.badge_changed.emit(verdict.alert_count, verdict.state if verdict.alert_count else "ok")
+        self.set_subtitle(_summary(verdict))
+        if verdict.alerts:
+            self._stack.show_content()
+            if not self.tree.current_key():
+                self.tree.select_key(verdict.alerts[0].cause.key)
+        elif verdict.severity is Severity.UNKNOWN:
+            self._stack.show_empty("circle-question-mark", _("No alerts so far"), verdict.title)
+        else:
             self._stack.show_empty("shield-check", _("No alerts"), _("Nothing needs your attention."))
-            self.set_subtitle(_("No alerts"))
-            self.badge_changed.emit(0, "ok")
-            return
-        self._stack.show_content()
-        if not self.tree.current_key():
-            self.tree.select_key(problems[0].key)
-        self._show_detail()
-        self.badge_changed.emit(*badge_for(problem.severity for problem in problems))
-        self.set_subtitle(ngettext("{n} alert", "{n} alerts", len(problems)).format(n=len(problems)))
+        self._show_selection()
+
+    def set_state(self, state: ClusterState) -> None:
+        """Show why nobody would be notified of an alert, if that is so or cannot be told."""
+        gap = notification_gap(state.of(MONITORING), state.errors.get(MONITORING.id))
+        if gap != self.notification_banner.problem:
+            self.notification_banner.show_problem(gap)
 
     def run_action(self, action: str) -> bool:
-        """Handle "alerts.drift", which opens the Drift tab."""
-        if action == "alerts.drift":
-            self.tabs.setCurrentIndex(1)
-        return action == "alerts.drift"
+        action_id, _colon, key = action.partition(":")
+        if action_id != SHOW_ACTION:
+            return False
+        self.page_layout.tabs.filter.clear()
+        self.tree.select_key(key)
+        return True
 
     def _selected_problem(self) -> Problem | None:
-        row = self.tree.current_row()
-        return row.data if row is not None and isinstance(row.data, Problem) else None
+        selected = self.tree.current_row()
+        return selected.data if selected is not None and isinstance(selected.data, Problem) else None
 
-    def _show_detail(self) -> None:
+    def _selected_alert(self) -> AlertGroup | None:
+        """Return the selected alert. A selected consequence is treated as an alert without consequences."""
         problem = self._selected_problem()
-        self._detail.setVisible(problem is not None)
         if problem is None:
+            return None
+        return self._alerts.get(problem.key) or AlertGroup(problem, problem.title)
+
+    def _show_selection(self) -> None:
+        alert = self._selected_alert()
+        self._details.setVisible(alert is not None)
+        self._enable_buttons(alert)
+        if alert is None:
             return
-        self._title.set_text(problem.title)
-        todo = "\n".join(f"{n}  {line}" for n, line in enumerate(problem.todo, 1))
-        action_label = problem.action.label if problem.action is not None else ""
-        for widget, text in ((self._text, problem.text), (self._todo, todo), (self.action_button, action_label)):
+        cause = alert.cause
+        self._details.set_title(alert.title, problem_state(alert.worst), _status_label(alert.worst))
+        advice = "\n".join(f"{number}  {line}" for number, line in enumerate(cause.todo, 1))
+        consequences = _consequence_list(alert.consequences)
+        action_label = cause.action.label if cause.action is not None else ""
+        for widget, text in (
+            (self._text, cause.text),
+            (self._advice, advice),
+            (self._consequences, consequences),
+            (self.action_button, action_label),
+        ):
             widget.set_text(text)
             widget.setVisible(bool(text))
+        self._advice_title.setVisible(bool(advice))
+        self._consequences_title.setVisible(bool(consequences))
+
+    def _enable_buttons(self, alert: AlertGroup | None) -> None:
+        cause = alert.cause if alert is not None else None
+        is_active = cause is not None and cause.severity > Severity.INFO and not cause.planned
+        is_silenced = cause is not None and bool(cause.quiet) and not cause.planned
         for action_button in (self.acknowledge_button, self.silence_button):
-            action_button.setVisible(problem.severity > Severity.INFO)
-        self.unsilence_button.setVisible(bool(problem.quiet))
+            action_button.set_enabled(is_active, _("Select an alert that is not silenced."))
+        self.unsilence_button.set_enabled(is_silenced, _("Select a silenced alert."))
+        self.logs_button.set_enabled(cause is not None, _("Select an alert."))
+
+    def _menu_groups(self) -> MenuGroups:
+        problem = self._selected_problem()
+        remedy = [MenuEntry("", problem.action.label, self._on_action)] if problem and problem.action else []
+        export_reason = "" if problem is not None else _("Select an alert.")
+        return [
+            remedy,
+            [self.acknowledge_button, self.silence_button, self.unsilence_button],
+            [self.logs_button, MenuEntry("save", _("Export incident bundle…"), self._on_export, export_reason)],
+        ]
+
+    def _on_silence(self) -> None:
+        """Silence the selected problem. For an outage with consequences, silence its nodes, which covers them too."""
+        alert = self._selected_alert()
+        if alert is None:
+            return
+        is_outage = alert.cause.unreachable_node or alert.cause.key == ALL_UNREACHABLE_KEY
+        if is_outage and alert.consequences:
+            self.command.emit(f"monitoring.node:{', '.join(alert.unreachable_nodes)}")
+        else:
+            self._on_monitoring_action("silence")
 
     def _on_monitoring_action(self, action_id: str) -> None:
         """Pass an acknowledge, silence or unsilence request on to the monitoring subsystem."""
@@ -135,46 +211,52 @@ class AlertsPage(Page):
             self.command.emit(problem.action.command)
 
 
-def _problem_row(problem: Problem) -> Row:
-    state = SEVERITY_STATES[problem.severity]
-    is_informational = problem.severity in (Severity.OK, Severity.INFO) and not problem.quiet
-    status_label = _("Information") if is_informational else problem_label(problem)
+def _is_silenced(alert: AlertGroup) -> bool:
+    return bool(alert.worst.quiet)
+
+
+def _summary(verdict: Verdict) -> str:
+    """Return the number of alerts, followed by what is listed but not counted."""
+    count = verdict.alert_count
+    parts = [ngettext("{n} alert", "{n} alerts", count).format(n=count) if count else _("No alerts")]
+    if not count and verdict.severity is Severity.UNKNOWN:
+        parts = [_("No alerts so far")]
+    if silenced := sum(map(_is_silenced, verdict.alerts)):
+        parts.append(_("{n} silenced").format(n=silenced))
+    if notices := len(verdict.alerts) - count - silenced:
+        parts.append(ngettext("{n} notice", "{n} notices", notices).format(n=notices))
+    return " · ".join(parts)
+
+
+def _status_label(problem: Problem) -> str:
+    is_information = problem.severity <= Severity.INFO and not problem.quiet
+    return _("Information") if is_information else problem_label(problem)
+
+
+def _consequence_list(consequences: Sequence[Problem]) -> str:
+    lines = [f"•  {problem.title}" for problem in consequences[:MAX_LISTED_CONSEQUENCES]]
+    if unlisted := len(consequences) - len(lines):
+        lines.append(_("and {n} more").format(n=unlisted))
+    return "\n".join(lines)
+
+
+def _alert_row(alert: AlertGroup) -> Row:
+    count = len(alert.consequences)
+    folded = ngettext("{n} consequence", "{n} consequences", count).format(n=count) if count else ""
+    children = tuple(_problem_row(problem, problem.title, problem) for problem in alert.consequences)
+    return _problem_row(alert.cause, alert.title, alert.worst, folded)._replace(children=children)
+
+
+def _problem_row(problem: Problem, title: str, worst: Problem, note: str = "") -> Row:
+    """Return the row of a problem, with the status of `worst`."""
+    state = problem_state(worst)
     cells = (
-        Cell(problem.title, CellKind.NAME, theme.STATES[state][0], state=state),
-        Cell(status_label, CellKind.STATE, state=state),
+        Cell(title, CellKind.NAME, icon=theme.STATES[state][0], sub=note, state=state),
+        Cell(_status_label(worst), CellKind.STATE, state=state),
         Cell(problem.subject),
         Cell(exact_time(problem.since), role="text3"),
     )
-    sort = (problem.title, float(-problem.severity), problem.subject, problem.since)
-    return Row(problem.key, cells, sort=sort, data=problem)
-
-
-class TimelinePage(Page):
-    page_id = "timeline"
-
-    def __init__(self) -> None:
-        super().__init__()
-        self.events = EventList()
-        card = Panel(col((self.events, 1), margins=(1, 12, 1, 8)))
-        self._stack = ContentStack(card, _("Reading cluster status…"))
-        self.setLayout(col(self._stack, margins=(24, 4, 24, 16)))
-        self.events.setFocusPolicy(Qt.FocusPolicy.StrongFocus)
-        self.events.opened.connect(lambda event: self.command.emit(subject_logs_command(event.at, event.subject)))
-        save = lambda: self.command.emit(export_incident_command(0))  # noqa: E731
-        self.export_button = button(_("Export incident bundle…"), icon="save", on_click=save)
-
-    def header_actions(self) -> list[QWidget]:
-        return [self.export_button]
-
-    def set_events(self, events: Sequence[Event], coverage: str) -> None:
-        """Show the events, newest first. `coverage` describes how far back they go."""
-        self.events.show_events(events)
-        if events:
-            self._stack.show_content()
-        else:
-            text = _("Cluster events appear here as they happen.")
-            self._stack.show_empty("history", _("No events yet"), text)
-        self.set_subtitle(coverage)
+    return Row(problem.key, cells, sort=(title, float(-worst.severity), problem.subject, problem.since), data=problem)
 
 
 def nodes_badge(state: ClusterState, problems: Sequence[Problem]) -> tuple[int, str]:

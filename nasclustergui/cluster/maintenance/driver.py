@@ -6,8 +6,10 @@ import time
 from collections.abc import Mapping
 from contextlib import suppress
 
+from nasclustergui.cluster.maintenance.model import MaintenancePhase, NodeTurn
 from nasclustergui.cluster.reboot.checks import run_live_checks
 from nasclustergui.cluster.reboot.decision import RebootAnswer, RebootDecision, answer_for_effect, decide_reboot
+from nasclustergui.core.clock import wall_time
 from nasclustergui.core.cluster_lock import LockStatus
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import NasError, NodeError, PlanOutdated
@@ -61,6 +63,9 @@ class MaintenanceDriver:
 
     Everything that worked on a node before its maintenance must work afterwards, and the other nodes must keep working
     throughout.
+
+    Attributes:
+        turn: The node that was worked on last, for the window's status. It is current while its job is running.
     """
 
     runs_locally = True
@@ -68,9 +73,17 @@ class MaintenanceDriver:
     def __init__(self, session: Session) -> None:
         self._session = session
         self._state_before: ClusterState | None = None
+        self.turn: NodeTurn | None = None
+
+    def _enter_phase(self, node: str, job: Job, phase: MaintenancePhase) -> None:
+        turn = self.turn
+        started_at = turn.started_at if turn is not None and (turn.node, turn.job) == (node, job) else wall_time()
+        self.turn = NodeTurn(node=node, job=job, started_at=started_at, phase=phase)
 
     def check(self, step: Step, job: Job) -> None:
         """Wait for a GO for the node. Raises PlanOutdated if the answer remains NO."""
+        if not step.node:
+            self._enter_phase(step.args["node"], job, MaintenancePhase.PREPARING)
         if step.check:
             state = self._wait_for_go(step.args["node"], job, will_reboot=step.args.get("reboots") != "no")
             if not step.node:  # the gate step before the drain
@@ -79,6 +92,7 @@ class MaintenanceDriver:
     def run(self, node: str, command: Command, job: Job) -> Result:
         if not node:  # the gate step, whose work was done in `check`
             return Result(0, stdout="")
+        self._enter_phase(node, job, MaintenancePhase.REBOOTING if command == REBOOT else MaintenancePhase.WORKING)
         try:
             return self._session.machines.run(node, command, job)
         except NodeError as error:
@@ -90,7 +104,9 @@ class MaintenanceDriver:
         node = step.args["node"]
         if boot := step.args.get("boot"):
             self._wait_for_boot(node, boot, job)
+        self._enter_phase(node, job, MaintenancePhase.RECOVERING)
         self._wait_for_recovery(node, job)
+        self._enter_phase(node, job, MaintenancePhase.FINISHING)
 
     def _read_state(self, job: Job) -> ClusterState:
         """Read the cluster state. If no node responds at all, assume a network problem on our side and keep trying."""

@@ -5,10 +5,12 @@ from __future__ import annotations
 import json
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass, field
+from enum import StrEnum
 from hashlib import sha256
 
 from nasclustergui.cluster.impact.engine import SubsystemEffect
 from nasclustergui.core.i18n import _
+from nasclustergui.core.job import Job
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.etcd.drain import DrainKey, parse_drain, serialize_drain
 from nasclustergui.subsystems.etcd.model import NODES_PREFIX, Drain
@@ -71,6 +73,31 @@ class MaintenanceFacts:
     user: str = ""
     live_check_effects: Mapping[str, tuple[SubsystemEffect, ...]] = field(default_factory=dict)
     checked_boot_readiness: bool = True
+
+
+class MaintenancePhase(StrEnum):
+    """How far the maintenance of one node has come."""
+
+    PREPARING = "preparing"  # The reboot check, the drain and the silence
+    WORKING = "working"  # A command or an upgrade
+    REBOOTING = "rebooting"
+    RECOVERING = "recovering"  # The node is back, and its services are catching up
+    FINISHING = "finishing"  # The drain and the silence end
+
+
+@dataclass(frozen=True)
+class NodeTurn:
+    """The node on which a maintenance job is working, since the Unix time `started_at`."""
+
+    node: str
+    job: Job
+    started_at: float
+    phase: MaintenancePhase
+
+
+def silence_id(node: str) -> str:
+    """Return the ID of the silence that covers the node during its maintenance."""
+    return f"maintenance-{node}"
 
 
 def record_key(node: str) -> str:

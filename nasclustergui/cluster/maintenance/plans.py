@@ -19,6 +19,7 @@ from nasclustergui.cluster.maintenance.model import (
     MaintenanceWork,
     record_key,
     serialize_record,
+    silence_id,
 )
 from nasclustergui.cluster.membership.join.preflight import merge_lifecycle_steps
 from nasclustergui.cluster.membership.leave.model import DrainFacts
@@ -274,7 +275,7 @@ def _silence_steps(facts: MaintenanceFacts, node: str, work: MaintenanceWork) ->
         return ()
     reason = work.title.format(node=node)
     silence = Silence(
-        id=_silence_id(node),
+        id=silence_id(node),
         key_prefixes=(),
         nodes=(node,),
         starts_at=plan_time(),
@@ -288,17 +289,13 @@ def _silence_steps(facts: MaintenanceFacts, node: str, work: MaintenanceWork) ->
 def _leftover_silence_steps(facts: MaintenanceFacts, node: str) -> tuple[Step, ...]:
     """End a silence left by an interrupted maintenance."""
     monitoring = facts.state.fresh(MONITORING)
-    id = _silence_id(node)
+    id = silence_id(node)
     leftover = tuple(item for item in monitoring.silences if item.id == id) if monitoring is not None else ()
     if monitoring is None or not leftover:
         return ()
     return plan_end_silence(
         replace(monitoring, silences=leftover, acknowledgements=()), id, facts.state.profile.name
     ).steps
-
-
-def _silence_id(node: str) -> str:
-    return f"maintenance-{node}"
 
 
 def _delete_records_step(nodes: Collection[str]) -> Step:

@@ -29,7 +29,7 @@ def problems(state: BalancerState) -> tuple[Problem, ...]:
     """Return all problems, most severe first."""
     result = shared_problems(state)
     result += [problem for balancer in state.balancers for problem in _balancer_problems(balancer)]
-    result += [problem for address in state.virtual_ips for problem in _holder_problems(address)]
+    result += [problem for address in state.virtual_ips for problem in _holder_problems(state, address)]
     result += [problem for address in state.virtual_ips for problem in _failover_problems(state, address)]
     result += [
         _unassigned_ip_problem(balancer, unassigned)
@@ -101,6 +101,7 @@ def _balancer_problems(balancer: Balancer) -> Iterator[Problem]:
         action=show,
         subject=balancer.name,
         urgency=2 if is_down else 0,
+        caused_by_nodes=tuple(server.node or server.name for server in down_servers),
         explained_by=explained_by,
     )
 
@@ -161,6 +162,7 @@ def _host_problems(state: BalancerState) -> Iterator[Problem]:
             subject=host.node,
             urgency=1,
             explained_by=explained_by,
+            caused_by_nodes=(host.node,),
         )
 
 
@@ -279,6 +281,7 @@ def _failover_problems(state: BalancerState, address: VirtualIp) -> Iterator[Pro
             action=start,
             subject=name,
             urgency=2,
+            caused_by_problems=(f"balancer/host/{without_haproxy[0]}",),
         )
     elif mismatched := [router.node for router in address.routers if router.mismatched]:
         title = _("Virtual IP {ip} is configured inconsistently").format(ip=ip)
@@ -325,10 +328,18 @@ def _keepalived_problems(state: BalancerState) -> Iterator[Problem]:
             todo=(advice,),
             action=refresh,
             subject=node,
+            caused_by_nodes=(node,),
         )
 
 
-def _holder_problems(address: VirtualIp) -> Iterator[Problem]:
+def _missing_router_nodes(state: BalancerState, address: VirtualIp) -> tuple[str, ...]:
+    """Return the nodes that may be configured for the virtual IP but neither hold it nor stand by."""
+    unreadable = [*state.vrrp_errors, *(host.node for host in state.hosts if host.error)]
+    inactive = [router.node for router in address.routers if not router.holds_address and router.state != "backup"]
+    return tuple(dict.fromkeys((*unreadable, *inactive)))
+
+
+def _holder_problems(state: BalancerState, address: VirtualIp) -> Iterator[Problem]:
     holder_nodes = holders(address)
     ip = ", ".join(address.addresses)
     start = _("Start keepalived on the other nodes of this virtual IP.")
@@ -359,4 +370,5 @@ def _holder_problems(address: VirtualIp) -> Iterator[Problem]:
         action=show,
         subject=address.name,
         urgency=1,
+        caused_by_nodes=_missing_router_nodes(state, address) if len(holder_nodes) <= 1 else (),
     )

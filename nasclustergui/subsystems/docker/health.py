@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
@@ -25,7 +26,7 @@ def problems(state: DockerState) -> tuple[Problem, ...]:
     """Return all problems, most severe first. A node without Docker is not a problem."""
     result = [
         *(problem for engine in state.engines for problem in _engine_problems(state, engine)),
-        *_quorum_problems(state),
+        *(replace(problem, caused_by_nodes=_lost_managers(state)) for problem in _quorum_problems(state)),
     ]
     result += bind_mount_problems(state)
     if state.quorum:
@@ -166,6 +167,15 @@ def _engine_problems(state: DockerState, engine: DockerEngine) -> Iterator[Probl
                 action=show,
                 subject=name,
             )
+
+
+def _lost_managers(state: DockerState) -> tuple[str, ...]:
+    """Return the managers that are unreachable or cannot be read. None explains a swarm that waits to be unlocked."""
+    unreadable = {engine.node for engine in state.engines if engine.error}
+    managers = (member for member in state.members if member.manager and not state.locked_nodes)
+    return tuple(
+        member.node or member.name for member in managers if not is_reachable(member) or member.node in unreadable
+    )
 
 
 def _quorum_problems(state: DockerState) -> Iterator[Problem]:
@@ -341,6 +351,8 @@ def _service_problems(state: DockerState, service: SwarmService) -> Iterator[Pro
     key = f"docker/service/{name}"
     urgency = 2 if severity is CRITICAL and not unreachable_nodes else 0
     text = join_sentences(explain_error(reason)[0])
+    lacks_node = not paused and (not reason or reason.startswith(NO_SUITABLE_NODE))
+    lost_members = [member for member in state.members if lacks_node and not is_reachable(member)]
     yield Problem(
         key=key,
         severity=severity,
@@ -351,6 +363,8 @@ def _service_problems(state: DockerState, service: SwarmService) -> Iterator[Pro
         subject=name,
         urgency=urgency,
         explained_by=explained_by,
+        caused_by_nodes=tuple(member.node or member.name for member in lost_members),
+        caused_by_problems=tuple(f"docker/member/{member.id}" for member in lost_members),
     )
 
 

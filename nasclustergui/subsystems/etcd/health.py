@@ -38,6 +38,7 @@ def problems(state: EtcdState, offline_nodes: Collection[str] = ()) -> tuple[Pro
 def _quorum_problems(state: EtcdState, offline_nodes: Collection[str]) -> Iterator[Problem]:
     offline = [m for m in state.members if not m.healthy and not m.learner]
     start_advice = tuple(_start_advice(member, offline_nodes) for member in offline)
+    member_nodes = tuple(member.node or member.label for member in offline)
     if (state.members or state.members_hidden) and not state.has_leader:
         text = _(
             "The configuration cannot be changed and heartbeats are unavailable. "
@@ -59,6 +60,7 @@ def _quorum_problems(state: EtcdState, offline_nodes: Collection[str]) -> Iterat
             todo=todo,
             action=action,
             subject=subject,
+            caused_by_nodes=member_nodes,
         )
     elif offline:
         first = offline[0].label
@@ -75,6 +77,7 @@ def _quorum_problems(state: EtcdState, offline_nodes: Collection[str]) -> Iterat
             todo=(*start_advice, *recover_advice),
             action=_open_members_action(first),
             subject=first,
+            caused_by_nodes=member_nodes,
         )
 
 
@@ -179,6 +182,7 @@ def _learner_problems(state: EtcdState, offline_nodes: Collection[str]) -> Itera
                 todo=todo,
                 action=_open_members_action(m.label),
                 subject=m.label,
+                caused_by_nodes=(m.node or m.label,),
             )
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
 from nasclustergui.core.events import Action, Problem, Severity
@@ -64,19 +64,32 @@ def brick_problems(volume: Volume, state: GlusterState) -> list[Problem]:
     connected = len(state.peers) - len(_disconnected_peers(state))
     peers = len(state.peers)
     if has_server_quorum_enabled(volume) and peers and connected < peers_needed(peers, volume.options):
-        return [_quorum_problem(volume, state)]  # glusterd stopped the bricks itself
+        # glusterd stopped the bricks itself
+        absent = [peer.node or peer.hostnames[0] for peer in _disconnected_peers(state)]
+        return [_with_causes(_quorum_problem(volume, state), absent)]
     access = volume_access(volume)
     if len(access) > 1 and all(set_state is Access.NONE for set_state in access):
-        return [_no_access_problem(volume, offline_bricks, state)]
+        return [_with_causes(_no_access_problem(volume, offline_bricks, state), _hosts(offline_bricks))]
     problems = []
     for number, brick_set in enumerate(volume.sets, 1):
         lost = [brick for brick in brick_set if brick.online is False]
         if lost:
             tolerates_another_failure = tolerated_failures(volume, number - 1, state.peers) > 0
-            problems.append(
-                _set_problem(volume, number, lost, tolerates_another_failure, *_recovery_advice(volume, lost, state))
-            )
+            advice = _recovery_advice(volume, lost, state)
+            problem = _set_problem(volume, number, lost, tolerates_another_failure, *advice)
+            problems.append(_with_causes(problem, _hosts(lost)))
     return problems
+
+
+def _hosts(bricks: Iterable[Brick]) -> list[str]:
+    return [brick.node or brick.host for brick in bricks]
+
+
+def _with_causes(problem: Problem, nodes: Iterable[str]) -> Problem:
+    """Attribute the problem to an outage of these nodes or, if there is only one, to its disconnected peer."""
+    names = tuple(sorted(set(nodes)))
+    peer_problems = (f"gluster/peer/{names[0]}",) if len(names) == 1 else ()
+    return replace(problem, caused_by_nodes=names, caused_by_problems=peer_problems)
 
 
 def _disconnected_peers(state: GlusterState) -> list[Peer]:
@@ -279,25 +292,24 @@ def unknown_brick_problems(volume: Volume, state: GlusterState) -> list[Problem]
     if len(unknown) == len(volume.bricks):
         title = _("Volume {volume}: status of all bricks is unknown")
     severity = worst.severity if worst else Severity.UNKNOWN
-    explained_by = nodes.pop() if len(nodes) == 1 else ""
+    explained_by = next(iter(nodes)) if len(nodes) == 1 else ""
     advice = _unknown_status_advice(unknown)
     action = Action("gluster.read", subject="", label=_("Refresh"))
     if rejected := rejected_peers_with_unknown_bricks(volume, state):
         node = rejected[0].node or rejected[0].hostnames[0]
         advice = _("Repair the rejected peer {node}.").format(node=node)
         action = Action("gluster.peers", node, _("Repair peer…"))
-    return [
-        volume_problem(
-            volume,
-            key="unknown",
-            severity=severity,
-            title=title,
-            text=text,
-            todo=(advice,),
-            action=action,
-            explained_by=explained_by,
-        )
-    ]
+    problem = volume_problem(
+        volume,
+        key="unknown",
+        severity=severity,
+        title=title,
+        text=text,
+        todo=(advice,),
+        action=action,
+        explained_by=explained_by,
+    )
+    return [_with_causes(problem, nodes)]
 
 
 def rejected_peers_with_unknown_bricks(volume: Volume, state: GlusterState) -> list[Peer]:
@@ -352,6 +364,7 @@ def status_read_problems(state: GlusterState) -> list[Problem]:
             todo=todo,
             action=_status_read_action(state),
             subject=blocking_nodes or "gluster",
+            caused_by_nodes=tuple(state.blocking_nodes),
             urgency=1,
         )
     ]

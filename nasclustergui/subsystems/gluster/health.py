@@ -37,12 +37,13 @@ def find_problems(state: GlusterState) -> tuple[Problem, ...]:
     for volume in state.volumes:
         if volume.status is VolumeStatus.STARTED:
             detected += _oversized_set_problems(volume)
+            offline_brick_problems = brick_problems(volume, state)
             candidates = (
-                _heal_problem(volume, state),
+                _with_heal_causes(_heal_problem(volume, state), offline_brick_problems),
                 *(task_problem(volume, task) for task in volume.tasks),
                 _space_problem(volume),
             )
-            detected += brick_problems(volume, state)
+            detected += offline_brick_problems
             detected += [problem for problem in candidates if problem is not None]
             detected += unknown_brick_problems(volume, state)
             detected += client_problems(volume)
@@ -199,6 +200,13 @@ def _disconnected_text(peer: Peer, state: GlusterState) -> str:
         text = _("Its bricks are offline, and GlusterFS rejects some changes until it reconnects.")
     reason = state.node_errors.get(peer.node, "").removeprefix(f"{peer.node}: ")
     return f"{text} ({reason})" if reason else text
+
+
+def _with_heal_causes(problem: Problem | None, offline_brick_problems: list[Problem]) -> Problem | None:
+    """Attribute a heal backlog to offline bricks. Split-brain and a stopped self-heal daemon are separate faults."""
+    if problem is None or problem.severity >= Severity.WARN:
+        return problem
+    return replace(problem, caused_by_problems=tuple(cause.key for cause in offline_brick_problems))
 
 
 def _heal_problem(volume: Volume, state: GlusterState) -> Problem | None:

@@ -66,6 +66,7 @@ def problems(state: MonitoringState, unreachable: Collection[str]) -> Iterator[P
                 todo=todo,
                 action=show_targets,
                 subject=target_name,
+                caused_by_nodes=(target_name,),
             )
 
 

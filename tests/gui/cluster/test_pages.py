@@ -75,7 +75,7 @@ class Window:
         self.overview.set_state(state, compute_verdict(state, found))
         self.overview.set_events(EVENTS)
         self.nodes.set_state(state)
-        self.alerts.set_problems(found)
+        self.alerts.set_verdict(compute_verdict(state, found))
 
 
 def test_overview_shows_worst_problem_and_its_action(qtbot: QtBot) -> None:

@@ -18,6 +18,7 @@ from nasclustergui.core.errors import ServiceDown
 from nasclustergui.core.events import Severity
 from nasclustergui.core.job import Job, JobState
 from nasclustergui.core.plan import Plan, Step
+from nasclustergui.execution.guard import NoGuard
 from nasclustergui.machines.model import Link, NodesState
 from nasclustergui.subsystems.docker.model import DockerState
 from nasclustergui.subsystems.etcd.model import EtcdState
@@ -61,6 +62,8 @@ class FakeSession:
             retry_now=lambda *names: self.calls.append(f"retry {names}"),
             retry_early=self.hurried.extend,
         )
+        self.drivers = SimpleNamespace(builtin={})
+        self.guard = NoGuard("")
         self.executor = SimpleNamespace(run=self._run)
         self.calls: list[str] = []
         self.on_sample: Callable[[str, Any], None] = lambda _n, _s: None

@@ -112,9 +112,11 @@ def test_event_links_to_the_logs_at_its_time(space: Workspace, page: str) -> Non
     space.refresh()
     space.main_window.show_page(page)
     QApplication.processEvents()
-    events = (space.overview if page == "overview" else space.timeline).events
-    place = events.visualRect(events.model().index(0, 0)).center()
+    events = space.overview.events if page == "overview" else space.timeline.tree
+    place = events.visualRect(events.model().index(events.model().rowCount() - 1, 0)).center()
     QTest.mouseClick(events.viewport(), Qt.MouseButton.LeftButton, pos=place)
+    if page == "timeline":
+        space.timeline.logs_button.click()
     assert space.main_window.current_page() is space.services["logs"]
     assert logs_query(space) == (("node2",), 1_700_000_000)
 
@@ -147,14 +149,16 @@ def test_timeline_includes_events_from_before_the_window_opened(qtbot: QtBot, sp
     qtbot.waitUntil(lambda: "loading" not in past.coverage_text, timeout=20000)
     jobs.close()
     assert [event.title for event in past.events] == ["Done: Stop volume data", "node1 booted"]
-    assert past.coverage_text.startswith("Last 3 days · unavailable: ")
+    assert past.coverage_text.startswith("Last 30 days · unavailable: ")
     assert "node2" in past.coverage_text
     assert "node1" not in past.coverage_text
+    space.main_window.show_page("timeline")
+    space.event_history.unwatched = ()
     space.event_history.events = past.events
     space.event_history.coverage_text = past.coverage_text
     space.event_history.changed.emit()
-    assert space.timeline.events.model().rowCount() == 2
-    assert space.timeline.facts == past.coverage_text
+    assert space.timeline.tree.model().rowCount() == 2
+    assert space.timeline.subtitle == past.coverage_text
 
 
 class FakeJournals:

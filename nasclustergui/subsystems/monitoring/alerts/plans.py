@@ -25,6 +25,7 @@ from nasclustergui.subsystems.monitoring.alerts.config_files import rules_file
 from nasclustergui.subsystems.monitoring.alerts.delivery import (
     find_central_node,
     missing_webhooks,
+    unloaded_rules,
     unreachable_central_nodes,
 )
 from nasclustergui.subsystems.monitoring.alerts.matchers import alert_labels, is_about_one_disk, matcher_sets
@@ -102,6 +103,39 @@ def plan_delete_rule(state: MonitoringState, name: str, cluster: str) -> Plan:
         state=state,
         rules=rules,
     )
+
+
+@replannable
+def plan_enable_rules(state: MonitoringState, cluster: str) -> Plan:
+    """Plan enabling the built-in rules if no rule is enabled, and otherwise loading the enabled ones into Prometheus.
+
+    Raises AlreadyInEffect.
+    """
+    title = _("Enable the alert rules")
+    builtin = default_rules() | prometheus_only_rules()
+    any_enabled = any(rule.enabled for rule in state.rules)
+    disabled = [] if any_enabled else [rule for rule in state.rules if rule.name in builtin]
+    rules = [replace(rule, enabled=True) if rule in disabled else rule for rule in state.rules]
+    steps = [
+        _store_step(
+            state,
+            _("Save rule {name}").format(name=rule.name),
+            key=f"rules/{rule.name}",
+            value=replace(rule, enabled=True),
+            cluster=cluster,
+            before=rule,
+        )
+        for rule in disabled
+    ]
+    central = find_central_node(state)
+    servers = _nodes_running_managed(state, PROMETHEUS_SERVER)
+    if central is not None and central in servers and (disabled or unloaded_rules(state, central)):
+        steps += load_rules_steps(central.node, rules)
+    if not steps:
+        raise AlreadyInEffect(_("The alert rules are already enabled."))
+    names = ", ".join(rule.name for rule in rules if rule.enabled)
+    consequence = Consequence(INFO, _("These rules raise alerts"), names)
+    return _build_alert_plan(title, cluster, steps=tuple(steps), consequence=consequence, state=state)
 
 
 def _find_rule(state: MonitoringState, name: str) -> AlertRule | None:

@@ -92,6 +92,8 @@ def silence_covers(silence: Silence, problem: Problem) -> bool:
     """Return whether the silence covers the problem. Silencing a node includes everything on that node."""
     if silence.key_prefixes and not problem.key.startswith(silence.key_prefixes):
         return False
+    if silence.nodes and not silence.key_prefixes and not {*problem.caused_by_nodes} <= {*silence.nodes}:
+        return False  # a node that is not silenced has failed too
     parts = (part.partition(":")[0] for part in problem.key.split("/"))  # gluster/data/brick/node3:/bricks/d1
     subjects = {problem.subject, problem.unreachable_node, *parts}
     covers_all_nodes = {*problem.nodes} <= {*silence.nodes}

@@ -10,16 +10,25 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.events import Problem, Severity
 from nasclustergui.core.i18n import _
+from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
-from nasclustergui.subsystems.monitoring.alerts.plans import plan_acknowledge, plan_end_silence
+from nasclustergui.subsystems.monitoring.alerts.plans import (
+    plan_acknowledge,
+    plan_enable_rules,
+    plan_end_silence,
+    plan_test_notification,
+)
+from nasclustergui.subsystems.monitoring.alerts.readiness import SETUP_ACTION
 from nasclustergui.subsystems.monitoring.alerts.suppression import find_suppression
 from nasclustergui.subsystems.monitoring.dialogs import MonitoringDialogContext
 from nasclustergui.subsystems.monitoring.dialogs.notifications import ReceiversDialog, SilenceDialog
 from nasclustergui.subsystems.monitoring.dialogs.rules import RuleDialog
+from nasclustergui.subsystems.monitoring.dialogs.setup import PrometheusSetupDialog
 from nasclustergui.subsystems.monitoring.manager import MonitoringManager
 from nasclustergui.subsystems.monitoring.model import MonitoringState, Silence
+from nasclustergui.subsystems.monitoring.page.notification_setup import NotificationSetup
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
 from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
@@ -32,7 +41,8 @@ from nasclustergui.ui.theme.states import DisplayState
 class AlertsFlow(Flow):
     """Handles the action IDs "monitoring.rule:QUERY", "monitoring.node:NODE", "monitoring.silence:PROBLEM" and similar.
 
-    PROBLEM consists of three lines: the problem's key, subject and title.
+    PROBLEM consists of three lines: the problem's key, subject and title. "notifications.setup" opens the checklist
+    for notifications, whose steps are actions of this flow too.
     """
 
     def __init__(self, session: Session, jobs: Jobs, window: QWidget) -> None:
@@ -41,16 +51,32 @@ class AlertsFlow(Flow):
         self._window = window
         self._reader: BackgroundReader[MonitoringManager] = BackgroundReader(jobs, lambda: session.of(MONITORING))
         self._state: MonitoringState | None = None
+        self.notification_setup = NotificationSetup(jobs, window, self)
+        self.notification_setup.action_requested.connect(self.run_action)
 
     def set_state(self, state: ClusterState) -> None:
         self._state = state.of(MONITORING)
+        self.notification_setup.set_state(self._state, state.errors.get(MONITORING.id))
+
+    def on_plan_ended(self, job: Job, plan: Plan, error: Exception | None) -> None:
+        self.notification_setup.on_plan_ended(job, plan, error)
+
+    def close(self) -> None:
+        super().close()
+        self.notification_setup.close()
 
     def run_action(self, action: str) -> bool:
         name, _colon, argument = action.partition(":")
+        if name == SETUP_ACTION:
+            self.notification_setup.open(self._session.profile)
+            return True
         user = self._session.user
         handlers: dict[str, Callable[[MonitoringDialogContext], PlanForm | Plan]] = {
             "monitoring.silence": lambda context: SilenceDialog(context, user, _parse_problem(argument)),
             "monitoring.receivers": ReceiversDialog,
+            "notifications.servers": PrometheusSetupDialog,
+            "notifications.rules": lambda context: plan_enable_rules(context.state, context.profile.name),
+            "notifications.test": lambda context: plan_test_notification(context.state, context.profile.name),
             "monitoring.rule": lambda context: RuleDialog(context, query=argument),
             "monitoring.node": lambda context: SilenceDialog(context, user, nodes=argument),
             "monitoring.unsilence": lambda context: _plan_unsilence(context, _parse_problem(argument)),
@@ -73,7 +99,7 @@ class AlertsFlow(Flow):
         return True
 
     def _open(self, dialog: PlanForm) -> None:
-        self.close()
+        super().close()  # the previous form, but not the checklist
         dialog.refused.connect(lambda error: show_error(dialog, error))
         super()._open(dialog)
 

@@ -13,6 +13,7 @@ from PySide6.QtWidgets import QWidget
 from pytestqt.qtbot import QtBot
 
 from nasclustergui.cluster.alerts.page import AlertsPage
+from nasclustergui.cluster.verdict import compute_verdict
 from nasclustergui.core.errors import NasError, ServiceDown
 from nasclustergui.core.events import Problem, Severity
 from nasclustergui.core.job import Job
@@ -247,16 +248,16 @@ def test_alerts_are_silenced_and_acknowledged_from_alerts_page(qtbot: QtBot) -> 
     page.command.connect(asked.append)
     quiet = replace(BUSY, key="monitoring/cpu/node3", severity=Severity.INFO, quiet="Silenced")
     page.show()
-    page.set_problems([quiet, BUSY])
+    page.set_verdict(compute_verdict(cluster_scenes.healthy(), (BUSY, quiet)))
     page.tree.select_key(BUSY.key)
     page.silence_button.click()
     page.acknowledge_button.click()
     page.tree.select_key(quiet.key)
-    assert not page.silence_button.isVisible()
-    assert not page.acknowledge_button.isVisible()
+    assert not page.silence_button.isEnabled()
+    assert not page.acknowledge_button.isEnabled()
     page.unsilence_button.click()
     page.tree.select_key(BUSY.key)
-    assert not page.unsilence_button.isVisible()
+    assert not page.unsilence_button.isEnabled()
 
     window = QWidget()
     session = Session(cluster_scenes.PROFILE)

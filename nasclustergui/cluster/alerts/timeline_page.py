@@ -1,0 +1,279 @@
+"""The Timeline page: past events, grouped into incidents, with filters."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterator, Sequence
+from typing import NamedTuple
+
+from PySide6.QtCore import QDateTime
+from PySide6.QtGui import QShowEvent
+from PySide6.QtWidgets import QDateTimeEdit, QWidget
+
+from nasclustergui.cluster.alerts.event_nodes import EventNodes
+from nasclustergui.cluster.alerts.incidents import Incident, group_events
+from nasclustergui.cluster.alerts.log_links import subject_logs_command
+from nasclustergui.cluster.alerts.timeline import UnwatchedPeriod
+from nasclustergui.cluster.incident.flow import export_incident_command
+from nasclustergui.cluster.verdict import severity_label
+from nasclustergui.core.clock import wall_time
+from nasclustergui.core.events import Event, Severity
+from nasclustergui.core.i18n import N_, _, ngettext
+from nasclustergui.core.profile import Profile
+from nasclustergui.core.units import day, duration, exact_time
+from nasclustergui.ui.pages.action_bar import ActionBar
+from nasclustergui.ui.pages.detail_page import DetailsPane
+from nasclustergui.ui.pages.layout import PageLayout
+from nasclustergui.ui.pages.menus import MenuEntry, MenuGroups, build_row_menu
+from nasclustergui.ui.pages.page import Page
+from nasclustergui.ui.pages.tabs import Tab, TableTab
+from nasclustergui.ui.theme import manager as theme
+from nasclustergui.ui.theme.states import DisplayState
+from nasclustergui.ui.widgets.event_list import SEVERITY_STATES
+from nasclustergui.ui.widgets.parts import Cell, CellKind, ContentStack, Row, Tree, button, col, combo, label
+
+_HOUR = 3600
+_DAY = 24 * _HOUR
+_ALL_TIME = 0
+_CUSTOM_RANGE = -1
+
+
+class EventFilter(NamedTuple):
+    """What the controls above the table select. The times are Unix times, and an empty `node` means all."""
+
+    min_severity: Severity = Severity.OK
+    node: str = ""
+    since: float = -math.inf
+    until: float = math.inf
+
+    def matches(self, event: Event, nodes: EventNodes) -> bool:
+        return (
+            event.severity >= self.min_severity
+            and self.since <= event.at <= self.until
+            and (not self.node or self.node in nodes.mentioned(event))
+        )
+
+
+class TimelinePage(Page):
+    """Lists the events. While the page is hidden, it only keeps them."""
+
+    page_id = "timeline"
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._events: Sequence[Event] = ()
+        self._unwatched: Sequence[UnwatchedPeriod] = ()
+        self._profile: Profile | None = None
+        self._shown_basis: tuple[object, ...] = ()  # what the rows were built from
+        self._rows: dict[Incident, Row] = {}
+        self._rows_day = ""  # the times in rows depend on the current date
+        columns = [(_("Event"), -1), (_("Time"), 150), (_("Severity"), 130), (_("Subject"), 130), (_("Details"), 280)]
+        self.tree = Tree(columns, hide_below={3: 700, 4: 900}, name=_("Events"), severity_first=False)
+        self._stack = ContentStack(self.tree, _("Reading cluster status…"))
+        self._detail_text = label("", "body", "text2", wrap=True, select=True)
+        self._details = DetailsPane(col(self._detail_text, None))
+        self._details.hide()
+        self.logs_button = button(_("Show logs"), icon="scroll-text", small=True, on_click=self._show_logs)
+        self.export_button = button(
+            _("Export incident bundle…"), icon="save", on_click=lambda: self.command.emit(export_incident_command(0))
+        )
+        table = TableTab(
+            self.tree,
+            filter_hint=N_("Search events"),
+            action_bar=ActionBar([self.logs_button], menu=self._menu_groups),
+            details=self._details,
+            body=self._stack,
+            filter_controls=self._create_filter_controls(),
+        )
+        self.set_page_layout(PageLayout(_("Timeline"), [Tab("events", _("Events"), table)]))
+        self.tree.set_menu(lambda _row: build_row_menu(self.tree, self._menu_groups()))
+        self.tree.row_changed.connect(lambda _key: self._show_details())
+        self.tree.row_activated.connect(lambda _key: self._show_logs())
+        self._show_details()
+
+    def _create_filter_controls(self) -> list[QWidget]:
+        severities = [
+            (_("All severities"), Severity.OK),
+            (_("Warning or worse"), Severity.WARN),
+            (_("Critical"), Severity.CRITICAL),
+        ]
+        ranges = [
+            (_("All time"), _ALL_TIME),
+            *((ngettext("Last {n} hour", "Last {n} hours", n).format(n=n), n * _HOUR) for n in (1, 12, 24)),
+            *((ngettext("Last {n} day", "Last {n} days", n).format(n=n), n * _DAY) for n in (3, 7)),
+            (_("Custom range"), _CUSTOM_RANGE),
+        ]
+        self.severity_filter = combo(severities, _("Severity"))
+        self.node_filter = combo([(_("All nodes"), "")], _("Node"))
+        self.range_filter = combo(ranges, _("Time range"))
+        self.since_edit, self.until_edit = (self._create_time_edit(name) for name in (_("From"), _("To")))
+        self.node_filter.setSizeAdjustPolicy(self.node_filter.SizeAdjustPolicy.AdjustToContents)
+        self.range_filter.currentIndexChanged.connect(lambda _index: self._on_range_changed())
+        for choice in (self.severity_filter, self.node_filter):
+            choice.currentIndexChanged.connect(lambda _index: self._update_rows())
+        return [self.severity_filter, self.node_filter, self.range_filter, self.since_edit, self.until_edit]
+
+    def _create_time_edit(self, name: str) -> QDateTimeEdit:
+        edit = QDateTimeEdit(self, displayFormat="yyyy-MM-dd HH:mm", calendarPopup=True)
+        edit.setAccessibleName(name)
+        edit.hide()
+        edit.dateTimeChanged.connect(lambda _time: self._update_rows())
+        return edit
+
+    def header_actions(self) -> list[QWidget]:
+        return [self.export_button]
+
+    def set_events(self, events: Sequence[Event], unwatched: Sequence[UnwatchedPeriod], profile: Profile) -> None:
+        """Show the events, which are ordered newest first, and the periods in which nobody was watching."""
+        self._events = events
+        self._unwatched = unwatched
+        if profile is not self._profile:
+            self._profile = profile
+            for node in profile.nodes:
+                if self.node_filter.findData(node.name) < 0:
+                    self.node_filter.addItem(node.name, node.name)
+        self._update_rows()
+
+    def showEvent(self, event: QShowEvent) -> None:
+        super().showEvent(event)
+        self._update_rows()
+
+    def _on_range_changed(self) -> None:
+        is_custom = self.range_filter.currentData() == _CUSTOM_RANGE
+        for edit, at in ((self.since_edit, wall_time() - _DAY), (self.until_edit, wall_time())):
+            if is_custom:
+                edit.setDateTime(QDateTime.fromSecsSinceEpoch(int(at // 60 * 60)))
+            edit.setVisible(is_custom)
+        self._update_rows()
+
+    def _filter(self) -> EventFilter:
+        selection = EventFilter(Severity(self.severity_filter.currentData()), self.node_filter.currentData())
+        seconds = self.range_filter.currentData()
+        if seconds == _CUSTOM_RANGE:
+            since, until = (edit.dateTime().toSecsSinceEpoch() for edit in (self.since_edit, self.until_edit))
+            return selection._replace(since=since, until=until + 60)  # includes the last minute
+        return selection._replace(since=(wall_time() - seconds) // 60 * 60) if seconds else selection
+
+    def _update_rows(self) -> None:
+        if self._profile is None or not self.isVisible():
+            return
+        selection = self._filter()
+        today = day(wall_time())
+        basis = (self._events, self._unwatched, selection, today)
+        if basis == self._shown_basis:
+            return
+        self._shown_basis = basis
+        known_rows = self._rows if today == self._rows_day else {}
+        self._rows_day = today
+        self._rows = {
+            incident: known_rows.get(incident) or _incident_row(incident)
+            for incident in self._matching_incidents(selection, EventNodes(self._profile))
+        }
+        gaps = [
+            _unwatched_row(period)
+            for period in self._unwatched
+            if period.until >= selection.since and (period.since or 0.0) <= selection.until
+        ]
+        rows = sorted((*self._rows.values(), *gaps), key=_row_time, reverse=True)
+        self.tree.update_rows(rows)
+        if rows:
+            self._stack.show_content()
+        elif self._events:
+            self._stack.show_empty(
+                "history", _("No matching events"), _("Select a longer time range or fewer filters.")
+            )
+        else:
+            self._stack.show_empty("history", _("No events yet"), _("Cluster events appear here as they happen."))
+        self._show_details()
+
+    def _matching_incidents(self, selection: EventFilter, nodes: EventNodes) -> Iterator[Incident]:
+        for incident in group_events(self._events, nodes):
+            if events := tuple(event for event in incident.events if selection.matches(event, nodes)):
+                yield incident if len(events) == len(incident.events) else Incident(events)
+
+    def _selected_event(self) -> Event | None:
+        row = self.tree.current_row()
+        return row.data if row is not None and isinstance(row.data, Event) else None
+
+    def _show_details(self) -> None:
+        event = self._selected_event()
+        self.logs_button.set_enabled(event is not None, _("Select an event."))
+        self._details.setVisible(event is not None)
+        if event is not None:
+            state = SEVERITY_STATES[event.severity]
+            self._details.set_title(event.title, state, _event_label(event), subtitle=exact_time(event.at))
+            self._detail_text.set_text(event.text)
+
+    def _show_logs(self) -> None:
+        if (event := self._selected_event()) is not None:
+            self.command.emit(subject_logs_command(event.at, event.subject))
+
+    def _menu_groups(self) -> MenuGroups:
+        event = self._selected_event()
+        view = [
+            MenuEntry("chevron-down", _("Expand all"), self.tree.expandAll),
+            MenuEntry("chevron-right", _("Collapse all"), self.tree.collapseAll),
+        ]
+        if event is None or self._profile is None:
+            return [view]
+        export = export_incident_command(event.at)
+        about_event = [
+            MenuEntry("scroll-text", _("Show logs"), self._show_logs),
+            MenuEntry("save", _("Export incident bundle…"), lambda: self.command.emit(export)),
+        ]
+        nodes = EventNodes(self._profile).affected(event)
+        return [about_event, self._node_entries(min(nodes)) if len(nodes) == 1 else [], view]
+
+    def _node_entries(self, node: str) -> list[MenuEntry]:
+        def show_only_node() -> None:
+            self.node_filter.setCurrentIndex(self.node_filter.findData(node))
+
+        return [
+            MenuEntry("server", _("Show {name}").format(name=node), lambda: self.command.emit(f"node.open:{node}")),
+            MenuEntry("list-filter", _("Show only events of {node}").format(node=node), show_only_node),
+        ]
+
+
+def _event_label(event: Event) -> str:
+    return {Severity.OK: _("OK"), Severity.INFO: _("Information")}.get(event.severity) or severity_label(event.severity)
+
+
+def _event_row(key: str, event: Event, summary: str = "") -> Row:
+    state = SEVERITY_STATES[event.severity]
+    cells = (
+        Cell(event.title, CellKind.NAME, icon=theme.STATES[state][0], sub=summary, state=state),
+        Cell(exact_time(event.at), role="text2"),
+        Cell(_event_label(event), CellKind.STATE, state=state),
+        Cell(event.subject),
+        Cell(event.text, role="text2"),
+    )
+    return Row(key, cells, sort=(event.title, event.at, float(-event.severity)), data=event)
+
+
+def _incident_row(incident: Incident) -> Row:
+    """Return the incident's row. Its key comes from the first event, so that it stays while the incident grows."""
+    first = incident.events[0]
+    key = f"{first.at!r}/{first.subject}/{first.title}"
+    row = _event_row(key, incident.headline, incident.summary)
+    if len(incident.events) == 1:
+        return row
+    children = (_event_row(f"{key}/{position}", event) for position, event in enumerate(incident.events))
+    return row._replace(children=tuple(children))
+
+
+def _unwatched_row(period: UnwatchedPeriod) -> Row:
+    if period.since is None:
+        title = _("Not watched before {time}").format(time=exact_time(period.until))
+    else:
+        title = _("Not watched for {duration}, from {time}").format(
+            duration=duration(round(period.until - period.since)), time=exact_time(period.since)
+        )
+    text = _("No window was open on this workstation. Only what the nodes and the audit log recorded is shown.")
+    event = Event(at=period.until, severity=Severity.UNKNOWN, title=title, text=text)
+    row = _event_row(f"unwatched/{period.until!r}", event)
+    name = Cell(title, CellKind.NAME, icon="circle-dashed", state=DisplayState.UNKNOWN, role="text3")
+    return row._replace(cells=(name, *row.cells[1:]))
+
+
+def _row_time(row: Row) -> float:
+    return row.data.at if isinstance(row.data, Event) else 0.0

@@ -1,0 +1,143 @@
+"""The maintenance that is running now, and the problems and events that are expected during it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass, replace
+
+from nasclustergui.cluster.alerts.event_nodes import EventNodes
+from nasclustergui.cluster.alerts.grouping import began_before, responsible_nodes
+from nasclustergui.cluster.maintenance.driver import DRIVER, MaintenanceDriver
+from nasclustergui.cluster.maintenance.model import MaintenancePhase, silence_id
+from nasclustergui.cluster.verdict import MAINTENANCE_KEY_PREFIX
+from nasclustergui.core.clock import wall_time
+from nasclustergui.core.cluster_lock import LockState, LockStatus
+from nasclustergui.core.events import Event, Problem, Severity
+from nasclustergui.core.i18n import _, join_sentences
+from nasclustergui.core.job import JobState
+from nasclustergui.core.resource_paths import resource_path
+from nasclustergui.session.session import Session
+from nasclustergui.session.state import ClusterState
+from nasclustergui.subsystems.etcd.subsystem import ETCD
+from nasclustergui.subsystems.monitoring.subsystem import MONITORING
+
+_UNFINISHED_KEY = "etcd/maintenance"  # offers to resume the maintenance, which makes no sense while it runs
+_URGENCY = 1  # ranks the maintenance above the healing that it causes
+
+
+@dataclass(frozen=True)
+class RunningMaintenance:
+    """The node on which a maintenance plan is working.
+
+    Attributes:
+        title: What is happening, such as "node3 is rebooting, step 6 of 9".
+        text: The current activity, or who runs the plan.
+        started_at: The Unix time at which the node's turn began.
+        may_be_down: Whether the work has begun. Until then, a failure of the node is a fault like any other.
+    """
+
+    node: str
+    title: str
+    text: str
+    started_at: float | None
+    may_be_down: bool
+
+
+def find_running_maintenance(session: Session, state: ClusterState) -> RunningMaintenance | None:
+    """Return the maintenance that this session or another administrator is running. Does no I/O."""
+    return _own_maintenance(session) or others_maintenance(session.guard.lock_status, state)
+
+
+def _own_maintenance(session: Session) -> RunningMaintenance | None:
+    driver = session.drivers.builtin.get(DRIVER)
+    turn = driver.turn if isinstance(driver, MaintenanceDriver) else None
+    if turn is None or turn.job.state is not JobState.RUNNING:
+        return None
+    title = {
+        MaintenancePhase.PREPARING: _("Preparing the maintenance of {node}, step {step} of {steps}"),
+        MaintenancePhase.WORKING: _("{node} is in maintenance, step {step} of {steps}"),
+        MaintenancePhase.REBOOTING: _("{node} is rebooting, step {step} of {steps}"),
+        MaintenancePhase.RECOVERING: _("{node} is recovering, step {step} of {steps}"),
+        MaintenancePhase.FINISHING: _("Finishing the maintenance of {node}, step {step} of {steps}"),
+    }[turn.phase]
+    return RunningMaintenance(
+        node=turn.node,
+        title=title.format(node=turn.node, step=turn.job.step_number, steps=turn.job.step_count),
+        text=join_sentences(turn.job.step),
+        started_at=turn.started_at,
+        may_be_down=turn.phase is not MaintenancePhase.PREPARING,
+    )
+
+
+def others_maintenance(lock: LockStatus, state: ClusterState) -> RunningMaintenance | None:
+    """Return the maintenance of the administrator who holds the cluster lock. The step is not published.
+
+    A maintenance record alone proves nothing, because it outlives an interrupted plan; the lock does not.
+    """
+    etcd = state.of(ETCD)
+    holder = lock.holder
+    if lock.state is not LockState.TAKEN or holder is None or etcd is None:
+        return None
+    node = next(
+        (name for name in etcd.pending_maintenance if holder.resource_path == resource_path("node", name)), None
+    )
+    if node is None:
+        return None
+    monitoring = state.of(MONITORING)
+    silences = monitoring.silences if monitoring is not None else ()
+    return RunningMaintenance(
+        node=node,
+        title=_("{node} is in maintenance").format(node=node),
+        text=holder.description,
+        started_at=holder.started or None,
+        # the plan silences the node just before the work begins
+        may_be_down=any(silence.id == silence_id(node) and silence.ends_at > wall_time() for silence in silences),
+    )
+
+
+def with_maintenance(problems: tuple[Problem, ...], maintenance: RunningMaintenance | None) -> tuple[Problem, ...]:
+    """Add the maintenance to the sorted problems, and turn those that it explains into information without advice."""
+    if maintenance is None:
+        return problems
+    announcement = Problem(
+        key=MAINTENANCE_KEY_PREFIX + maintenance.node,
+        severity=Severity.BUSY,
+        title=maintenance.title,
+        text=maintenance.text,
+        subject=maintenance.node,
+        since=maintenance.started_at,
+        urgency=_URGENCY,
+        planned=True,
+    )
+    adjusted = (
+        _as_expected(problem, maintenance) if _is_expected(problem, maintenance) else problem
+        for problem in problems
+        if problem.key != _UNFINISHED_KEY
+    )
+    return tuple(sorted((announcement, *adjusted), key=lambda problem: (-problem.severity, -problem.urgency)))
+
+
+def _is_expected(problem: Problem, maintenance: RunningMaintenance) -> bool:
+    """Return whether the node's absence alone explains the problem. Clients losing access is never expected."""
+    if not maintenance.may_be_down or began_before(problem, maintenance.started_at):
+        return False
+    if problem.unreachable_node:
+        return problem.unreachable_node == maintenance.node
+    # `nodes` is set if only redundancy is lost, which may be critical but is what a reboot does
+    is_harmless = problem.severity < Severity.CRITICAL or bool(problem.nodes)
+    return is_harmless and responsible_nodes(problem) == {maintenance.node}
+
+
+def _as_expected(problem: Problem, maintenance: RunningMaintenance) -> Problem:
+    reason = _("Expected during the maintenance of {node}.").format(node=maintenance.node)
+    return replace(problem, severity=Severity.INFO, text=reason, todo=(), action=None, quiet=reason, planned=True)
+
+
+def mark_expected_events(
+    events: Iterable[Event], maintenance: RunningMaintenance | None, nodes: EventNodes
+) -> Iterator[Event]:
+    """Report the failures of the node in maintenance as work in progress."""
+    absent = frozenset({maintenance.node}) if maintenance is not None and maintenance.may_be_down else None
+    for event in events:
+        is_expected = event.severity > Severity.BUSY and nodes.affected(event) == absent
+        yield replace(event, severity=Severity.BUSY) if is_expected else event
