@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
-from enum import StrEnum
+from enum import Enum, StrEnum, auto
 from functools import cached_property
 from importlib import import_module
 from importlib.util import find_spec
@@ -220,15 +220,25 @@ class Role(NamedTuple):
     is_leader: bool = False
 
 
+class NodeActionGroup(Enum):
+    """Where an action stands in a node's menu."""
+
+    GENERAL = auto()
+    OPERATION = auto()  # Everyday changes, such as a reboot
+    MAINTENANCE = auto()  # A submenu
+    MEMBERSHIP = auto()  # A submenu
+
+
 class NodeAction(NamedTuple):
     """An entry in a node's context menu. Selecting it emits the command "ID:NODE", which a page or flow handles.
 
     Attributes:
         id: For example "terminal.open".
         unavailable_reason: Given the `ClusterState` and the node, returns why the action is unavailable, or "".
-        has_button: Whether it also appears as a button in the header of the node's details.
+        has_button: Whether it also appears as a button above the table and on the node's page.
         destructive: Whether it is destructive. Such actions are listed last.
         shortcut: The keyboard shortcut, which applies to the selected node.
+        group: Its place in the menu.
     """
 
     id: str
@@ -238,6 +248,7 @@ class NodeAction(NamedTuple):
     has_button: bool = False
     destructive: bool = False
     shortcut: str = ""
+    group: NodeActionGroup = NodeActionGroup.GENERAL
 
 
 class LifecycleEvent(StrEnum):

@@ -353,7 +353,7 @@ class ClusterOpener(QObject):
 
     def _show_chart(self, node: str, chart: str) -> None:
         if self.workspace is not None:
-            DetailChartDialog(self.workspace.nodes.detail.charts[chart], node, self.main_window).show()
+            DetailChartDialog(self.workspace.nodes.visible_charts().charts[chart], node, self.main_window).show()
 
     def close(self) -> None:
         """Save the window state and shut everything down, waiting at most two seconds."""

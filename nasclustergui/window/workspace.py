@@ -15,6 +15,7 @@ from nasclustergui.cluster.alerts.page import AlertsPage, nodes_badge
 from nasclustergui.cluster.alerts.timeline_page import TimelinePage
 from nasclustergui.cluster.audit.page import AuditPage
 from nasclustergui.cluster.discovery.flow import DiscoveryFlow
+from nasclustergui.cluster.drift.page import DriftPage
 from nasclustergui.cluster.drift.view import DriftSection
 from nasclustergui.cluster.incident.flow import IncidentFlow
 from nasclustergui.cluster.membership.flow import NodeFlow
@@ -80,8 +81,7 @@ class Workspace(QObject):
         self.overview = OverviewPage(jobs)
         self.nodes = NodesPage(self.controller.series_store)
         self.machine_monitor = MachineMonitor(session.machines.details, jobs, self)
-        self.nodes.detail.tabs.monitor = self.machine_monitor
-        self.nodes.detail.reboot_check_bar.use_session(session, jobs)
+        self.nodes.use_session(session, jobs, self.machine_monitor)
         self.drift = DriftSection(session, jobs)
         self.alerts = AlertsPage()
         self.timeline = TimelinePage()
@@ -103,7 +103,15 @@ class Workspace(QObject):
         self.discovery = DiscoveryFlow(session, frame)
         own_flows = (NodeFlow(session, jobs, frame), IncidentFlow(session, jobs, frame), self.discovery)
         self.flows: tuple[Flow, ...] = (*own_flows, *subsystem_flows)
-        pages = (self.overview, self.nodes, self.alerts, self.timeline, self.audit, *self.services.values())
+        pages = (
+            self.overview,
+            self.nodes,
+            self.alerts,
+            self.timeline,
+            self.audit,
+            DriftPage(self.drift),
+            *self.services.values(),
+        )
         by_id = {page.page_id: page for page in pages}
         for name in frame.page_entries:
             if name in by_id:
@@ -327,7 +335,7 @@ class Workspace(QObject):
         self.reconnect_requested.emit("")
         self.controller.read_now()
         self.drift.schedule_refresh()
-        self.nodes.detail.reboot_check_bar.check_again()
+        self.nodes.check_again()
         for page in self.main_window.pages.values():
             page.refresh_now()
 
@@ -396,7 +404,7 @@ class Workspace(QObject):
         for page in self.services.values():
             page.reload_data()
         self.drift.schedule_refresh()
-        self.nodes.detail.reboot_check_bar.check_again()
+        self.nodes.check_again()
         self.audit.refresh_now()
         if isinstance(error, PlanChanged) and self.plan_dialog is None:
             self.show_plan(error.plan, error.changes)

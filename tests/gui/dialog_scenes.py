@@ -109,7 +109,7 @@ def unreachable_dialogs(opener: ClusterOpener, folder: Path) -> Iterator[QDialog
     yield from docker_dialogs(window, opener.jobs)
     yield from monitoring_dialogs(window, opener.jobs)
     assert opener.workspace is not None
-    yield DetailChartDialog(opener.workspace.nodes.detail.charts["cpu"], "node1", window)
+    yield DetailChartDialog(opener.workspace.nodes.visible_charts().charts["cpu"], "node1", window)
 
 
 def docker_dialogs(window: QWidget, jobs: Jobs) -> Iterator[QDialog]:

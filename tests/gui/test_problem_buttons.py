@@ -137,7 +137,7 @@ def _assert_target_shown(space: Workspace, action: Action, opened_dialog: bool) 
             assert opened_dialog
         case ["nodes", tab]:
             assert (page, space.nodes.selected_node()) == (space.nodes, subject)
-            assert tab in ("retry", "connect", space.nodes.detail.tabs.current)
+            assert tab in ("retry", "connect", space.nodes.node_page.tabs.current_id)
 
 
 def test_sidebar_counts_a_problem_on_its_own_page(space: Workspace) -> None:

@@ -263,7 +263,7 @@ def test_nodes_page_links_to_logs(app: LogsApp) -> None:
     """The Logs button on the Nodes page shows only that node."""
     app.page("nodes")
     app.wait(lambda: app.workspace.nodes.tree.select_key("node2"), "a row of node2")
-    app.click(app.workspace.nodes.detail.buttons["logs.show"])
+    app.click(app.workspace.nodes.buttons["logs.show"])
     assert app.frame.current_page() is app.logs
     app.wait(lambda: app.logs.model.rows and {e.node for e in app.logs.model.rows} == {"node2"}, "node2 alone", 20)
     app.logs.filters.nodes.select([])

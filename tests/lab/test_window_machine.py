@@ -4,11 +4,12 @@ import json
 import time
 from collections.abc import Iterator
 from pathlib import Path
+from typing import Any
 
 import pytest
 
 from nasclustergui.cluster.nodes.machine.monitor import FIRST_POLL_DELAY_MS
-from nasclustergui.cluster.nodes.machine.tabs import MachineTabs
+from nasclustergui.cluster.nodes.machine.tabs import MachineTab
 from nasclustergui.core.events import Severity
 from nasclustergui.ui.tables.cell import Row, cell_text
 from nasclustergui.ui.tables.tree import Tree
@@ -32,8 +33,13 @@ class MachineTabsApp(App):
     SAMPLE_INTERVAL = 1.0
 
     @property
-    def tabs(self) -> MachineTabs:
-        return self.workspace.nodes.detail.tabs
+    def tab(self) -> MachineTab:
+        """The open tab of the node's page."""
+        page = self.workspace.nodes.node_page
+        return page.machine_tabs[page.tabs.current_id]
+
+    def view(self, tab_id: str) -> Any:
+        return self.workspace.nodes.node_page.machine_tabs[tab_id].view
 
     def open_tab(self, node: str, tab: str) -> None:
         """Select a node and tab, and wait for a new reading, pressing Refresh if the tab was already open."""
@@ -41,12 +47,11 @@ class MachineTabsApp(App):
         self.page("nodes")
         self.wait(lambda: not watch.is_reading(node), f"{node} to be read")
         since = time.time()
-        self.wait(lambda: self.workspace.nodes.tree.select_key(node), f"a row of {node}")
-        self.tabs.open(tab)
+        self.wait(lambda: self.workspace.nodes.open_node(node, tab), f"the page of {node}")
         pause(50)
         if not watch.is_reading(node):
-            self.wait(self.tabs.refresh_button.isEnabled, "the Refresh button")
-            self.click(self.tabs.refresh_button)
+            self.wait(self.tab.refresh_button.isEnabled, "the Refresh button")
+            self.click(self.tab.refresh_button)
 
         def read() -> bool:
             reading = self.controller.state.machines.get(node)
@@ -109,29 +114,29 @@ def install_script(lab: Lab, n: int, path: str, text: str) -> None:
 
 def test_tabs_show_what_the_node_reports(app: MachineTabsApp, cluster: Lab, output: Path) -> None:
     app.open_tab("node1", "hardware")
-    processor = app.tabs.hardware.processor_card.shown()
+    processor = app.view("hardware").processor_card.shown()
     model = cluster.sh(1, "sed -n 's/^model name.*: //p' /proc/cpuinfo | head -n 1").stdout.strip()
     assert processor["CPU model"] == (model or "—")
     app.open_tab("node1", "disks")
-    assert "smartctl is not installed" in app.tabs.disks.note.text()
-    brick = app.row(app.tabs.disks.tree, "mount//bricks/d1")
+    assert "smartctl is not installed" in app.view("disks").note.text()
+    brick = app.row(app.view("disks").tree, "mount//bricks/d1")
     source = cluster.sh(1, "findmnt -no SOURCE /bricks/d1").stdout.strip()
     assert cell_text(brick.cells[0]) == f"/bricks/d1 xfs · {source}"
     assert brick.cells[1].text == "Writable"
     app.open_tab("node1", "network")
-    eth0 = app.row(app.tabs.network.tree, "interface/eth0")
+    eth0 = app.row(app.view("network").tree, "interface/eth0")
     mac = cluster.sh(1, "cat /sys/class/net/eth0/address").stdout.strip()
     assert [cell.text for cell in eth0.cells[3:6]] == ["1500", "10.77.0.11/24", mac]
     app.open_tab("node1", "software")
-    app.wait(lambda: "2 of 2" in app.tabs.software._coverage.text(), "both nodes to be read")
-    gluster = app.row(app.tabs.software.tree, "version/glusterfs-server")
+    app.wait(lambda: "2 of 2" in app.view("software")._coverage.text(), "both nodes to be read")
+    gluster = app.row(app.view("software").tree, "version/glusterfs-server")
     version = cluster.sh(1, "dpkg-query -W -f '${Version}' glusterfs-server").stdout
     assert [cell.text for cell in gluster.cells[1:3]] == [version, "Same on all 2"]
-    card = app.tabs.software.card.shown()
+    card = app.view("software").card.shown()
     assert card["Kernel"] == cluster.sh(1, "uname -r").stdout.strip()
     assert card["Failed units"] == "None"
     assert "±" in card["Clock"]
-    app.wait(lambda: app.tabs.software.card.shown()["Updates"] != "—", "apt's answer", 90)
+    app.wait(lambda: app.view("software").card.shown()["Updates"] != "—", "apt's answer", 90)
     app.shot(output, "lab-machine-software")
 
 
@@ -140,11 +145,11 @@ def test_read_only_brick_failed_unit_and_mtu_mismatch_are_shown(app: MachineTabs
     cluster.sh(2, f"ip link set eth0 mtu 1400; systemd-run --unit broken-thing false; {read_only}")
     try:
         app.open_tab("node2", "network")
-        app.wait(lambda: "1400: node2 eth0; 1500: node1 eth0" in app.tabs.network.note.text(), "the MTUs")
+        app.wait(lambda: "1400: node2 eth0; 1500: node1 eth0" in app.view("network").note.text(), "the MTUs")
         app.open_tab("node2", "software")
-        app.wait(lambda: "broken-thing" in app.tabs.software.card.shown()["Failed units"], "the failed unit")
+        app.wait(lambda: "broken-thing" in app.view("software").card.shown()["Failed units"], "the failed unit")
         app.open_tab("node2", "disks")
-        assert app.row(app.tabs.disks.tree, "mount//bricks/d1").cells[1].text == "Read-only"
+        assert app.row(app.view("disks").tree, "mount//bricks/d1").cells[1].text == "Read-only"
     finally:
         cluster.sh(2, "ip link set eth0 mtu 1500; systemctl reset-failed; mount -o remount,rw /bricks/d1")
 
@@ -161,7 +166,7 @@ def test_failing_disk_raises_an_alert_that_opens_the_replacement_wizard(
     install_script(cluster, 2, "/usr/local/sbin/lsblk", f"#!/bin/sh\n{listing}\n;; esac")
     try:
         app.open_tab("node2", "disks")
-        disk = app.row(app.tabs.disks.tree, "disk//dev/sda")
+        disk = app.row(app.view("disks").tree, "disk//dev/sda")
         assert (disk.cells[1].text, disk.cells[1].state) == ("Failing", "critical")
         assert [cell.text for cell in disk.cells[5:8]] == ["63,560", "1,320", "1,320"]
         assert "bricks of data" in disk.cells[0].sub
@@ -260,7 +265,7 @@ def test_time_zone_drift_is_ignored_and_then_enforced(
 
     assert app.workspace.run_action("alerts.drift")
     app.wait(choose, "the difference")
-    assert "it is in Tokyo" in shown._status_label.text()
+    assert "it is in Tokyo" in shown.facts.shown()["Explanation"]
     app.shot(output, "lab-differences")
     shown.press("unignore")
     app.finish(app.agree(app.plan()))
@@ -275,22 +280,20 @@ def test_powered_off_node_keeps_its_values_as_stale(
     app: MachineTabsApp, cluster: Lab, output: Path, profile: Path
 ) -> None:
     app.open_tab("node2", "network")
-    read = app.tabs.read_at.text()
+    read = app.tab.read_at.text()
     assert read.startswith("As of ")
     cluster.poweroff(2)
-    app.wait(lambda: "Not responding" in app.tabs.read_at.text(), "the loss to be noticed")
-    assert read in app.tabs.read_at.text()
-    eth0 = app.row(app.tabs.network.tree, "interface/eth0")
+    app.wait(lambda: "Not responding" in app.tab.read_at.text(), "the loss to be noticed")
+    assert read in app.tab.read_at.text()
+    eth0 = app.row(app.view("network").tree, "interface/eth0")
     assert all(cell.stale for cell in eth0.cells if cell.kind != "state")
     assert eth0.cells[1].state == "stale"
-    assert not app.tabs.refresh_button.isEnabled()
+    assert not app.tab.refresh_button.isEnabled()
     app.shot(output, "lab-machine-off")
     code, _out, err = cli(cluster, profile, "versions")
     assert code == 1
     assert "node2" in err
     cluster.poweron(2)
     app.workspace.nodes.reconnect_requested.emit("node2")
-    app.wait(
-        lambda: "Not responding" not in app.tabs.read_at.text() and app.tabs.read_at.text() != read, "newer values"
-    )
-    assert not app.row(app.tabs.network.tree, "interface/eth0").cells[0].stale
+    app.wait(lambda: "Not responding" not in app.tab.read_at.text() and app.tab.read_at.text() != read, "newer values")
+    assert not app.row(app.view("network").tree, "interface/eth0").cells[0].stale

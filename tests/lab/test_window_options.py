@@ -154,7 +154,7 @@ def test_change_is_undone_from_the_audit_log_and_shown_in_the_timeline(
     app.page("audit")
     app.wait(lambda: bool(audit.reader.changes) and audit.reader.changes[0].title == title, "the change", 20)
     audit.tree.select_key(audit.reader.changes[0].key)
-    app.wait(audit.detail.undo_button.isVisible, "its undo", 20)
+    app.wait(audit.detail.undo_button.isEnabled, "its undo", 20)
     app.shot(output, "lab-audit")
     app.click(audit.detail.undo_button)
     app.finish(app.agree(app.plan()))

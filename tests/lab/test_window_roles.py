@@ -10,6 +10,7 @@ from functools import partial
 from pathlib import Path
 
 import pytest
+from PySide6.QtGui import QAction
 
 from nasclustergui.core.job import Job, JobState
 from nasclustergui.local import profiles
@@ -20,6 +21,7 @@ from nasclustergui.subsystems.etcd.node_roles.dialogs import DemoteDialog, Promo
 from nasclustergui.subsystems.etcd.node_roles.view import NodeRolesFlow
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 from nasclustergui.ui.jobs.runner import is_finished
+from nasclustergui.ui.pages.menus import build_menu
 from nasclustergui.ui.plans.dialog import PlanDialog
 from tests.lab import etcd_login
 from tests.lab.app import App, pause
@@ -72,9 +74,9 @@ def trigger_node_action(app: App, title: str, node: str) -> None:
 
     def entry() -> bool:
         row = tree.current_row()
-        menu = app.workspace.nodes._menu(row) if row is not None else None
+        menu = build_menu(app.workspace.nodes.menu_groups()) if row is not None else None
         assert menu is not None
-        found = next(action for action in menu.actions() if action.text() == title)
+        found = next(action for action in menu.findChildren(QAction) if action.text() == title)
         if found.isEnabled():
             found.trigger()
         menu.deleteLater()

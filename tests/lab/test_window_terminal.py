@@ -56,7 +56,7 @@ class TerminalApp(MonitoredApp):
         """Open a terminal from the Nodes page and wait for its prompt."""
         self.page("nodes")
         self.wait(lambda: self.workspace.nodes.tree.select_key(node), f"a row of {node}")
-        button = self.workspace.nodes.detail.buttons["terminal.open"]
+        button = self.workspace.nodes.buttons["terminal.open"]
         self.wait(button.isEnabled, "the button Terminal")
         self.click(button)
         tab = self.window.tabs[-1]
@@ -318,7 +318,7 @@ def test_read_only_profile_has_no_terminals(cluster: Lab, tmp_path: Path) -> Non
         try:
             terminal_app.page("nodes")
             terminal_app.wait(lambda: terminal_app.workspace.nodes.tree.select_key("node1"), "a row")
-            button = terminal_app.workspace.nodes.detail.buttons["terminal.open"]
+            button = terminal_app.workspace.nodes.buttons["terminal.open"]
             terminal_app.wait(lambda: "read-only" in button.toolTip(), "the reason")
             assert not button.isEnabled()
             terminal_app.workspace.run_action("terminal.open:node1")

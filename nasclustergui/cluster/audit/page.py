@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 from pathlib import Path
 
-from PySide6.QtCore import Qt, QTimer, Signal
+from PySide6.QtCore import QTimer, Signal
 from PySide6.QtGui import QGuiApplication, QHideEvent, QShowEvent
 
 from nasclustergui.cluster.alerts.log_links import node_logs_command
@@ -17,33 +17,30 @@ from nasclustergui.cluster.audit.reader import (
     outcome_label,
 )
 from nasclustergui.core.bugs import as_nas_error
-from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.i18n import N_, _, ngettext
 from nasclustergui.core.units import DASH, count, exact_time
 from nasclustergui.local.audit import AuditVerification
 from nasclustergui.local.audit_reader import AuditedChange
 from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.pages.action_bar import ActionBar
+from nasclustergui.ui.pages.detail_page import ObjectTitle
+from nasclustergui.ui.pages.layout import PageLayout
+from nasclustergui.ui.pages.menus import build_row_menu
 from nasclustergui.ui.pages.page import Page
+from nasclustergui.ui.pages.tabs import Tab, TableTab
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
+from nasclustergui.ui.tables.tree import Tree, no_match_text
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.banner import Banner
-from nasclustergui.ui.widgets.labels import ElidedLabel
-from nasclustergui.ui.widgets.parts import (
-    Badge,
-    ContentStack,
-    OutputView,
-    Panel,
-    SearchField,
-    Separator,
-    Tree,
-    box,
-    button,
-    col,
-    label,
-    row,
-)
+from nasclustergui.ui.widgets.parts import ContentStack, OutputView, Panel, Separator, button, col, label, row
 
 MAX_ROWS = 1000  # older changes can be found with the filter
 POLL_INTERVAL_MS = 5000  # the file is polled while the page is visible, because other processes also write to it
+
+
+class ChangesTab(TableTab):
+    def set_filter(self, text: str) -> None:
+        """Leave the filtering to the page, which also searches the commands and the changes that have no row."""
 
 
 class AuditPage(Page):
@@ -56,16 +53,21 @@ class AuditPage(Page):
         self.reader = AuditLogReader(path, cluster, jobs, self)
         columns = [(_("Time"), 150), (_("Change"), -1), (_("Result"), 140), (_("User"), 120), (_("Nodes"), 190)]
         self.tree = Tree(columns, flat=True, hide_below={4: 900, 3: 640}, name=_("Changes"), severity_first=False)
-        self.search = SearchField(_("Title, user, node or command"), 300)
-        self.count = label("", "caption", "text3")
         self.integrity_banner = Banner(DisplayState.WARNING, title="")
         self.integrity_banner.hide()
         self.detail = ChangeDetailPanel()
+        self.detail.hide()
         self._rows: dict[str, Row] = {}
-        tools = row(self.search, None, self.count, gap=12, margins=(14, 10, 14, 10))
-        table = Panel(col(tools, (self.tree, 1), gap=0, margins=(1, 1, 1, 8)))
-        self._stack = ContentStack(box(col((table, 3), (self.detail, 2), gap=12)), _("Reading the audit log…"))
-        self.setLayout(col(self.integrity_banner, (self._stack, 1), gap=12, margins=(24, 4, 24, 16)))
+        self._matching: Sequence[AuditedChange] = ()
+        self._stack = ContentStack(self.tree, _("Reading the audit log…"))
+        self.action_bar = ActionBar(self.detail.buttons)
+        table = ChangesTab(
+            self.tree, N_("Title, user, node or command"), self.action_bar, details=self.detail, body=self._stack
+        )
+        self.set_page_layout(
+            PageLayout(_("Audit log"), [Tab("changes", _("Changes"), table)], banners=[self.integrity_banner])
+        )
+        self.search = self.page_layout.tabs.filter
         self._timer = QTimer(self)
         self._timer.setInterval(POLL_INTERVAL_MS)
         self._connect()
@@ -78,7 +80,8 @@ class AuditPage(Page):
         self.reader.verified.connect(self._on_verified)
         self._stack.retry.connect(self.reader.read)
         self.search.textChanged.connect(self._show)
-        self.search.down_pressed.connect(self.tree.setFocus)
+        self.tree.set_menu(lambda _row: build_row_menu(self.tree, [self.detail.buttons]))
+        self.tree.table_menu.export_rows = lambda: map(_change_row, tuple(self._matching))
         self.tree.row_changed.connect(self._on_selected)
         self.detail.undo_requested.connect(self.plan_proposed)
         self.detail.logs_requested.connect(lambda change: self.command.emit(node_logs_command(change.at, change.nodes)))
@@ -101,23 +104,21 @@ class AuditPage(Page):
         self._timer.stop()
         self.reader.stop()
 
-    def focus_filter(self) -> None:
-        self.search.setFocus(Qt.FocusReason.ShortcutFocusReason)
-
     def _show(self) -> None:
         changes = self.reader.changes
         words = self.search.text().casefold().split()
         matching = (
             [change for change in changes if all(word in change.search_text for word in words)] if words else changes
         )
+        self._matching = matching
+        self.tree.set_placeholder(no_match_text(self.search.text()))
+        self._show_rows(matching[:MAX_ROWS])
+        self._show_count(len(matching), len(changes))
         if not changes and self.reader.is_complete:
             text = _("Every change to this cluster is recorded here, with the user, the time and the exact commands.")
             self._stack.show_empty("list-checks", _("No changes yet"), text)
-            return
-        if changes:
+        elif changes:
             self._stack.show_content()
-        self._show_rows(matching[:MAX_ROWS])
-        self._show_count(len(matching), len(changes))
 
     def _show_rows(self, shown: Sequence[AuditedChange]) -> None:
         """Update the table, reusing the row objects of unchanged entries."""
@@ -133,6 +134,8 @@ class AuditPage(Page):
         elif key in old and key in self._rows and old[key] is not self._rows[key]:
             self._on_selected(key)  # the selected change has progressed
         self.detail.setVisible(bool(shown))
+        if not shown:
+            self.detail.clear()
 
     def _show_count(self, matching: int, total: int) -> None:
         if matching < total:
@@ -143,7 +146,7 @@ class AuditPage(Page):
             text += " · " + _("showing the newest {n}").format(n=count(MAX_ROWS))
         if not self.reader.is_complete:
             text += " · " + _("loading older changes…")
-        self.count.set_text(text)
+        self.action_bar.set_status(text)
 
     def _on_selected(self, key: str) -> None:
         selected = self._rows.get(key)
@@ -183,6 +186,9 @@ def _change_row(change: AuditedChange) -> Row:
 class ChangeDetailPanel(Panel):
     """Details of one change. Call `show_loading`, then `show_details` or `show_error`.
 
+    Attributes:
+        buttons: The actions on the change, for the page's action bar.
+
     Signals:
         undo_requested: Carries the undo plan.
         logs_requested: Carries the change.
@@ -194,29 +200,34 @@ class ChangeDetailPanel(Panel):
     def __init__(self) -> None:
         self.details: ChangeDetails | None = None
         self._change: AuditedChange | None = None
-        self.title = ElidedLabel("", "heading")
-        self.facts = ElidedLabel("", "caption", "text2")
-        self.badge = Badge(DisplayState.OK, label="")
+        self.title = ObjectTitle()
+        self.facts = label("", "caption", "text2", wrap=True)
         self.console = OutputView(_("Commands"), wrap=True, fill="surface")
         self.no_undo_label = label("", "caption", "text2", wrap=True)
-        self.copy_button = button(_("Copy commands"), "quiet", "copy", small=True, on_click=self.copy_commands)
-        self.logs_button = button(_("Logs"), "quiet", "scroll-text", small=True, on_click=self._on_logs)
-        self.logs_button.setToolTip(_("Show the logs of the affected nodes at that time"))
-        self.undo_button = button(_("Undo…"), "normal", "undo-2", small=True, on_click=self._on_undo)
-        titles = col(row(self.badge, (self.title, 999), None), row((self.facts, 999), None, gap=0), gap=3)
-        buttons = (self.copy_button, self.logs_button, self.undo_button)
-        head = row((titles, 1), *buttons, margins=(16, 10, 12, 8))
+        self.copy_button = button(_("Copy commands"), icon="copy", small=True, on_click=self.copy_commands)
+        logs_tip = _("Show the logs of the affected nodes at that time")
+        self.logs_button = button(_("Logs"), icon="scroll-text", small=True, tip=logs_tip, on_click=self._on_logs)
+        self.undo_button = button(_("Undo…"), icon="undo-2", small=True, on_click=self._on_undo)
+        self.buttons = (self.copy_button, self.logs_button, self.undo_button)
+        head = col(self.title, self.facts, gap=3, margins=(15, 12, 15, 8))
         console_row = row(self.console, margins=(6, 0, 0, 0))
         foot = row((self.no_undo_label, 1), margins=(16, 4, 12, 6))
         super().__init__(col(head, Separator(), (console_row, 1), foot, gap=0, margins=(1, 1, 1, 4)))
+        self.clear()
+
+    def clear(self) -> None:
+        """Disable the actions, because no change is selected."""
+        self._change = None
+        self.details = None
+        for action_button in self.buttons:
+            action_button.set_enabled(False, _("Select a row first."))
 
     def show_loading(self, change: AuditedChange) -> None:
         """Show what the table already knows while the details are being read."""
         self._change = change
         self.details = None
-        self.title.set_text(change.title)
-        self.badge.setVisible(change.outcome not in SHELL_SESSION_OUTCOMES)
-        self.badge.set_state(OUTCOME_STATES.get(change.outcome, "unknown"), outcome_label(change.outcome))
+        state = "" if change.outcome in SHELL_SESSION_OUTCOMES else OUTCOME_STATES.get(change.outcome, "unknown")
+        self.title.set_title(change.title, state=state, status=outcome_label(change.outcome))
         self.facts.set_text("")
         self._show_text("", no_undo_reason="")
 
@@ -233,8 +244,10 @@ class ChangeDetailPanel(Panel):
         self.console.verticalScrollBar().setValue(0)
         self.no_undo_label.set_text(no_undo_reason)
         self.no_undo_label.setVisible(bool(no_undo_reason))
-        self.copy_button.setVisible(self.details is not None and bool(self.details.commands))
-        self.undo_button.setVisible(self.details is not None and self.details.undo_plan is not None)
+        details = self.details
+        self.logs_button.set_enabled(True)
+        self.copy_button.set_enabled(details is not None and bool(details.commands), _("No commands are known."))
+        self.undo_button.set_enabled(details is not None and details.undo_plan is not None, no_undo_reason)
 
     def copy_commands(self) -> None:
         if self.details is not None:

@@ -28,7 +28,7 @@ def drift_columns() -> Sequence[Column[Drift]]:
             hide_below=900,
             sort_by=_first_seen,
         ),
-        Column(_("Status"), _status, ColumnKind.STATE, width=170, tip=drift_explanation),
+        Column(_("Status"), drift_status, ColumnKind.STATE, width=170, tip=drift_explanation),
     )
 
 
@@ -36,7 +36,7 @@ def _first_seen(drift: Drift) -> float | None:
     return drift.since
 
 
-def _status(drift: Drift) -> tuple[str, str]:
+def drift_status(drift: Drift) -> tuple[str, str]:
     if drift.ignored:
         return DisplayState.STOPPED, _("Ignored")
     labels = {Severity.UNKNOWN: _("Unknown"), Severity.INFO: _("Information")}

@@ -1,4 +1,4 @@
-"""The Drift tab. It compares while it is visible and after every change."""
+"""The table of the Drift page. It compares while it is visible and after every change."""
 
 from __future__ import annotations
 
@@ -13,21 +13,26 @@ from nasclustergui.cluster.drift.report import (
     plan_unignore,
     read_drift,
 )
-from nasclustergui.cluster.drift.table import drift_columns
+from nasclustergui.cluster.drift.table import drift_columns, drift_explanation, drift_status
 from nasclustergui.core.clock import wall_time
-from nasclustergui.core.i18n import _
+from nasclustergui.core.drift import Drift
+from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.plan import Plan
+from nasclustergui.core.units import exact_time, short_time
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.dialogs.form import DialogContext
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.pages.detail_page import DetailsPane
 from nasclustergui.ui.pages.section import build_table
 from nasclustergui.ui.plans.form import PlanForm
 from nasclustergui.ui.tables.action_table import ActionTable, RowAction
 from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.tables.columns import build_rows
 from nasclustergui.ui.widgets.buttons import Button
+from nasclustergui.ui.widgets.facts import Fact, FactGrid
+from nasclustergui.ui.widgets.layout import col
 
 COMPARE_TIMEOUT_MS = 60_000
 
@@ -35,20 +40,40 @@ COMPARE_TIMEOUT_MS = 60_000
 class DriftSection(ActionTable):
     """The table of configuration drift. Update it with `set_state`."""
 
+    filter_hint = N_("Filter drift")
+
     def __init__(self, session: Session, jobs: Jobs) -> None:
         self._cluster_state = ClusterState(session.profile)
         self._refresh_after = 1.0  # compare again once every reading is newer than this time; 0 if no comparison is due
         actions = (
             # The ID "edit" makes this the table's default action.
             RowAction(
-                id="edit", text=_("Enforce…"), icon="check", make=plan_enforce, applies_to=lambda drift: drift.enforce
+                id="edit",
+                button=True,
+                text=_("Enforce…"),
+                icon="check",
+                make=plan_enforce,
+                applies_to=lambda drift: drift.enforce,
             ),
-            RowAction(id="adopt", text=_("Adopt…"), icon="hand", make=plan_adopt, applies_to=lambda drift: drift.adopt),
             RowAction(
-                id="show", text=_("Show"), icon="arrow-right", make=None, applies_to=lambda drift: drift.repair_action
+                id="adopt",
+                button=True,
+                text=_("Adopt…"),
+                icon="hand",
+                make=plan_adopt,
+                applies_to=lambda drift: drift.adopt,
+            ),
+            RowAction(
+                id="show",
+                button=True,
+                text=_("Show"),
+                icon="arrow-right",
+                make=None,
+                applies_to=lambda drift: drift.repair_action,
             ),
             RowAction(
                 id="ignore",
+                group="ignore",
                 text=_("Ignore…"),
                 icon="bell-off",
                 make=IgnoreDriftDialog,
@@ -57,6 +82,7 @@ class DriftSection(ActionTable):
             ),
             RowAction(
                 id="unignore",
+                group="ignore",
                 text=_("Stop ignoring…"),
                 icon="bell",
                 make=plan_unignore,
@@ -73,6 +99,11 @@ class DriftSection(ActionTable):
             self.stack,
             timeout_ms=COMPARE_TIMEOUT_MS,
         )
+        self.facts = FactGrid()
+        self._pane = DetailsPane(col(self.facts, None))
+        self._pane.hide()
+        self.details_pane = self._pane
+        tree.row_changed.connect(self._show_details)
         self.action_requested.connect(lambda _action, row: self.command.emit(row.data.repair_action.command))
 
     def set_state(self, state: ClusterState) -> None:
@@ -96,6 +127,26 @@ class DriftSection(ActionTable):
     def _show(self) -> None:
         if self.report_query.value is not None:
             self.show_state(self.report_query.value, self.report_query.error)
+            self._show_details()
+
+    def status_text(self) -> str:
+        at = self.report_query.at
+        return _("Compared at {time}").format(time=short_time(at)) if at else ""
+
+    def _show_details(self) -> None:
+        drift = self.selected_item(Drift)
+        self._pane.setVisible(drift is not None)
+        if drift is None:
+            return
+        self._pane.set_title(drift.setting, *drift_status(drift), subtitle=drift.node)
+        facts = [
+            Fact(_("Desired"), drift.desired_value),
+            Fact(_("On disk"), drift.file_value),
+            Fact(_("Running"), drift.running_value),
+            Fact(_("Since"), exact_time(drift.since) if drift.since else ""),
+            Fact(_("Explanation"), drift_explanation(drift)),
+        ]
+        self.facts.show_facts(facts, stale=self.report_query.error is not None)
 
 
 def _rows(report: DriftReport, is_stale: bool) -> list[Row]:

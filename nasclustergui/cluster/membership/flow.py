@@ -56,6 +56,7 @@ class NodeFlow(Flow):
             "node.undrain": self._undrain,
             "node.remove": self._remove,
             "node.maintain": self._maintain,
+            "node.upgrade": self._upgrade,
             "node.reboot": self._reboot,
             "node.prepare_reboot": self._prepare_reboot,
             "node.resume_maintenance": lambda node: self._propose_maintenance_plan(node, plan_resume_maintenance),
@@ -134,6 +135,11 @@ class NodeFlow(Flow):
     def _maintain(self, node: str) -> None:
         inspect = partial(self._read_for_dialog, lambda session, _node, job: read_maintenance_facts(session, job), node)
         self._open(MaintenanceDialog(node, inspect, self._session.profile, self._window))
+
+    def _upgrade(self, node: str) -> None:
+        self._maintain(node)
+        self.dialog.upgrade_box.setChecked(True)
+        self.dialog.reboot_box.setChecked(False)
 
     def _reboot(self, node: str) -> None:
         def plan(job: Job) -> Plan:

@@ -7,31 +7,37 @@ from nasclustergui.core.i18n import _
 from nasclustergui.machines.model import NodeState
 from nasclustergui.registry import subsystems
 from nasclustergui.session.state import ClusterState
-from nasclustergui.subsystem import NodeAction
+from nasclustergui.subsystem import NodeAction, NodeActionGroup
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 
 
 def node_actions() -> tuple[NodeAction, ...]:
-    """Return all node actions in menu order, starting with those that have a button."""
-    subsystem_actions = sorted(
-        (action for subsystem in subsystems() for action in subsystem.node_actions()),
-        key=lambda action: not action.has_button,
-    )
-    button_count = sum(action.has_button for action in subsystem_actions)
-    return (
-        *subsystem_actions[:button_count],
-        NodeAction("node.join", "plus", _("Join cluster…"), join_unavailable_reason),
-        *subsystem_actions[button_count:],
-        NodeAction("overview.simulate_failure", "unplug", _("Simulate failure"), lambda _state, _node: ""),
-        NodeAction(REVIEW_ACTION, "search", _("Unchecked services…"), review_unavailable_reason),
-        NodeAction("node.maintain", "wrench", _("Maintenance…"), maintenance_unavailable_reason),
-        NodeAction("node.end_maintenance", "undo-2", _("End maintenance…"), end_maintenance_unavailable_reason),
+    """Return all node actions. Within each group they are in menu order, starting with those that have a button."""
+    operations = (
+        NodeAction("node.reboot", "power", _("Reboot…"), maintenance_unavailable_reason),
+        NodeAction("node.upgrade", "circle-arrow-up", _("Upgrade packages…"), maintenance_unavailable_reason),
         NodeAction("node.drain", "log-out", _("Drain…"), drain_unavailable_reason),
+    )
+    maintenance = (
+        NodeAction("node.maintain", "wrench", _("Rolling maintenance…"), maintenance_unavailable_reason),
+        NodeAction("node.end_maintenance", "undo-2", _("End maintenance…"), end_maintenance_unavailable_reason),
         NodeAction("node.undrain", "undo-2", _("Undrain…"), undrain_unavailable_reason),
+    )
+    membership = (
+        NodeAction("node.join", "plus", _("Join cluster…"), join_unavailable_reason),
+        NodeAction(REVIEW_ACTION, "search", _("Unchecked services…"), review_unavailable_reason),
         NodeAction("node.undo_join", "undo-2", _("Undo join…"), undo_join_unavailable_reason, destructive=True),
+    )
+    actions = (
+        *(action._replace(group=NodeActionGroup.OPERATION) for action in operations),
+        *(action._replace(group=NodeActionGroup.MAINTENANCE) for action in maintenance),
+        *(action._replace(group=NodeActionGroup.MEMBERSHIP) for action in membership),
+        *(action for subsystem in subsystems() for action in subsystem.node_actions()),
+        NodeAction("overview.simulate_failure", "unplug", _("Simulate failure"), lambda _state, _node: ""),
         NodeAction("node.remove", "trash-2", _("Remove from cluster…"), removal_unavailable_reason, destructive=True),
     )
+    return tuple(sorted(actions, key=lambda action: not action.has_button))
 
 
 def join_unavailable_reason(state: ClusterState, node: NodeState) -> str:

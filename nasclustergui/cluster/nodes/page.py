@@ -1,30 +1,51 @@
-"""The Nodes page: a table of all machines and the details of the selected one."""
+"""The Nodes page: a table of all machines, the details of the selected one, and a page for each."""
 
 from __future__ import annotations
 
-from functools import partial
+from functools import cached_property, partial
 
-from PySide6.QtCore import Qt, Signal
-from PySide6.QtGui import QGuiApplication, QKeySequence, QResizeEvent, QShortcut, QShowEvent
-from PySide6.QtWidgets import QBoxLayout, QHBoxLayout, QMenu, QVBoxLayout, QWidget
+from PySide6.QtCore import Signal
+from PySide6.QtGui import QKeySequence, QShortcut, QShowEvent
+from PySide6.QtWidgets import QWidget
 
 from nasclustergui.cluster.nodes.actions import node_actions
-from nasclustergui.cluster.nodes.detail import NodeDetail
+from nasclustergui.cluster.nodes.charts import NodeCharts
+from nasclustergui.cluster.nodes.detail import NodePage, NodePane
+from nasclustergui.cluster.nodes.machine.monitor import MachineMonitor
+from nasclustergui.cluster.nodes.machine.tabs import MACHINE_TABS
+from nasclustergui.cluster.nodes.menu import node_menu_groups
 from nasclustergui.cluster.nodes.rows import node_rows
-from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.cluster.reboot.reader import LiveCheckReader
+from nasclustergui.cluster.reboot.view import RebootCheckBar
+from nasclustergui.core.i18n import N_, _, ngettext
 from nasclustergui.core.series import SeriesStore
 from nasclustergui.machines.model import Link, NodeState
+from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
+from nasclustergui.subsystem import NodeAction
+from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.pages.action_bar import ActionBar
+from nasclustergui.ui.pages.detail_page import SUMMARY_TAB
+from nasclustergui.ui.pages.layout import PageLayout
+from nasclustergui.ui.pages.menus import MenuEntry, MenuGroups, build_row_menu
 from nasclustergui.ui.pages.page import Page
-from nasclustergui.ui.tables.cell import Row
-from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.widgets.parts import Panel, SearchField, Separator, Tree, button, col, label, row
-
-SIDE_BY_SIDE_WIDTH = 1700  # from this page width, the details are beside the table instead of below it
+from nasclustergui.ui.pages.tabs import Tab, TableTab
+from nasclustergui.ui.theme.states import DisplayState
+from nasclustergui.ui.widgets.parts import Button, Tree
 
 
 class NodesPage(Page):
-    """The Nodes page. Update it with `set_state`. `chart_activated` carries the node and the chart to enlarge."""
+    """The Nodes page. Update it with `set_state`.
+
+    Attributes:
+        detail: The pane with the selected node.
+        buttons: The buttons of node actions above the table, by action ID.
+
+    Signals:
+        reconnect_requested: Carries the node to connect to now.
+        add_requested: The user wants to add a node.
+        chart_activated: Carries the node and the key of the chart to enlarge.
+    """
 
     reconnect_requested = Signal(str)
     add_requested = Signal()
@@ -33,53 +54,160 @@ class NodesPage(Page):
 
     def __init__(self, series_store: SeriesStore, parent: QWidget | None = None) -> None:
         super().__init__(parent)
+        self._series_store = series_store
         self._state: ClusterState | None = None
-        self.filter = SearchField(_("Filter nodes"))
-        self._count = label("", "caption", "text3")
-        identity_columns = [(_("Node"), -1), (_("Address"), 120), (_("Role"), 90), (_("Status"), 204)]
-        metric_columns = [(_("CPU"), 122), (_("Memory"), 122), (_("Disk"), 146), (_("Network"), 96)]
-        self.tree = Tree(
-            [*identity_columns, *metric_columns], right_aligned=(7,), hide_below={1: 900, 2: 820}, name=_("Nodes")
-        )
-        self.detail = NodeDetail(series_store)
-        self.add_button = button(_("Add node…"), "primary", "plus", tip=_("Ctrl+N"), on_click=self.add_requested.emit)
-        self._build_layout()
-        self.filter.textChanged.connect(self.tree.set_filter)
-        self.tree.row_changed.connect(lambda _key: self._show_detail())
-        self.tree.set_menu(self._menu)
+        self._monitor: MachineMonitor | None = None
+        self._live_checks: LiveCheckReader | None = None
+        self._opened_node = ""  # The node whose page is open
+        self._action_buttons: list[tuple[Button, NodeAction]] = []
+        self.tree = _node_tree()
+        self.detail = NodePane(series_store)
+        self.detail.hide()
+        self.add_button = Button(_("Add node…"), "primary", "plus", tip=_("Ctrl+N"), on_click=self.add_requested.emit)
+        self.open_button = Button(_("Open"), icon="arrow-right", small=True, on_click=self._open_selected)
+        self.buttons = self._create_action_buttons()
+        self.action_bar = ActionBar([self.open_button, *self.buttons.values()], menu=self.menu_groups)
+        table = TableTab(self.tree, N_("Filter nodes"), action_bar=self.action_bar, details=self.detail)
+        self.set_page_layout(PageLayout(_("Nodes"), [Tab("nodes", _("Nodes"), table)]))
+        self.filter = self.page_layout.tabs.filter
+        self.set_subtitle(_("Roles, bricks and resource usage of each node"))
+        self._connect()
+
+    def _create_action_buttons(self) -> dict[str, Button]:
+        buttons = {}
+        for action in node_actions():
+            if action.has_button:
+                run = partial(self._run_node_action, action.id)
+                buttons[action.id] = Button(action.title, icon=action.icon, small=True, on_click=run)
+                self._action_buttons.append((buttons[action.id], action))
+        return buttons
+
+    def _connect(self) -> None:
+        self.tree.row_changed.connect(self._show_node)
+        self.tree.row_activated.connect(self._open_selected)
+        self.tree.properties_requested.connect(self._open_selected)
+        self.tree.set_menu(lambda _row: build_row_menu(self.tree, self.menu_groups()))
+        self.page_layout.detail_closed.connect(self._on_detail_closed)
+        self.detail.connect_button.clicked.connect(lambda: self.reconnect_requested.emit(self.detail.node))
+        self._connect_view(self.detail.reboot_check_bar, self.detail.charts)
         for action in node_actions():
             if action.shortcut:
-                QShortcut(QKeySequence(action.shortcut), self).activated.connect(partial(self._on_shortcut, action.id))
-        self.detail.reconnect_requested.connect(self.reconnect_requested)
-        self.detail.command.connect(self.command)
-        self.detail.chart_activated.connect(self.chart_activated)
+                shortcut = QShortcut(QKeySequence(action.shortcut), self)
+                shortcut.activated.connect(partial(self._run_node_action, action.id))
 
-    def _on_shortcut(self, action: str) -> None:
-        if node := self.selected_node():
-            self.command.emit(f"{action}:{node}")
+    def _connect_view(self, reboot_check_bar: RebootCheckBar, charts: NodeCharts) -> None:
+        reboot_check_bar.reboot_requested.connect(partial(self._run_node_action, "node.reboot"))
+        reboot_check_bar.prepare_requested.connect(partial(self._run_node_action, "node.prepare_reboot"))
+        charts.activated.connect(self.chart_activated)
 
-    def _build_layout(self) -> None:
-        tools = row(self.filter, None, self._count, gap=8, margins=(12, 10, 14, 10))
-        table = Panel(col(tools, Separator(), (self.tree, 1), gap=0, margins=(1, 1, 1, 8)))
-        table.setMinimumHeight(theme.px(180))
-        self._split: QBoxLayout = QVBoxLayout(self)
-        self._split.setContentsMargins(24, 4, 24, 16)
-        self._split.setSpacing(14)
-        self._split.addWidget(table, 11)
-        self._split.addWidget(self.detail, 10)
+    @cached_property
+    def node_page(self) -> NodePage:
+        """The page of one node, created when it is first needed."""
+        buttons = list(self._create_action_buttons().values())
+        page = NodePage(self._series_store, self._monitor, buttons=buttons, menu=self.menu_groups)
+        page.tabs.tab_changed.connect(self._show_node)
+        self._connect_view(page.summary.reboot_check_bar, page.summary.charts)
+        if self._live_checks is not None:
+            page.summary.reboot_check_bar.use_checks(self._live_checks, self.detail.reboot_check_bar.lock)
+        return page
 
-    def resizeEvent(self, event: QResizeEvent) -> None:
-        wide = self.width() >= SIDE_BY_SIDE_WIDTH
-        direction = QHBoxLayout.Direction.LeftToRight if wide else QVBoxLayout.Direction.TopToBottom
-        if self._split.direction() != direction:
-            self._split.setDirection(direction)
-        super().resizeEvent(event)
+    # ---- Called by the window
+
+    def use_session(self, session: Session, jobs: Jobs, monitor: MachineMonitor) -> None:
+        """Read machine details, and include the cluster lock and the live checks in the reboot check."""
+        self._monitor = monitor
+        self._live_checks = LiveCheckReader(session, jobs, self)
+        self.detail.reboot_check_bar.use_checks(self._live_checks, lambda: session.guard.lock_status)
+
+    def check_again(self) -> None:
+        """Discard the cached live checks, because the cluster may have changed."""
+        if self._live_checks is not None:
+            self._live_checks.reset()
 
     def set_state(self, state: ClusterState) -> None:
         """Store the state, which arrives every second, and display it only while the page is visible."""
         self._state = state
         if self.isVisible():
             self._show(state)
+
+    def visible_charts(self) -> NodeCharts:
+        return self.node_page.summary.charts if self._opened_node else self.detail.charts
+
+    def refresh_charts(self) -> None:
+        if self.isVisible():
+            self.visible_charts().refresh()
+
+    def header_actions(self) -> list[QWidget]:
+        return [self.add_button]
+
+    def create_new(self) -> None:
+        if self.add_button.isEnabled():
+            self.add_requested.emit()
+
+    def run_action(self, action: str) -> bool:
+        """Handle "nodes.add", "node.open:NAME", "nodes.show:NAME", "nodes.retry:NAME", "nodes.connect:NAME", or a tab
+        such as "nodes.disks:NAME".
+        """
+        action_id, _colon, name = action.partition(":")
+        tabs = {"node.open": SUMMARY_TAB} | {f"nodes.{tab_id}": tab_id for tab_id in MACHINE_TABS}
+        if action == "nodes.add":
+            self.create_new()
+        elif action_id in tabs:
+            return self.open_node(name, tabs[action_id])
+        elif action_id == "nodes.show":
+            self.select_node(name)
+        elif action_id in ("nodes.retry", "nodes.connect"):
+            self.select_node(name)
+            self.reconnect_requested.emit(name)
+        else:
+            return False
+        return True
+
+    # ---- Selection
+
+    def select_node(self, name: str) -> None:
+        """Show the table with this node selected, clearing a filter that hides it."""
+        self.page_layout.close_detail()
+        if self._state is not None and not self.isVisible():
+            self._show(self._state)
+        if not self.tree.select_key(name):
+            self.filter.clear()
+            self.tree.select_key(name)
+
+    def open_node(self, name: str, tab_id: str = SUMMARY_TAB) -> bool:
+        """Open a node's page. Return False if there is no such node."""
+        if self._state is None or self._state.nodes.node(name) is None:
+            return False
+        if name != self.selected_node():
+            self.select_node(name)
+        self._opened_node = name
+        self._show_node()
+        self.node_page.tabs.show_tab(tab_id)
+        self.page_layout.open_detail(self.node_page)
+        return True
+
+    def selected_node(self) -> str:
+        """Return the name of the node whose page is open, or else of the selected one, or ""."""
+        node = self._current_node()
+        return node.name if node is not None else ""
+
+    def _current_node(self) -> NodeState | None:
+        if self._state is None:
+            return None
+        find = self._state.nodes.node
+        if self._opened_node:
+            return find(self._opened_node)
+        parent_key = self.tree.rows.key(self.tree.currentIndex().parent())  # A brick or member stands for its node
+        return find(self.tree.current_key()) or find(parent_key)
+
+    def _open_selected(self) -> None:
+        self.open_node(self.selected_node())
+
+    def _on_detail_closed(self) -> None:
+        self._opened_node = ""
+        self._show_node()
+
+    # ---- Display
 
     def showEvent(self, event: QShowEvent) -> None:
         super().showEvent(event)
@@ -90,80 +218,57 @@ class NodesPage(Page):
         nodes = state.nodes.nodes
         self.tree.update_rows(node_rows(state))
         text = ngettext("{n} node, {online} online", "{n} nodes, {online} online", len(nodes))
-        self._count.set_text(text.format(n=len(nodes), online=sum(node.online for node in nodes)))
-        self.set_subtitle(_("Roles, bricks and resource usage of each node"))
+        self.action_bar.set_status(text.format(n=len(nodes), online=sum(node.online for node in nodes)))
+        if self._opened_node and self._current_node() is None:
+            self.notice.emit(DisplayState.INFO, _("{name} no longer exists.").format(name=self._opened_node))
+            self.page_layout.close_detail()
         if nodes and not self.tree.current_key():
             self.tree.select_key(nodes[0].name)
-        self._show_detail()
+        self._show_node()
 
-    def refresh_charts(self) -> None:
-        if self.isVisible():
-            self.detail.refresh_charts()
-
-    def select_node(self, name: str) -> None:
-        if self._state is not None and not self.isVisible():
-            self._show(self._state)
-        self.tree.select_key(name)
-
-    def header_actions(self) -> list[QWidget]:
-        return [self.add_button]
-
-    def create_new(self) -> None:
-        if self.add_button.isEnabled():
-            self.add_requested.emit()
-
-    def focus_filter(self) -> None:
-        self.filter.setFocus(Qt.FocusReason.ShortcutFocusReason)
-
-    def _current_node(self) -> NodeState | None:
-        key = self.tree.current_key()
-        if self._state is None or not key:
-            return None
-        node = self._state.nodes.node
-        rows = self.tree.rows
-        return node(key) or node(rows.key(self.tree.currentIndex().parent()))  # for a brick or member row, use its node
-
-    def selected_node(self) -> str:
-        """Return the name of the selected node, or ""."""
+    def _show_node(self) -> None:
+        state = self._state
         node = self._current_node()
-        return node.name if node is not None else ""
+        no_selection = _("Select a row first.")
+        self.detail.setVisible(node is not None)
+        self.open_button.set_enabled(node is not None, no_selection)
+        for button, action in self._action_buttons:
+            reason = no_selection if node is None else action.unavailable_reason(state, node)
+            button.set_enabled(not reason, reason)
+        if state is not None and node is not None:
+            (self.node_page if self._opened_node else self.detail).show_node(state, node)
 
-    def _show_detail(self) -> None:
+    # ---- Actions
+
+    def menu_groups(self) -> MenuGroups:
+        """Return the groups of the "Actions" menu and of the context menu."""
         node = self._current_node()
-        if self._state is not None and node is not None:
-            self.detail.show_node(self._state, node)
-
-    def _menu(self, entry: Row) -> QMenu:
-        menu = QMenu(self)
-        menu.setToolTipsVisible(True)
-        menu.addAction(_("Copy row"), lambda: QGuiApplication.clipboard().setText(self.tree.copy_text()))
-        node = self._state.nodes.node(entry.key) if self._state is not None else None
-        if node is None:
-            return menu
-        for action in sorted(node_actions(), key=lambda action: action.destructive):
-            command = partial(self.command.emit, f"{action.id}:{node.name}")
-            item = menu.addAction(theme.icon(action.icon), action.title, command)
-            reason = action.unavailable_reason(self._state, node)
-            item.setEnabled(not reason)
-            item.setToolTip(reason)
+        if self._state is None or node is None:
+            return [[self.open_button]]
+        first: list[MenuEntry | Button] = [] if self._opened_node else [self.open_button]
         if node.link is not Link.ONLINE:
-            menu.addAction(theme.icon("rotate-cw"), _("Connect now"), partial(self.reconnect_requested.emit, node.name))
-        return menu
+            first.append(MenuEntry("rotate-cw", _("Connect now"), partial(self.reconnect_requested.emit, node.name)))
+        general, *others = node_menu_groups(self._state, node, self.command.emit)
+        return [[*first, *general], *others]
 
-    def run_action(self, action: str) -> bool:
-        """Handle "nodes.add", "nodes.retry:NAME", "nodes.connect:NAME", "nodes.show:NAME" or a tab such as
-        "nodes.disks:NAME".
-        """
-        if action == "nodes.add":
-            self.create_new()
-            return True
-        verb, _colon, name = action.partition(":")
-        kind, _dot, target = verb.partition(".")
-        if kind != "nodes" or target not in ("retry", "connect", "show", *self.detail.tabs.views):
-            return False
-        self.select_node(name)
-        if target in ("retry", "connect"):
-            self.reconnect_requested.emit(name)
-        elif target != "show":
-            self.detail.tabs.open(target)
-        return True
+    def _run_node_action(self, action_id: str) -> None:
+        if node := self.selected_node():
+            self.command.emit(f"{action_id}:{node}")
+
+
+def _node_tree() -> Tree:
+    headers = [
+        (_("Node"), -1),
+        (_("Address"), 120),
+        (_("Role"), 90),
+        (_("Status"), 204),
+        (_("CPU"), 116),
+        (_("Memory"), 116),
+        (_("Disk"), 122),
+        (_("Network"), 96),
+        (_("Uptime"), 96),
+        (_("Updates"), 96),
+    ]
+    return Tree(
+        headers, right_aligned=(7, 8, 9), hide_below={1: 1100, 7: 1000, 8: 900, 2: 820, 9: 760}, name=_("Nodes")
+    )

@@ -5,10 +5,11 @@ from __future__ import annotations
 import math
 
 from nasclustergui.cluster.node_status import node_status_label
+from nasclustergui.cluster.nodes.machine.status_text import updates_text
 from nasclustergui.core.i18n import _
 from nasclustergui.core.metrics import Sample
 from nasclustergui.core.profile import NodeRole
-from nasclustergui.core.units import DASH, percent, rate
+from nasclustergui.core.units import DASH, count, duration, percent, rate
 from nasclustergui.machines.model import NodeState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import NodeComponent
@@ -35,6 +36,7 @@ def _node_row(state: ClusterState, node: NodeState) -> Row:
     sample = node.sample
     measured = [_metric(sample, f"{name}_percent") for name in ("cpu", "memory", "disk")]
     leader_note = _("leader") if state.leader == node.name else ""
+    update_count, updates_cell = _updates(state, node)
     cells = (
         Cell(node.name, CellKind.NAME, "server", leader_note, strong=True, stale=stale),
         Cell(node.host, CellKind.MONO, stale=stale),
@@ -42,12 +44,28 @@ def _node_row(state: ClusterState, node: NodeState) -> Row:
         Cell(status.label, CellKind.STATE, sub=status.detail, state=status.state),
         *(_meter(value, stale) for value in measured),
         Cell(rate(_network_rate(sample)), CellKind.NUMBER, stale=stale),
+        Cell(duration(round(sample.uptime)) if sample else DASH, CellKind.NUMBER, stale=stale),
+        updates_cell,
     )
     # An unresponsive node that hosts something sorts as critical, as in the overall status.
     is_critical = status.state == "stale" and not state.carries_nothing(node.name)
     rank = SEVERITY["critical" if is_critical else status.state]
-    sort = (node.name, node.host, role, float(rank), *measured, _network_rate(sample))
+    uptime = sample.uptime if sample else None
+    sort = (node.name, node.host, role, float(rank), *measured, _network_rate(sample), uptime, update_count)
     return Row(key=node.name, cells=cells, children=_component_rows(state, node), sort=sort, data=node.name, rank=rank)
+
+
+def _updates(state: ClusterState, node: NodeState) -> tuple[int | None, Cell]:
+    """Return the number of pending updates, or None if it is unknown, and its cell."""
+    details = state.machines.get(node.name)
+    if details is None or details.updates is None:
+        return None, Cell(DASH, CellKind.NUMBER, role="text3", tip=_("The Software tab checks for updates."))
+    text, severity = updates_text(details.updates)
+    pending = len(details.updates.updates or ())
+    if not pending and severity == "unknown":
+        return None, Cell(DASH, CellKind.NUMBER, role="text3", tip=text)
+    role = "warn" if severity == "warn" else ""
+    return pending, Cell(count(pending), CellKind.NUMBER, role=role, stale=not node.online, tip=text)
 
 
 def _metric(sample: Sample | None, name: str) -> float | None:
@@ -97,6 +115,5 @@ def _component_row(component: NodeComponent, stale: bool) -> Row:
         EMPTY_CELL,
         EMPTY_CELL,
         used,
-        EMPTY_CELL,
     )
     return Row(component.key, cells)

@@ -17,9 +17,7 @@ from nasclustergui.core.cluster_lock import LockStatus
 from nasclustergui.core.i18n import _
 from nasclustergui.core.impact import Effect, Harm
 from nasclustergui.machines.model import NodeState
-from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
-from nasclustergui.ui.jobs.runner import Jobs
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import Badge, ElidedLabel, Panel, button, col, label, row
 
@@ -62,27 +60,23 @@ class RebootCheckBar(QWidget):
         self.reasons_button = button(_("Reasons"), "quiet", "chevron-right", small=True)
         self.reasons_button.setCheckable(True)
         self.reasons_button.toggled.connect(self._on_toggled)
-        self.reboot_button = button(_("Reboot…"), "quiet", "power", small=True, on_click=self.reboot_requested.emit)
+        self.reboot_button = button(_("Reboot…"), "normal", "power", small=True, on_click=self.reboot_requested.emit)
         self.prepare_button = button(
             _("Prepare reboot…"), "quiet", "wrench", small=True, on_click=self.prepare_requested.emit
         )
         self.prepare_button.hide()
-        buttons = (self.reasons_button, self.prepare_button, self.reboot_button)
-        question = label(_("Safe to reboot?"), "caption", "text3")
-        self.setLayout(row(question, self.badge, (self.title, 1), self.read_time_label, *buttons, None, gap=8))
+        buttons = (self.prepare_button, self.reasons_button, self.reboot_button)  # The optional one moves no other
+        question = row(label(_("Safe to reboot?"), "caption", "text3"), self.read_time_label, None)
+        answer = row(self.badge, self.title, None)
+        self.setLayout(row((col(question, answer, gap=2), 1), *buttons, gap=4))
         self._list = EffectList()
         self.reasons_panel = Panel(col(self._list, margins=(1, 1, 1, 1)))
 
-    def use_session(self, session: Session, jobs: Jobs) -> None:
-        """Include the cluster lock and the live checks in the decision."""
-        self.lock = lambda: session.guard.lock_status
-        self._checks = LiveCheckReader(session, jobs, self)
-        self._checks.finished.connect(self._reevaluate)
-
-    def check_again(self) -> None:
-        """Discard the cached live checks after a plan has changed the cluster."""
-        if self._checks is not None:
-            self._checks.reset()
+    def use_checks(self, checks: LiveCheckReader, lock: Callable[[], LockStatus]) -> None:
+        """Include the live checks and the cluster lock in the decision."""
+        self.lock = lock
+        self._checks = checks
+        checks.finished.connect(self._reevaluate)
 
     def _reevaluate(self) -> None:
         if self._shown_for is not None and self.isVisible():

@@ -18,7 +18,16 @@ from nasclustergui.core.units import DASH, short_time
 from nasclustergui.execution.guard import Guard, NoGuard
 from nasclustergui.machines.model import NodeState
 from nasclustergui.session.state import ClusterState
-from nasclustergui.subsystem import Chart, Cluster, NodeAction, NodeComponent, OverviewTile, Role, Subsystem
+from nasclustergui.subsystem import (
+    Chart,
+    Cluster,
+    NodeAction,
+    NodeActionGroup,
+    NodeComponent,
+    OverviewTile,
+    Role,
+    Subsystem,
+)
 from nasclustergui.subsystems.etcd import health
 from nasclustergui.subsystems.etcd.events import events_between
 from nasclustergui.subsystems.etcd.impact import critical_node_sets, impact
@@ -71,12 +80,13 @@ class Etcd(Subsystem[EtcdState, EtcdService]):
         yield from (_drain_component(drain) for drain in state.drains.values())
 
     def node_actions(self) -> tuple[NodeAction, ...]:
-        return (
+        actions = (
             NodeAction("node.heartbeat", "heart-pulse", _("Heartbeat service…"), why_not_heartbeat),
             NodeAction("roles.promote", "crown", _("Promote to manager…"), why_not_promote),
             NodeAction("roles.demote", "circle-arrow-down", _("Demote to worker…"), why_not_demote),
             NodeAction("roles.demote", "undo-2", _("Clean up etcd…"), why_not_clean_up),
         )
+        return tuple(action._replace(group=NodeActionGroup.MEMBERSHIP) for action in actions)
 
     def roles(self, state: EtcdState) -> Mapping[str, Role]:
         """Return each node's current or last registered role. A voting member that never registered is a manager."""

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.events import Event, Problem
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystem import Cluster, NodeAction, Subsystem, lazy_hook
+from nasclustergui.subsystem import Cluster, NodeAction, NodeActionGroup, Subsystem, lazy_hook
 from nasclustergui.subsystems.monitoring import health
 from nasclustergui.subsystems.monitoring.alerts.suppression import suppression_reason
 from nasclustergui.subsystems.monitoring.model import MonitoringState
@@ -40,7 +40,15 @@ class Monitoring(Subsystem[MonitoringState, "MonitoringManager"]):
         return suppression_reason(state, problem, wall_time())
 
     def node_actions(self) -> tuple[NodeAction, ...]:
-        return (NodeAction("monitoring.node", "bell-off", _("Silence…"), lambda _state, _node: ""),)
+        return (
+            NodeAction(
+                "monitoring.node",
+                "bell-off",
+                _("Silence…"),
+                lambda _state, _node: "",
+                group=NodeActionGroup.MAINTENANCE,
+            ),
+        )
 
     def status_json(self, state: MonitoringState | None) -> dict[str, Any]:
         """Return the JSON status, with null if it could not be read. Scrape targets have their own command."""

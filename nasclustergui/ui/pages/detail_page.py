@@ -46,10 +46,11 @@ class ObjectTitle(QWidget):
 class DetailsPane(Panel):
     """The card with the details of the selected row. Its body scrolls if there is too little space."""
 
-    def __init__(self, body: QWidget | QLayout) -> None:
+    def __init__(self, body: QWidget | QLayout, buttons: Sequence[QWidget] = ()) -> None:
+        """`buttons` stand beside the title. Row actions belong in the `ActionBar` instead."""
         self.title = ObjectTitle()
         self._body = box(col((body, 1), margins=(15, 0, 15, 4)))
-        heading = row(self.title, margins=(15, 0, 15, 0))
+        heading = row((self.title, 1), *buttons, margins=(15, 0, 15, 0))
         super().__init__(col(heading, (FormScrollArea(self._body), 1), gap=8, margins=(1, 12, 1, 8)))
         self.set_title = self.title.set_title
 

@@ -82,6 +82,7 @@ class DetailsSplitter(QSplitter):
     def _update_visibility(self) -> None:
         for details, holder in self._holders.items():
             holder.setVisible(details is self._details and not details.isHidden())
+        self._fit()
         self._schedule_fit()
 
     def _on_dragged(self) -> None:

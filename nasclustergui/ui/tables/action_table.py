@@ -57,7 +57,7 @@ class ActionTable(Section):
     The buttons never move. They are disabled, with the reason, if they do not apply to the selected row or if their
     plan cannot be built. The menus list only the actions that apply.
 
-    Subclasses can override `row_arguments`, `check` and `empty_state`.
+    Subclasses can override `row_arguments`, `check`, `status_text` and `empty_state`.
 
     Attributes:
         state: The latest state; None before the first reading.
@@ -127,6 +127,11 @@ class ActionTable(Section):
 
     def check(self) -> None:
         """Raise NasError if no dialog could produce a plan right now."""
+
+    def status_text(self) -> str:
+        """Return the text beside the buttons; by default the explanation of the selected row's status."""
+        selected = self.tree.current_row()
+        return next((cell.tip for cell in selected.cells if cell.kind == CellKind.STATE), "") if selected else ""
 
     def empty_state(self) -> tuple[str, str, str, Sequence[Button]] | None:
         """Return the arguments of `ContentStack.show_empty` for a table without rows, or None to show the
@@ -202,9 +207,7 @@ class ActionTable(Section):
 
     def _update_buttons(self) -> None:
         selected = self.tree.current_row()
-        self._bar.set_status(
-            next((cell.tip for cell in selected.cells if cell.kind == CellKind.STATE), "") if selected else ""
-        )
+        self._bar.set_status(self.status_text())
         self._applicable = []
         for action_button, action in self.row_actions.items():
             if action.table_wide or (selected is not None and action.applies_to(selected.data)):

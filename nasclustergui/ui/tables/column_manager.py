@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
-from dataclasses import replace
+from dataclasses import dataclass, replace
 from typing import NamedTuple
 
 from PySide6.QtCore import QObject
@@ -29,10 +29,31 @@ _SAVE_DELAY_MS = 300  # Dragging a border changes the width many times
 
 
 class SampledRow(NamedTuple):
-    """The cells of a row to measure, and the pixels before its first cell."""
+    """A row to measure.
+
+    Attributes:
+        indent: The pixels before its first cell.
+        is_folded: Whether it starts out hidden below its parent. No column is dropped for the texts of such a row.
+    """
 
     cells: Sequence[Cell]
     indent: int = 0
+    is_folded: bool = False
+
+
+@dataclass
+class _MeasuredWidths:
+    """The widest cells seen in a column.
+
+    Attributes:
+        content: Whole cells.
+        important: Cells of rows that are not folded; in the stretching column without their secondary text.
+        essential: What cannot be shortened.
+    """
+
+    content: int = 0
+    important: int = 0
+    essential: int = 0
 
 
 class ColumnManager(QObject):
@@ -70,9 +91,7 @@ class ColumnManager(QObject):
         self.choices = ColumnChoices()
         self.stretch_share = 0.3
         self._title_widths = [0] * len(headers)
-        self._content_widths = [0] * len(headers)
-        self._essential_widths = [0] * len(headers)
-        self._main_text_width = 0  # Of the stretching column, without secondary texts
+        self._measured = [_MeasuredWidths() for _title in self.titles]
         self._is_measured = False
         self._is_resizing = False
         self._save_timer = single_shot_timer(self, _SAVE_DELAY_MS, self._save_choices)
@@ -87,9 +106,7 @@ class ColumnManager(QObject):
         padding = TITLE_PADDING + (theme.px(_SORT_ARROW_WIDTH) if self._header.sectionsClickable() else 0)
         self._title_widths = [theme.text_width(title, "label") + padding for title in self.titles]
         self._title_widths[0] += title_indent
-        self._content_widths = [0] * len(self.titles)
-        self._essential_widths = [0] * len(self.titles)
-        self._main_text_width = 0
+        self._measured = [_MeasuredWidths() for _title in self.titles]
         self._is_measured = False
         self._is_resizing = True
         widths = [width if width >= 0 else _UNMEASURED_STRETCH for width in self._suggested_widths]
@@ -106,20 +123,12 @@ class ColumnManager(QObject):
     def measure(self) -> None:
         """Measure the sampled rows, and fit the columns again if something is cut off."""
         needs_fit = False
-        for cells, indent in self._sample():
+        for row in self._sample():
             needs_fit = needs_fit or not self._is_measured
             self._is_measured = True
-            for column, cell in enumerate(cells[: len(self.titles)]):
-                content, essential = self._cell_widths(column, cell)
-                offset = 0 if column else indent
-                content += offset
-                if self._suggested_widths[column] < 0 and content > self._main_text_width:
-                    main_text = round(needed_width(cell._replace(sub=""))) + offset + _SLACK
-                    self._main_text_width = max(self._main_text_width, main_text)
-                if content > self._content_widths[column] or essential > self._essential_widths[column]:
-                    self._content_widths[column] = max(content, self._content_widths[column])
-                    self._essential_widths[column] = max(essential, self._essential_widths[column])
-                    needs_fit = needs_fit or content > self._header.sectionSize(column) > 0
+            for column, cell in enumerate(row.cells[: len(self.titles)]):
+                if cell.text and self._measure_cell(column, cell, row):
+                    needs_fit = needs_fit or self._measured[column].content > self._header.sectionSize(column) > 0
         if needs_fit:
             self.fit()
 
@@ -155,7 +164,7 @@ class ColumnManager(QObject):
 
     def fit_to_content(self, column: int) -> None:
         self.measure()
-        self._choose_widths({column: max(self._content_widths[column], self._title_widths[column])})
+        self._choose_widths({column: max(self._measured[column].content, self._title_widths[column])})
 
     def reset(self) -> None:
         self._choose(ColumnChoices())
@@ -182,33 +191,39 @@ class ColumnManager(QObject):
 
     # ---- Demands
 
-    def _cell_widths(self, column: int, cell: Cell) -> tuple[int, int]:
-        """Return the width of the whole cell, and of the part that must not be cut off."""
-        if not cell.text:
-            return 0, 0
-        content = round(needed_width(cell)) + _SLACK
+    def _measure_cell(self, column: int, cell: Cell, row: SampledRow) -> bool:
+        """Record the cell's widths, and return whether it is the widest of its column so far."""
+        measured = self._measured[column]
+        extra = _SLACK + (0 if column else row.indent)
+        content = round(needed_width(cell)) + extra
         if cell.kind in NUMERIC_KINDS and cell.kind != CellKind.NUMBER:  # Bars and charts adapt to their column
-            return max(content, theme.px(self._suggested_widths[column])), 0
-        return content, round(essential_width(cell))
+            content = max(content, theme.px(self._suggested_widths[column]))
+        if content > measured.important and not row.is_folded:
+            stretches = self._suggested_widths[column] < 0
+            important = round(needed_width(cell._replace(sub=""))) + extra if stretches else content
+            measured.important = max(measured.important, important)
+        before = (measured.content, measured.essential)
+        measured.content = max(measured.content, content)
+        measured.essential = max(measured.essential, round(essential_width(cell)))
+        return before != (measured.content, measured.essential)
 
     def _demand(self, column: int, available: int) -> ColumnDemand:
-        suggested = theme.px(self._suggested_widths[column])
         stretches = self._suggested_widths[column] < 0
-        floor = max(self._title_widths[column], self._essential_widths[column])
+        suggested = theme.px(_UNMEASURED_STRETCH if stretches else self._suggested_widths[column])
+        measured = self._measured[column] if self._is_measured else _MeasuredWidths(suggested, suggested)
+        floor = max(self._title_widths[column], measured.essential)
         if stretches:
-            content = self._content_widths[column] if self._is_measured else theme.px(_UNMEASURED_STRETCH)
             protected = max(theme.px(_PROTECTED_STRETCH), round(available * self.stretch_share))
-            minimum = max(floor, min(self._main_text_width or content, protected))
-            suggested = available if column == len(self.titles) - 1 else theme.px(_PROTECTED_STRETCH)
+            minimum = max(floor, min(measured.important, protected))
             smallest = min(minimum, max(floor, theme.px(_SMALLEST_STRETCH)))
+            suggested = available if column == len(self.titles) - 1 else theme.px(_PROTECTED_STRETCH)
         else:
-            content = self._content_widths[column] if self._is_measured else suggested
-            minimum = smallest = max(floor, min(content, suggested))
+            minimum = smallest = max(floor, min(measured.important, suggested))
         chosen = self.choices.widths.get(column)
         return ColumnDemand(
             smallest=smallest,
             minimum=minimum,
-            content=content,
+            content=measured.content,
             preferred=suggested,
             drop_priority=self._hide_below.get(column, 0),
             required=stretches or column == 0 or self.choices.visible.get(column, False),

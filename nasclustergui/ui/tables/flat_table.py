@@ -39,7 +39,10 @@ class FlatTable(QTableView):
         self.horizontalHeader().setSectionsClickable(False)
 
     def restyle(self) -> None:
+        self.set_row_height()
+        size_columns(self.horizontalHeader(), self.widths, self.title_indent)
+
+    def set_row_height(self) -> None:
         height = theme.size("row")
         self.verticalHeader().setMinimumSectionSize(height)
         self.verticalHeader().setDefaultSectionSize(height)
-        size_columns(self.horizontalHeader(), self.widths, self.title_indent)

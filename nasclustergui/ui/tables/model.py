@@ -6,7 +6,7 @@ Rows are matched by key, so selection, scrolling and expansion survive a poll.
 from __future__ import annotations
 
 from collections.abc import Callable, Container, Iterable, Iterator, Sequence
-from itertools import chain, count, islice
+from itertools import count, islice
 
 from PySide6.QtCore import QAbstractItemModel, QModelIndex, QObject, QPersistentModelIndex, Qt, Signal
 
@@ -57,6 +57,11 @@ class TreeItem:
         self.shown: list[TreeItem] = []
         self.pos = -1
         self.removed = False
+
+    def ancestors(self) -> list[Row]:
+        """Return the rows above this one, from the top level down."""
+        parent = self.parent
+        return [] if parent is None or parent.parent is None else [*parent.ancestors(), parent.row]
 
 
 ChangedItem = tuple[TreeItem, tuple[Cell, ...]]  # The item and its previous cells
@@ -169,11 +174,10 @@ class TreeModel(QAbstractItemModel):
         """Return the number of rows on all levels, whether they pass the filter or not."""
         return len(self._items_by_key)
 
-    def rows_with_depth(self, limit: int, item_ids: Iterable[int] = ()) -> Iterator[tuple[Row, int]]:
-        """Yield up to `limit` rows of any level, and those with these internal IDs, each with its depth from 0."""
-        for item in chain(islice(self._items_by_key.values(), limit), map(self._items.get, item_ids)):
-            if item is not None:
-                yield item.row, _depth(item)
+    def sample_items(self, limit: int, item_ids: Iterable[int] = ()) -> Iterator[TreeItem]:
+        """Yield up to `limit` items of any level, and those with these internal IDs."""
+        yield from islice(self._items_by_key.values(), limit)
+        yield from filter(None, map(self._items.get, item_ids))
 
     def shown_rows(self) -> list[Row]:
         """Return the rows and their children as they are filtered and sorted."""
@@ -476,10 +480,6 @@ class TreeModel(QAbstractItemModel):
                 self.dataChanged.emit(
                     self.createIndex(item.pos, left, item.id), self.createIndex(item.pos, right, item.id)
                 )
-
-
-def _depth(item: TreeItem) -> int:
-    return -1 if item.parent is None else _depth(item.parent) + 1
 
 
 def _as_shown(item: TreeItem) -> Row:

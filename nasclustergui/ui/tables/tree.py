@@ -272,11 +272,15 @@ class Tree(QTreeView):
     def _sample_rows(self) -> Iterator[SampledRow]:
         visible_ids = self._visible_rows() if self._model.item_count() > _SAMPLED_ROWS else ()
         step = 0 if self._flat else self.indentation()
-        for row, depth in self._model.rows_with_depth(_SAMPLED_ROWS, visible_ids):
-            yield SampledRow(row.cells, indent=step * (depth + 1))
+        for item in self._model.sample_items(_SAMPLED_ROWS, visible_ids):
+            ancestors = item.ancestors()
+            is_folded = not all(ancestor.open for ancestor in ancestors)
+            yield SampledRow(item.row.cells, indent=step * (len(ancestors) + 1), is_folded=is_folded)
 
     def _is_numeric(self, column: int) -> bool:
-        cells = (row.cells[column] for row, _depth in self._model.rows_with_depth(_SAMPLED_ROWS) if row.cells[column:])
+        cells = (
+            cell for item in self._model.sample_items(_SAMPLED_ROWS) for cell in item.row.cells[column : column + 1]
+        )
         return column in self._right_aligned or any(cell.kind in NUMERIC_KINDS for cell in cells)
 
     def _on_header_clicked(self, column: int) -> None:

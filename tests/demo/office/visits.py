@@ -7,6 +7,7 @@ from collections.abc import Iterator
 from PySide6.QtWidgets import QApplication, QDialog
 
 from nasclustergui.cluster.nodes.actions import node_actions
+from nasclustergui.cluster.nodes.machine.tabs import MACHINE_TABS
 from nasclustergui.subsystems.gluster.page.actions import VolumeAction, disabled_reasons
 from nasclustergui.subsystems.gluster.page.section_registry import pool_sections, volume_sections
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
@@ -26,7 +27,7 @@ def visit_pages(app: App) -> None:
         app.workspace.run_action(action)
         pause(SECTION_MS)
     for node in app.session.profile.nodes:
-        for tab in app.workspace.nodes.detail.tabs.views:
+        for tab in MACHINE_TABS:
             app.workspace.run_action(f"nodes.{tab}:{node.name}")
             app.wait(lambda name=node.name: not app.workspace.machine_monitor.is_reading(name), f"{tab} of {node.name}")
     app.page("overview")

@@ -83,7 +83,8 @@ def page(qapp: QApplication, qtbot: QtBot) -> NodesPage:
 
 def show(page: NodesPage, state: ClusterState, node: str = "node1") -> None:
     page.set_state(state)
-    page.select_node(node)
+    if page.selected_node() != node:
+        page.select_node(node)
     QApplication.processEvents()
 
 
@@ -92,7 +93,7 @@ def test_disks_show_their_health(page: NodesPage, output: Path, mode: str) -> No
     theme.apply_theme(mode)
     show(page, replace(cluster_scenes.healthy(), machines={"node1": machine_details()}))
     assert page.run_action("nodes.disks:node1")
-    tree = page.detail.tabs.disks.tree
+    tree = page.node_page.machine_tabs["disks"].view.tree
     found = {letter: tree.rows.row(tree.rows.find(f"disk//dev/sd{letter}")) for letter in "abcdefg"}
     words = {letter: row.cells[1].text for letter, row in found.items() if row is not None}
     assert words == {
@@ -105,7 +106,10 @@ def test_disks_show_their_health(page: NodesPage, output: Path, mode: str) -> No
         "g": "Unknown",
     }
     assert tree.select_key("disk//dev/sde")
-    assert page.detail.tabs.disks.note.text() == "sde: The USB adapter does not pass SMART data through."
+    assert (
+        page.node_page.machine_tabs["disks"].view.note.text()
+        == "sde: The USB adapter does not pass SMART data through."
+    )
     array = tree.rows.row(tree.rows.find("array/md0"))
     assert array is not None
     assert array.cells[1].text == "Degraded"
@@ -116,38 +120,40 @@ def test_disks_show_their_health(page: NodesPage, output: Path, mode: str) -> No
 def test_unreachable_node_shows_stale_values_with_time(page: NodesPage) -> None:
     state = replace(cluster_scenes.healthy(), machines={"node1": machine_details()})
     show(page, state)
-    page.detail.tabs.open("disks")
+    page.open_node("node1", "disks")
     lost = tuple(replace(node, link=Link.LOST) if node.name == "node1" else node for node in state.nodes.nodes)
     nodes = replace(state.nodes, nodes=lost, by_name={node.name: node for node in lost})
     show(page, replace(state, nodes=nodes))
-    tree = page.detail.tabs.disks.tree
+    tree = page.node_page.machine_tabs["disks"].view.tree
     row = tree.rows.row(tree.rows.find("disk//dev/sda"))
     assert row is not None
     assert row.cells[1].state == "stale"  # rather than a green "Healthy"
     assert row.cells[0].stale
-    assert page.detail.tabs.read_at.text().startswith("Not responding · As of ")
+    assert page.node_page.machine_tabs["disks"].read_at.text().startswith("Not responding · As of ")
 
 
 def test_unread_tabs_show_placeholder_instead_of_empty_table(page: NodesPage) -> None:
     state = cluster_scenes.healthy()
     show(page, state)
-    for tab in page.detail.tabs.views:
-        page.detail.tabs.open(tab)
-        assert page.detail.tabs.stack.showing() == "loading"
+    for tab_id, tab in page.node_page.machine_tabs.items():
+        page.open_node("node1", tab_id)
+        assert tab.stack.showing() == "loading"
     refused = MachineDetails(error="node1: sudo asks for a password", hint="Give one.")
     show(page, replace(state, machines={"node1": refused}))
-    assert page.detail.tabs.stack.showing() == "failed"
+    assert tab.stack.showing() == "failed"
     lost = tuple(replace(node, link=Link.LOST) for node in state.nodes.nodes)
     show(page, replace(state, nodes=replace(state.nodes, nodes=lost, by_name={node.name: node for node in lost})))
-    assert page.detail.tabs.stack.showing() == "empty"
+    assert tab.stack.showing() == "empty"
 
 
 def test_software_and_hardware_summaries(page: NodesPage, output: Path) -> None:
     show(page, replace(cluster_scenes.healthy(), machines={"node1": machine_details()}))
-    page.detail.tabs.open("software")
-    card = page.detail.tabs.software.card.shown()
+    page.open_node("node1", "software")
+    card = page.node_page.machine_tabs["software"].view.card.shown()
     assert card["Updates"] == "117 updates, including 76 security updates"
     assert card["Between nodes"] == "—"  # only one node was read
-    page.detail.tabs.open("hardware")
-    assert page.detail.tabs.hardware.processor_card.shown()["Memory errors"].startswith("No counters")
-    assert page.detail.tabs.hardware.temperature_card.shown() == {"Sensors": "None available"}
+    page.open_node("node1", "hardware")
+    assert (
+        page.node_page.machine_tabs["hardware"].view.processor_card.shown()["Memory errors"].startswith("No counters")
+    )
+    assert page.node_page.machine_tabs["hardware"].view.temperature_card.shown() == {"Sensors": "None available"}

@@ -22,7 +22,11 @@ class HardwareView(QWidget):
         self.machine = FactCard(_("Machine"))
         self.processor_card = FactCard(_("CPU and memory"))
         self.temperature_card = FactCard(_("Temperatures"))
-        self.setLayout(row((self.machine, 1), (self.processor_card, 1), (self.temperature_card, 1), gap=12))
+        self.setLayout(
+            row(
+                (self.machine, 1), (self.processor_card, 1), (self.temperature_card, 1), gap=12, margins=(12, 12, 12, 4)
+            )
+        )
 
     def show_reading(
         self, _state: ClusterState, node: NodeState, _reading: MachineDetails, facts: MachineFacts

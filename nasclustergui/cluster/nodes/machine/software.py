@@ -37,7 +37,7 @@ class SoftwareView(QWidget):
         self._coverage = ElidedLabel("", "caption", "text3")
         head = row(label(_("Versions on all nodes"), "label", "text3"), None, self._coverage, margins=(14, 10, 14, 6))
         table = Panel(col(head, Separator(), (self.tree, 1), gap=0, margins=(1, 1, 1, 8)))
-        self.setLayout(row((self.card, 5), (table, 7), gap=12))
+        self.setLayout(row((self.card, 5), (table, 7), gap=12, margins=(12, 12, 12, 4)))
 
     def show_reading(self, state: ClusterState, node: NodeState, reading: MachineDetails, facts: MachineFacts) -> None:
         self.card.show_facts(software_facts(state, node.name, reading, facts), not node.online)

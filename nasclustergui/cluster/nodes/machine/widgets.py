@@ -10,7 +10,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.units import DASH, short_time
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
 from nasclustergui.ui.theme.manager import STATES
-from nasclustergui.ui.widgets.parts import Icon, Panel, Tree, col, label, row
+from nasclustergui.ui.widgets.parts import Icon, Tree, col, label, row
 
 
 class TableNote(QWidget):
@@ -20,7 +20,7 @@ class TableNote(QWidget):
         super().__init__()
         self._icon = Icon("info", "text2", 14)
         self._text = label("", "caption", "text2", wrap=True, select=True)
-        self.setLayout(row(self._icon, (self._text, 1), gap=8, margins=(14, 4, 14, 6)))
+        self.setLayout(row(self._icon, (self._text, 1), gap=8, margins=(14, 8, 14, 8)))
         self.hide()
 
     def text(self) -> str:
@@ -42,7 +42,7 @@ class TableWithNote(QWidget):
         super().__init__()
         self.note = TableNote()
         self.tree = Tree(columns, right_aligned, hide_below=hide_below, name=name)
-        self.setLayout(col(Panel(col(self.note, (self.tree, 1), gap=0, margins=(1, 6, 1, 8)))))
+        self.setLayout(col(self.note, (self.tree, 1), gap=0))
 
 
 def number_cell(text: str, highlight: bool = False) -> Cell:

@@ -1,4 +1,4 @@
-"""A button with a multi-select menu."""
+"""A drop-down list in which several items can be selected."""
 
 from __future__ import annotations
 
@@ -6,14 +6,13 @@ from collections.abc import Iterable
 
 from PySide6.QtCore import QSignalBlocker, Signal
 from PySide6.QtGui import QAction
-from PySide6.QtWidgets import QMenu
+from PySide6.QtWidgets import QComboBox, QMenu
 
 from nasclustergui.core.i18n import ngettext
-from nasclustergui.ui.widgets.parts import Button
 
 
-class MultiSelectButton(Button):
-    """A button with a menu of checkable items. The first item selects all.
+class MultiSelectBox(QComboBox):
+    """Looks like any other drop-down list, but opens a menu of checkable items. The first item selects all.
 
     Signals:
         changed: The selection has changed.
@@ -22,14 +21,21 @@ class MultiSelectButton(Button):
     changed = Signal()
 
     def __init__(self, all_text: str, name: str) -> None:
-        super().__init__(all_text, "normal", menu=True, tip=name)
+        super().__init__()
+        self.addItem(all_text)
+        self.setAccessibleName(name)
+        self.setToolTip(name)
+        self.setSizeAdjustPolicy(QComboBox.SizeAdjustPolicy.AdjustToContents)
         self._all_text = all_text
         self._menu = QMenu(self)
         self._actions: dict[str, QAction] = {}
         self._submenus: dict[str, QMenu] = {}
         self._menu.addAction(all_text, lambda: self.select(()))
         self._menu.addSeparator()
-        self.clicked.connect(lambda: self._menu.popup(self.mapToGlobal(self.rect().bottomLeft())))
+
+    def showPopup(self) -> None:
+        self._menu.popup(self.mapToGlobal(self.rect().bottomLeft()))
+        self.hidePopup()  # Releases the pressed look of the box
 
     def add_items(self, items: Iterable[tuple[str, str]], submenu: str = "") -> None:
         """Add (ID, text) items, optionally in a submenu. The selection is kept."""
@@ -63,5 +69,5 @@ class MultiSelectButton(Button):
             text = self._actions[selected[0]].text()
         elif selected:
             text = ngettext("{n} selected", "{n} selected", len(selected)).format(n=len(selected))
-        self.set_text(text)
+        self.setItemText(0, text)
         self.changed.emit()

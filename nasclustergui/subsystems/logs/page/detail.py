@@ -5,20 +5,29 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import partial
 
-from PySide6.QtWidgets import QWidget
-
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.logs.model import JOURNAL, LOKI, LogEntry, severity_label
 from nasclustergui.subsystems.logs.page.rows import SEVERITY_STYLES, format_time, source_label
 from nasclustergui.subsystems.logs.read.message_ids import explain_message_id
-from nasclustergui.ui.widgets.parts import ElidedLabel, Icon, Label, OutputView, Separator, button, col, label, row
+from nasclustergui.ui.widgets.parts import (
+    ElidedLabel,
+    Icon,
+    Label,
+    OutputView,
+    Panel,
+    Separator,
+    button,
+    col,
+    label,
+    row,
+)
 
 Fields = tuple[tuple[str, str], ...]
 # Called as (entry, done, failed); reads all fields in a worker thread.
 ReadFields = Callable[[LogEntry, Callable[[Fields], object], Callable[[Exception], object]], object]
 
 
-class EntryDetail(QWidget):
+class EntryDetail(Panel):
     """Shows the entry passed to `show_entry`."""
 
     def __init__(self, read: ReadFields) -> None:
@@ -30,8 +39,8 @@ class EntryDetail(QWidget):
         self.time_label = ElidedLabel("", "caption", "text3")
         self.text = OutputView(_("Full entry"), wrap=True, fill="surface")
         close_button = button("", "quiet", "x", small=True, tip=_("Close"), on_click=self.hide)
-        head = row(self._icon, self.title, (self.time_label, 1), close_button, gap=8, margins=(14, 6, 8, 6))
-        self.setLayout(col(Separator(), head, Separator(), (self.text, 1), gap=0))
+        head = row(self._icon, self.title, self.time_label, None, close_button, gap=8, margins=(14, 6, 8, 6))
+        self.setLayout(col(head, Separator(), (self.text, 1), gap=0, margins=(1, 1, 1, 8)))
 
     def show_entry(self, entry: LogEntry) -> None:
         """Show an entry. Its remaining journal fields are added once they have been read."""

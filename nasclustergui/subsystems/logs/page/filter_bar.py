@@ -12,23 +12,26 @@ from PySide6.QtWidgets import QCheckBox, QComboBox, QDateTimeEdit, QLineEdit, QW
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.subsystems.logs.model import LogEntry, LogQuery, LogSeverity, NodeLogs, severity_label
-from nasclustergui.subsystems.logs.page.choice_menu import MultiSelectButton
+from nasclustergui.subsystems.logs.page.choice_menu import MultiSelectBox
 from nasclustergui.subsystems.logs.page.loki_query_bar import LokiQueryBar
 from nasclustergui.subsystems.logs.page.rows import source_label
 from nasclustergui.subsystems.logs.read.timeline import text_filter
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.timers import single_shot_timer
-from nasclustergui.ui.widgets.parts import Label, SearchField, box, col, label, row, set_invalid
+from nasclustergui.ui.widgets.parts import Button, Label, SearchField, box, col, label, row, set_invalid
+from nasclustergui.ui.widgets.wrap_layout import WrapLayout
 
 NEWEST, LAST_15_MINUTES, LAST_HOUR, TODAY, LAST_DAY, CUSTOM_RANGE = range(6)
 _RANGE_SECONDS = {LAST_15_MINUTES: 900, LAST_HOUR: 3600, LAST_DAY: 86400}
 DEBOUNCE_MS = 200
+_ROW_MARGINS = (12, 8, 12, 0)
 
 
 class LogFilterBar(QWidget):
-    """The filter controls above the table.
+    """The filters. The widget itself holds those that are shown only on request.
 
     Attributes:
+        main_controls: The filters that are always shown, for the page to place.
         origin: Selects whether logs are read from the nodes or from Loki, if there is one.
         loki_bar: The Loki query bar.
 
@@ -40,17 +43,17 @@ class LogFilterBar(QWidget):
     query_changed = Signal()
     text_filter_changed = Signal()
 
-    def __init__(self, names: list[str]) -> None:
+    def __init__(self, names: list[str], search_field: SearchField) -> None:
         super().__init__()
         self._node_names = names
-        self.nodes = MultiSelectButton(
+        self.nodes = MultiSelectBox(
             (_("All {n} nodes") if len(names) > 1 else ngettext("{n} node", "{n} nodes", len(names))).format(
                 n=len(names)
             ),
             _("Nodes"),
         )
         self.nodes.add_items((name, name) for name in names)
-        self.sources = MultiSelectButton(
+        self.sources = MultiSelectBox(
             _("Default sources"), _("Log sources; by default the journal and the GlusterFS logs")
         )
         ranges = (_("Latest entries"), _("Last 15 minutes"), _("Last hour"), _("Today"), _("Last 24 hours"))
@@ -60,7 +63,7 @@ class LogFilterBar(QWidget):
         self.unit.setAccessibleName(_("systemd unit"))
         self.unit.setToolTip(_("Show only this unit's journal entries"))
         self.unit.setFixedWidth(theme.px(176))
-        self.search_field = SearchField(_("Filter by text"), 216)
+        self.search_field = search_field
         self.regex = QCheckBox(_("Regular expression"))
         self.correct_skew = QCheckBox(_("Correct clock skew"))
         self.correct_skew.setToolTip(_("Sort entries as if all node clocks matched this workstation's clock"))
@@ -69,6 +72,8 @@ class LogFilterBar(QWidget):
         self.start_edit = _time_edit(_("From"))
         self.end_edit = _time_edit(_("To"))
         self.error_label: Label = label("", "caption", "critical", wrap=True)
+        self.more_button = Button(_("More filters"), "quiet", "list-filter")
+        self.more_button.setCheckable(True)
         self._compose()
         self._debounce_timer = single_shot_timer(self, DEBOUNCE_MS, self._on_text)
         self._connect()
@@ -84,16 +89,20 @@ class LogFilterBar(QWidget):
     def _compose(self) -> None:
         begin = label(_("From"), "label", "text2")
         end = label(_("to"), "label", "text2")
-        self._range_row = box(row(begin, self.start_edit, end, self.end_edit, None))
+        self._range_row = box(row(begin, self.start_edit, end, self.end_edit, None, margins=_ROW_MARGINS))
         self._range_row.hide()
         self.error_label.hide()
         self.origin.hide()
         self.loki_bar.hide()
-        first = row(self.origin, self.nodes, self.sources, self.time_range, self.severity, None, gap=8)
-        second = row(self.search_field, self.regex, 6, self.unit, None, self.correct_skew, gap=8)
-        self.setLayout(
-            col(first, second, self.loki_bar, self._range_row, self.error_label, gap=8, margins=(12, 10, 14, 10))
-        )
+        self.loki_bar.setContentsMargins(*_ROW_MARGINS)
+        self.error_label.setIndent(_ROW_MARGINS[0])
+        self._more_row = box(row(self.unit, self.regex, self.correct_skew, None, gap=14, margins=_ROW_MARGINS))
+        self._more_row.hide()
+        self.setLayout(col(self._more_row, self.loki_bar, self._range_row, self.error_label, gap=0))
+        controls = WrapLayout(gap=8)
+        for control in (self.origin, self.nodes, self.sources, self.time_range, self.severity, self.more_button):
+            controls.addWidget(control)
+        self.main_controls = box(controls)
 
     def _connect(self) -> None:
         for signal in (self.nodes.changed, self.sources.changed, self.correct_skew.toggled, self.loki_bar.query_edited):
@@ -109,6 +118,14 @@ class LogFilterBar(QWidget):
         self.unit.textChanged.connect(lambda text: self._on_unit() if not text else None)
         self.search_field.textChanged.connect(lambda _text: self._debounce_timer.start())
         self.regex.toggled.connect(lambda _on: self._on_text())
+        self.more_button.toggled.connect(self._more_row.setVisible)
+        for signal in (self.unit.textChanged, self.regex.toggled, self.correct_skew.toggled):
+            signal.connect(self._count_more_filters)
+
+    def _count_more_filters(self) -> None:
+        """Show on the button how many of the filters behind it are in effect."""
+        active = sum((bool(self.unit.text()), self.regex.isChecked(), self.correct_skew.isChecked()))
+        self.more_button.set_text(_("More filters ({n})").format(n=active) if active else _("More filters"))
 
     @property
     def loki_node(self) -> str:

@@ -19,6 +19,9 @@ from nasclustergui.ui.theme.manager import role_color
 
 BAR_COUNT = 120
 BAR_COLOR_ROLES = ("control", "warn", "critical")  # from bottom to top
+_BAR_HEIGHT = 30
+_AXIS_HEIGHT = 16
+_TICK_SPACING = 170  # Pixels
 _MIN_SERIAL = -(1 << 62)  # sorts before every serial number
 SeverityCounts = tuple[int, int, int]  # counts below warning, of warnings, and of errors or worse
 
@@ -63,7 +66,7 @@ class LogHistogram(QWidget):
         self.restyle()
 
     def restyle(self) -> None:
-        self.setFixedHeight(theme.px(36))
+        self.setFixedHeight(theme.px(_BAR_HEIGHT + _AXIS_HEIGHT))
 
     def show_entries(self, keys: Sequence[EntryKey], rows: Sequence[LogEntry]) -> None:
         first, span = (keys[0].timestamp_us, keys[-1].timestamp_us - keys[0].timestamp_us + 1) if keys else (0, 0)
@@ -83,15 +86,31 @@ class LogHistogram(QWidget):
     def paintEvent(self, _event: QPaintEvent) -> None:
         painter = QPainter(self)
         width = self.width() / max(len(self.bars), 1)
-        height = self.height() - 4
+        baseline = self.height() - theme.px(_AXIS_HEIGHT)
+        height = baseline - 2
         tallest = max(map(sum, self.bars), default=0)
         for n, bar in enumerate(self.bars):
-            bottom = float(self.height())
+            bottom = float(baseline)
             for amount, role in zip(bar, BAR_COLOR_ROLES, strict=True):
                 if amount:  # keep a single error visible among thousands of entries
                     segment_height = max(height * amount / tallest, 2.0)
                     bottom -= segment_height
                     painter.fillRect(QRectF(n * width, bottom, max(width - 1, 1.0), segment_height), role_color(role))
+        if self._span_us:
+            self._paint_axis(painter, baseline)
+
+    def _paint_axis(self, painter: QPainter, baseline: int) -> None:
+        """Draw the time axis with evenly spaced ticks. The first and last labels are the ends of the range."""
+        painter.fillRect(0, baseline, self.width(), 1, role_color("line"))
+        intervals = max(1, self.width() // theme.px(_TICK_SPACING))
+        for tick in range(intervals + 1):
+            x = (self.width() - 1) * tick / intervals
+            text = short_time((self._start_us + self._span_us * tick / intervals) / 1e6)
+            width = theme.text_width(text, "tick") + 2
+            left = min(max(x - width / 2, 0), self.width() - width)
+            painter.fillRect(QRectF(x, baseline, 1, 3), role_color("control"))
+            rect = QRectF(left, baseline + 2, width, self.height() - baseline - 2)
+            theme.draw_text(painter, rect, text, style="tick", role="text3")
 
     def mousePressEvent(self, event: QMouseEvent) -> None:
         if self._span_us and event.button() is Qt.MouseButton.LeftButton:

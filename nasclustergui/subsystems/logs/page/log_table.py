@@ -3,27 +3,42 @@
 from __future__ import annotations
 
 from bisect import bisect_left
+from collections.abc import Iterator
 from typing import cast
 
 from PySide6.QtCore import QEvent, QModelIndex, QPersistentModelIndex, QRect, Signal
-from PySide6.QtGui import QGuiApplication, QKeyEvent, QKeySequence, QPainter, QResizeEvent
+from PySide6.QtGui import (
+    QContextMenuEvent,
+    QGuiApplication,
+    QKeyEvent,
+    QKeySequence,
+    QPainter,
+    QPaintEvent,
+    QResizeEvent,
+    QShowEvent,
+)
 from PySide6.QtWidgets import QAbstractItemView, QStyleOptionViewItem
 
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.logs.model import LogEntry
 from nasclustergui.subsystems.logs.page.log_model import LogModel
-from nasclustergui.subsystems.logs.page.rows import SOURCE, UNIT
+from nasclustergui.subsystems.logs.page.rows import SOURCE, UNIT, column_headers, entry_cells, exported_row
 from nasclustergui.subsystems.logs.read.formatting import format_entry
 from nasclustergui.subsystems.logs.read.timeline import EntryKey
+from nasclustergui.ui.tables.cell import Row
+from nasclustergui.ui.tables.column_manager import ColumnManager, SampledRow
 from nasclustergui.ui.tables.delegate import CellDelegate
 from nasclustergui.ui.tables.flat_table import FlatTable
 from nasclustergui.ui.tables.model import TreeModel
+from nasclustergui.ui.tables.table_menu import TableMenu
+from nasclustergui.ui.tables.tree import draw_placeholder
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.manager import role_color
 
 Index = QModelIndex | QPersistentModelIndex
 _WIDTHS = (128, 84, 104, 150, 160, -1)
-_MIN_VIEW_WIDTHS = {UNIT: 1000, SOURCE: 820}  # the view width below which each column is hidden
+_OPTIONAL_COLUMNS = {SOURCE: 1000, UNIT: 820}  # See `hide_below` of `Tree`
+_MESSAGE_SHARE = 0.55  # Of the width; optional columns give way to long messages
 
 
 class LogDelegate(CellDelegate):
@@ -61,6 +76,7 @@ class LogTable(FlatTable):
         super().__init__(_WIDTHS)
         self.log_model = model
         self.hovered_row = -1
+        self.placeholder = ""  # Shown while the text filter hides all entries
         self._at_end = True
         self._saved_keys: list[EntryKey | None] = [None, None]
         self.setModel(model)
@@ -73,7 +89,40 @@ class LogTable(FlatTable):
         model.rowsInserted.connect(lambda _parent, _first, _last: self._after_insert())
         model.modelAboutToBeReset.connect(self._save_position)
         model.modelReset.connect(self._restore_position)
+        headers = list(zip(column_headers(), _WIDTHS, strict=True))
+        header = self.horizontalHeader()
+        self.columns = ColumnManager(self, header, headers, sample=self._sample_rows, hide_below=_OPTIONAL_COLUMNS)
+        self.columns.stretch_share = _MESSAGE_SHARE
+        self.table_menu = TableMenu(self, header, self.columns, export_rows=self._export_rows)
         self.restyle()
+
+    # ---- Columns
+
+    def restyle(self) -> None:
+        self.set_row_height()
+        self.columns.restyle(title_indent=0)
+
+    def showEvent(self, event: QShowEvent) -> None:
+        super().showEvent(event)
+        self.columns.load_choices()
+        self.columns.measure()
+        self.columns.fit()
+
+    def _sample_rows(self) -> Iterator[SampledRow]:
+        first = max(0, self.rowAt(0))
+        for entry in self.log_model.rows[first : first + self.height() // theme.size("row") + 1]:
+            yield SampledRow(entry_cells(entry))
+
+    def _export_rows(self) -> Iterator[Row]:
+        return (exported_row(entry) for entry in tuple(self.log_model.rows))
+
+    def paintEvent(self, event: QPaintEvent) -> None:
+        super().paintEvent(event)
+        if self.placeholder and not self.log_model.rows:
+            draw_placeholder(self.viewport(), self.placeholder)
+
+    def contextMenuEvent(self, event: QContextMenuEvent) -> None:
+        self.table_menu.popup(event.globalPos())
 
     # ---- Keeping the scroll position
 
@@ -153,7 +202,6 @@ class LogTable(FlatTable):
         """Hide the least important columns if there is no room, and keep the end in view."""
         was_at_end = self.at_end
         super().resizeEvent(event)
-        for column, limit in _MIN_VIEW_WIDTHS.items():
-            self.setColumnHidden(column, self.width() < theme.px(limit))
+        self.columns.fit()
         if was_at_end:
             self.scrollToBottom()

@@ -10,7 +10,7 @@ from PySide6.QtWidgets import QLineEdit, QWidget
 from nasclustergui.core.errors import NotFound
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.logs.model import LogSeverity
-from nasclustergui.subsystems.logs.page.choice_menu import MultiSelectButton
+from nasclustergui.subsystems.logs.page.choice_menu import MultiSelectBox
 from nasclustergui.subsystems.logs.read.logql import build_logql
 from nasclustergui.ui.widgets.parts import row
 
@@ -30,7 +30,7 @@ class LokiQueryBar(QWidget):
 
     def __init__(self) -> None:
         super().__init__()
-        self.labels = MultiSelectButton(_("All labels"), _("Labels assigned by the log senders"))
+        self.labels = MultiSelectBox(_("All labels"), _("Labels assigned by the log senders"))
         self.query = QLineEdit(clearButtonEnabled=True)
         self.query.setAccessibleName(_("LogQL query"))
         self.query.setToolTip(_("The LogQL query sent to Loki. Edit it for more complex searches."))

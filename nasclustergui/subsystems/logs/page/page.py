@@ -7,12 +7,12 @@ from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 
-from PySide6.QtCore import Qt
+from PySide6.QtCore import QTimer
 from PySide6.QtGui import QGuiApplication, QHideEvent, QShowEvent
-from PySide6.QtWidgets import QFileDialog, QSplitter, QWidget
+from PySide6.QtWidgets import QFileDialog, QWidget
 
 from nasclustergui.core.clock import wall_time
-from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.i18n import N_, _, ngettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.units import count
 from nasclustergui.local.files import save_text
@@ -34,14 +34,17 @@ from nasclustergui.subsystems.logs.read.loki import LineCounts
 from nasclustergui.subsystems.logs.read.timeline import MAX_ENTRIES, LogTimeline
 from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.pages.action_bar import ActionBar
+from nasclustergui.ui.pages.layout import PageLayout
 from nasclustergui.ui.pages.page import ServicePage
+from nasclustergui.ui.pages.tabs import Tab, TabContent
+from nasclustergui.ui.tables.tree import no_match_text
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.timers import repeating_timer, single_shot_timer
 from nasclustergui.ui.widgets.parts import (
     ContentStack,
     ElidedLabel,
     Label,
-    Panel,
     Separator,
     box,
     button,
@@ -51,6 +54,7 @@ from nasclustergui.ui.widgets.parts import (
     state_icon,
 )
 
+RELAYOUT_DELAY_MS = 30
 TICK_MS = 200
 HIDDEN_TICK_MS = 1000
 HISTOGRAM_INTERVAL_MS = 500  # counting 50,000 entries takes about 25 ms
@@ -77,7 +81,8 @@ class LogsPage(ServicePage):
         self._read_at: float | None = None
         self._rounds_left = 0
         self._line_counts: LineCounts | None = None
-        self.filters = LogFilterBar(names)
+        self.set_page_layout(PageLayout(_("Logs"), [Tab("logs", _("Logs"), self._create_tab)]))
+        self.filters = LogFilterBar(names, search_field=self.page_layout.tabs.filter)
         self.model = LogModel(self)
         self.table = LogTable(self.model)
         self.detail = EntryDetail(self._read_fields)
@@ -95,8 +100,10 @@ class LogsPage(ServicePage):
         self.state = ElidedLabel("", "label", "text2")
         self.count: Label = label("", "caption", "text3")
         self.problems: Label = label("", "caption", "warn", wrap=True)
-        self.stack = ContentStack(self._compose_table(), _("Loading logs…"))
-        self._compose()
+        histogram = row(self.histogram, margins=(14, 0, 14, 2))
+        self.stack = ContentStack(box(col(histogram, Separator(), (self.table, 1), gap=0)), _("Loading logs…"))
+        self.detail.hide()
+        self.page_layout.tabs.show_tab("logs")
         self._timer = repeating_timer(self, 0, self._tick)
         self.filters.query_changed.connect(self.restart)
         self.filters.text_filter_changed.connect(self._on_filtered)
@@ -108,33 +115,19 @@ class LogsPage(ServicePage):
         self.stack.retry.connect(self.restart)
         self.set_subtitle(_("Logs of all nodes, merged by time"))
 
-    def _compose_table(self) -> QWidget:
-        self._older_bar = box(row(self.older_button, (self.older_label, 1), None, gap=6, margins=(8, 3, 14, 3)))
-        self._split = QSplitter(Qt.Orientation.Vertical)
-        self._split.setChildrenCollapsible(False)
-        above = row(self.histogram, margins=(14, 2, 14, 0))
-        self._split.addWidget(box(col(above, self._older_bar, Separator(), (self.table, 1), gap=0)))
-        self._split.addWidget(self.detail)
-        self._split.setStretchFactor(0, 1)
-        self.detail.setMinimumHeight(120)
-        self.detail.hide()
-        return self._split
-
-    def _compose(self) -> None:
-        state = row(self._icon, (self.state, 999), None, self.count, gap=8, margins=(14, 6, 14, 6))
+    def _create_tab(self) -> TabContent:
         self._problem_box = box(col(self.problems, gap=0, margins=(14, 0, 14, 8)))
         self._problem_box.hide()
-        inner = col(
-            self.filters,
-            Separator(),
-            state,
-            self._problem_box,
-            Separator(),
-            (self.stack, 1),
-            gap=0,
-            margins=(1, 1, 1, 8),
-        )
-        self.setLayout(col(Panel(inner), margins=(24, 4, 24, 12)))
+        older = (self.older_label, self.older_button)
+        status = row(self._icon, self.state, 4, self.count, None, *older, gap=8, margins=(14, 3, 8, 3))
+        tab = TabContent()
+        tab.filter_hint = N_("Filter by text")
+        tab.action_bar = ActionBar(leading=[self.filters.main_controls])
+        tab.details_pane = self.detail
+        tab.table_menu = self.table.table_menu
+        tab.setLayout(col(tab.action_bar, self.filters, status, self._problem_box, (self.stack, 1), gap=0))
+        tab.setFocusProxy(self.table)
+        return tab
 
     def header_actions(self) -> list[QWidget]:
         return [self.collect_button, self.copy_button, self.save_button, self.pause_button]
@@ -220,6 +213,8 @@ class LogsPage(ServicePage):
             self._update_histogram()
 
     def _update_histogram(self) -> None:
+        if self.table.isVisible():
+            self.table.columns.measure()
         if self._line_counts is not None:
             self.histogram.show_bars(*self._line_counts)
         else:
@@ -317,21 +312,17 @@ class LogsPage(ServicePage):
     def _on_filtered(self) -> None:
         match = self.filters.entry_filter()
         if match is not None:
+            self.table.placeholder = no_match_text(self.filters.search_field.text())
             self.model.set_filter(match)
-
-    def focus_filter(self) -> None:
-        self.filters.search_field.setFocus(Qt.FocusReason.ShortcutFocusReason)
 
     def _on_entry_selected(self, entry: LogEntry | None) -> None:
         if entry is None:
             return
         self.detail.show_entry(entry)
         if not self.detail.isVisible():
-            was_at_end = self.table.at_end
             self.detail.show()
-            self._split.setSizes([max(200, self._split.height() - 210), 210])
-            if not was_at_end:
-                self.table.scrollTo(self.table.currentIndex())
+            # The table shrinks a moment later
+            QTimer.singleShot(RELAYOUT_DELAY_MS, self, lambda: self.table.scrollTo(self.table.currentIndex()))
 
     def _read_fields(
         self, entry: LogEntry, done: Callable[[Fields], object], failed: Callable[[Exception], object]

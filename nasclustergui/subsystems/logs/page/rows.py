@@ -7,7 +7,7 @@ import time
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import short_time
 from nasclustergui.subsystems.logs.model import JOURNAL, LOKI, LogEntry, LogSeverity, severity_label
-from nasclustergui.ui.tables.cell import Cell, CellKind
+from nasclustergui.ui.tables.cell import Cell, CellKind, Row
 
 # The icon, colour state and text role of each severity.
 SEVERITY_STYLES = {
@@ -64,6 +64,17 @@ def entry_cell(entry: LogEntry, column: int, sort_time: int) -> Cell:
         sub=f"+{extra_lines}" if extra_lines else "",
         role="text" if prominent else "text2",
     )
+
+
+def entry_cells(entry: LogEntry) -> tuple[Cell, ...]:
+    return tuple(entry_cell(entry, column, entry.at) for column in range(MESSAGE + 1))
+
+
+def exported_row(entry: LogEntry) -> Row:
+    """Return the entry with its date and all lines of its message."""
+    seconds, microseconds = divmod(entry.at, 1_000_000)
+    at = time.strftime("%Y-%m-%d %H:%M:%S", time.localtime(seconds)) + f".{microseconds:06}"
+    return Row("", (Cell(at), *entry_cells(entry)[NODE:MESSAGE], Cell(entry.text)))
 
 
 def describe_entry(entry: LogEntry) -> str:

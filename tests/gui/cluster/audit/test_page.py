@@ -86,7 +86,7 @@ def test_changes_are_listed_newest_first_with_copyable_commands(qtbot: QtBot, pa
     assert titles(page) == ["Heal data", "Set performance.cache-size of data"]
     select_change(qtbot, page, "Heal data")
     assert "Commit failed on node3" in page.detail.console.toPlainText()
-    assert not page.detail.undo_button.isVisible()
+    assert not page.detail.undo_button.isEnabled()
     assert "it did not succeed" in page.detail.no_undo_label.text()
     page.detail.copy_button.click()
     assert QGuiApplication.clipboard().text() == "node1$ gluster --mode=script volume heal data"
@@ -100,7 +100,7 @@ def test_undo_proposes_the_reverse_plan(qtbot: QtBot, page: AuditPage, log: Audi
     page.plan_proposed.connect(proposed.append)
     page.tree.select_key(page.reader.changes[1].key)
     qtbot.waitUntil(
-        lambda: page.detail.undo_button.isVisible() and len(page.detail.details.undo_plan.consequences) == 2
+        lambda: page.detail.undo_button.isEnabled() and len(page.detail.details.undo_plan.consequences) == 2
     )  # type: ignore[union-attr]
     page.detail.undo_button.click()
     assert [str(step.command) for step in proposed[0].steps] == ["gluster --mode=script volume set data cache 32MB"]
@@ -112,13 +112,13 @@ def test_destructive_undo_is_not_offered_after_a_later_change(qtbot: QtBot, page
     record(log, CREATE)
     show_and_wait(qtbot, page)
     select_change(qtbot, page, CREATE.title)
-    assert page.detail.undo_button.isVisible()
+    assert page.detail.undo_button.isEnabled()
     record(log, SET)
     page.refresh_now()
     qtbot.waitUntil(lambda: len(page.reader.changes) == 2, timeout=20000)
     select_change(qtbot, page, SET.title)
     select_change(qtbot, page, CREATE.title)
-    assert not page.detail.undo_button.isVisible()
+    assert not page.detail.undo_button.isEnabled()
     assert SET.title in page.detail.no_undo_label.text()
 
 
@@ -128,10 +128,12 @@ def test_filter_searches_users_nodes_and_commands(qtbot: QtBot, page: AuditPage,
     show_and_wait(qtbot, page)
     page.search.setText("NODE2 create")
     assert titles(page) == [CREATE.title]
-    assert page.count.text() == "1 of 3 changes"
+    assert page.action_bar.status() == "1 of 3 changes"
     page.search.setText("nothing like it")
     assert titles(page) == []
     assert page._stack.showing() == "content"
+    assert page.tree.placeholder() == "No row matches “nothing like it”."
+    assert not any(button.isEnabled() for button in page.detail.buttons)
 
 
 def test_empty_altered_and_unreadable_logs_are_reported(qtbot: QtBot, page: AuditPage, log: AuditLog) -> None:
@@ -184,7 +186,7 @@ def test_screenshots(qtbot: QtBot, page: AuditPage, log: AuditLog, output: Path)
     qtbot.waitUntil(lambda: len(page.reader.changes) == 6, timeout=20000)
     select_change(qtbot, page, SET.title)
     page.tree.select_key(page.reader.changes[4].key)
-    qtbot.waitUntil(page.detail.undo_button.isVisible, timeout=20000)
+    qtbot.waitUntil(page.detail.undo_button.isEnabled, timeout=20000)
     for name in ("light", "dark"):
         theme.apply_theme(name)
         save_screenshot(window, output / f"audit-{name}.png")

@@ -11,9 +11,9 @@ from typing import Any
 import pytest
 from pytestqt.qtbot import QtBot
 
-from nasclustergui.cluster.alerts.page import AlertsPage
 from nasclustergui.cluster.drift import view as drift_view
 from nasclustergui.cluster.drift.node_settings import plan_set_timezone
+from nasclustergui.cluster.drift.page import DriftPage
 from nasclustergui.cluster.drift.report import DriftReport
 from nasclustergui.cluster.drift.view import DriftSection
 from nasclustergui.core.drift import Drift, Ignored
@@ -55,11 +55,11 @@ def looks(monkeypatch: pytest.MonkeyPatch) -> list[DriftReport]:
 def test_each_row_offers_its_actions(looks: list[DriftReport], qtbot: QtBot, output: Path) -> None:
     session: Any = SimpleNamespace(profile=PROFILE, user="anna")
     drift_section = DriftSection(session, Jobs())
-    page = AlertsPage(drift_section)
+    page = DriftPage(drift_section)
     qtbot.addWidget(page)
     page.resize(1180, 360)
-    page.show()
     assert not looks, "nobody looked yet"
+    page.show()
     assert page.run_action("alerts.drift")
     qtbot.waitUntil(lambda: drift_section.tree.current_key() == ZONE.key)
     qtbot.wait(20)  # let the row be laid out
@@ -72,6 +72,7 @@ def test_each_row_offers_its_actions(looks: list[DriftReport], qtbot: QtBot, out
     assert offered(VERSIONS.key) == ["show", "ignore"]
     assert offered("nodes/versions/node6") == ["show", "unignore"]
     assert offered("balancer/file/node3") == ["edit", "adopt", "ignore"]
+    assert drift_section.facts.shown()["Desired"] == drift_section.tree.current_row().data.desired_value
     plans: list[Plan] = []
     commands: list[str] = []
     page.plan_proposed.connect(plans.append)

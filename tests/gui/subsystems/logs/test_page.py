@@ -196,7 +196,7 @@ def test_filters(page: LogsPage, qtbot: QtBot) -> None:
     qtbot.waitUntil(lambda: texts(page) == ["line 0", "line 10", "line 20"], timeout=5000)
     page.run_action("logs.show:node2")
     qtbot.waitUntil(lambda: texts(page) == ["line 10"], timeout=5000)
-    assert page.filters.nodes.text() == "node2"
+    assert page.filters.nodes.currentText() == "node2"
     assert not page.run_action("nodes.show:node2")
     page.filters.severity.setCurrentIndex(int(LogSeverity.CRITICAL))
     qtbot.waitUntil(lambda: page.stack.showing() == "empty", timeout=5000)

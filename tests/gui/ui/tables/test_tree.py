@@ -101,7 +101,7 @@ def test_keys_act_on_the_current_row(qtbot: QtBot, tree: Tree) -> None:
 def test_copying_takes_the_visible_columns(qtbot: QtBot, tree: Tree) -> None:
     tree.update_rows(rows(count=2))
     tree.select_key("node1")
-    tree.resize(560, 300)
+    tree.resize(510, 300)
     qtbot.keyClick(tree, Qt.Key.Key_C, Qt.KeyboardModifier.ControlModifier)
     assert QGuiApplication.clipboard().text() == "node1 manager\tOnline\t30%\t412 MB/s"
 
@@ -109,7 +109,7 @@ def test_copying_takes_the_visible_columns(qtbot: QtBot, tree: Tree) -> None:
 def test_narrow_view_hides_columns_and_shows_them_in_tooltip(tree: Tree) -> None:
     tree.update_rows(rows(count=2))
     assert not tree.isColumnHidden(1)
-    tree.resize(420, 300)
+    tree.resize(380, 300)
     assert tree.isColumnHidden(1)
     assert tree.isColumnHidden(4)
     index = tree.rows.find("node1")

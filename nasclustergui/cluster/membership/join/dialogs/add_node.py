@@ -21,7 +21,7 @@ from nasclustergui.core.profile_validation import profile_errors
 from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.jobs.runner import Jobs
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.widgets.parts import Field, box, button, col, combo, label, row
+from nasclustergui.ui.widgets.parts import Field, box, button, col, combo, label, row, side_by_side
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
 CandidateInspector = Callable[[NodeProfile, Job, FindingsCallback], JoinReport]
@@ -43,7 +43,7 @@ class AddNodeDialog(InspectionDialog):
     ) -> None:
         about = _("The machine is checked first. Nothing on it is changed until you confirm a plan.")
         super().__init__(
-            title=_("Add node"), about=about, size=QSize(1080, 760), jobs=jobs, profile=profile, parent=parent
+            title=_("Add node"), about=about, size=QSize(1120, 700), jobs=jobs, profile=profile, parent=parent
         )
         self._inspect = inspect
         self._checked_node: NodeProfile | None = None
@@ -59,7 +59,7 @@ class AddNodeDialog(InspectionDialog):
 
     def _build(self) -> None:
         left = FormScrollArea(box(col(self.form, None, margins=(2, 2, 12, 2))))
-        left.setFixedWidth(theme.px(320))
+        left.setFixedWidth(theme.px(500))
         body = row(left, (self.check_list.wrap_in_panel(_("Preflight checks")), 1), gap=14, margins=(24, 16, 24, 16))
         self.stop_button = button(_("Stop"), icon="circle-stop", on_click=self.runner.stop)
         self.check_button = button(_("Check machine"), "primary", "stethoscope", on_click=self.start)
@@ -177,10 +177,10 @@ class NodeForm(QWidget):
             "role": Field(_("Role"), self.role),
         }
         fields = self.fields
-        login = row((col(fields["user"], None), 2), (col(fields["port"], None), 1), gap=10)
         self._role_description = label("", "caption", "text3", wrap=True)
-        role = col(fields["role"], self._role_description, gap=4)
-        self.setLayout(col(fields["host"], fields["name"], login, fields["jump"], fields["rack"], role, None, gap=12))
+        pairs = (("host", "name"), ("user", "port"), ("jump", "rack"))
+        lines = (side_by_side(fields[left], fields[right]) for left, right in pairs)
+        self.setLayout(col(*lines, col(fields["role"], self._role_description, gap=4), None, gap=12))
         self._update_role_description()
 
     def _set_up_fields(self, profile: Profile) -> None:

@@ -1,0 +1,121 @@
+"""The Summary tab of a node's page."""
+
+from __future__ import annotations
+
+from PySide6.QtWidgets import QWidget
+
+from nasclustergui.cluster.nodes.charts import NodeCharts
+from nasclustergui.cluster.nodes.machine.status_text import updates_text
+from nasclustergui.cluster.nodes.rows import HIGH_PERCENT
+from nasclustergui.cluster.reboot.view import RebootCheckBar
+from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.metrics import FileSystem
+from nasclustergui.core.series import SeriesStore
+from nasclustergui.core.units import decimal, duration, percent, short_time, size, size_parts
+from nasclustergui.machines.model import NodeState
+from nasclustergui.session.state import ClusterState
+from nasclustergui.ui.pages.summary import Summary, SummaryCard
+from nasclustergui.ui.theme import manager as theme
+from nasclustergui.ui.theme.states import SEVERITY
+from nasclustergui.ui.widgets.facts import Fact
+from nasclustergui.ui.widgets.parts import ElidedLabel, Meter, col, label, row
+
+MAX_LISTED_COMPONENTS = 8
+MAX_NAME_LENGTH = 24  # Characters; longer brick paths lose their beginning
+
+
+class NodeSummary(Summary):
+    """The reboot check, the main facts of a node, what it runs, its file systems and its charts."""
+
+    def __init__(self, series_store: SeriesStore) -> None:
+        self.reboot_check_bar = RebootCheckBar()
+        self.system_card = SummaryCard(_("System"))
+        self.component_card = SummaryCard(_("Bricks and services"))
+        self._filesystem_lines: list[FileSystemLine] = []
+        self._filesystem_list = col(gap=8)
+        self._no_filesystems = label(_("Not read yet"), "body", "text3")
+        filesystem_card = SummaryCard(_("File systems"), self._no_filesystems, self._filesystem_list)
+        self.charts = NodeCharts(series_store)
+        reasons = self.reboot_check_bar.reasons_panel
+        reasons.setMinimumHeight(theme.px(180))
+        reasons.hide()
+        super().__init__(
+            cards=[self.system_card, self.component_card, filesystem_card],
+            above=[self.reboot_check_bar, reasons],
+            below=[self.charts],
+        )
+        self.reboot_check_bar.expanded.connect(reasons.setVisible)
+
+    def show_node(self, state: ClusterState, node: NodeState) -> None:
+        self.reboot_check_bar.show_node(state, node)
+        self.system_card.show_facts(system_facts(state, node), stale=not node.online)
+        self.component_card.show_facts(component_facts(state, node), stale=not node.online)
+        self._show_filesystems(node)
+        self.charts.show_node(node)
+
+    def _show_filesystems(self, node: NodeState) -> None:
+        self._no_filesystems.setVisible(not node.filesystems)
+        while len(self._filesystem_lines) < len(node.filesystems):
+            self._filesystem_lines.append(FileSystemLine())
+            self._filesystem_list.addWidget(self._filesystem_lines[-1])
+        for index, line in enumerate(self._filesystem_lines):
+            line.setVisible(index < len(node.filesystems))
+            if index < len(node.filesystems):
+                line.show_filesystem(node.filesystems[index], stale=not node.online)
+
+
+class FileSystemLine(QWidget):
+    def __init__(self) -> None:
+        super().__init__()
+        self._mount = ElidedLabel("", "mono", "text2", middle=True)
+        self._size = label("", "caption", "text3")
+        self._meter = Meter()
+        self.setLayout(col(row((self._mount, 1), None, self._size, gap=8), self._meter, gap=2))
+
+    def show_filesystem(self, filesystem: FileSystem, stale: bool) -> None:
+        used, total = size_parts(filesystem.size - filesystem.free, filesystem.size)
+        self._mount.set_text(filesystem.mount)
+        text = _("{used} of {size}").format(used=used, size=total)
+        self._size.set_text(f"{text} · {percent(filesystem.used_percent)}")
+        role = "warn" if filesystem.used_percent >= HIGH_PERCENT else "accent"
+        self._meter.set_value(filesystem.used_percent / 100.0, "unknown" if stale else role, stale)
+        self.setAccessibleName(f"{filesystem.mount}: {text}, {percent(filesystem.used_percent)}")
+
+
+def system_facts(state: ClusterState, node: NodeState) -> list[Fact]:
+    sample = node.sample
+    load = ""
+    memory = ""
+    if sample and node.cores:
+        cores = ngettext("{n} core", "{n} cores", node.cores).format(n=node.cores)
+        load = _("{load} on {cores}").format(load=decimal(sample.load, 2), cores=cores)
+    if sample and sample.memory_total:
+        memory = _("{free} of {size} free").format(free=size(sample.memory_available), size=size(sample.memory_total))
+    details = state.machines.get(node.name)
+    updates = updates_text(details.updates) if details and details.updates else (_("Not checked yet"), "")
+    return [
+        Fact(_("System"), node.system),
+        Fact(_("Kernel"), node.kernel),
+        Fact(_("Uptime"), duration(round(sample.uptime)) if sample else ""),
+        Fact(_("Load"), load),
+        Fact(_("Memory"), memory),
+        Fact(_("Updates"), *updates, tip=_("The Software tab checks for updates.")),
+        Fact(_("Last updated"), short_time(node.seen_at)),
+    ]
+
+
+def component_facts(state: ClusterState, node: NodeState) -> list[Fact]:
+    """Return the node's bricks and services, worst first."""
+    facts = []
+    components = [component for component in state.components_on(node.name) if component.name]
+    components.sort(key=lambda component: SEVERITY.get(component.row[0], len(SEVERITY)))
+    for component in components[:MAX_LISTED_COMPONENTS]:
+        severity, status, remark = component.row
+        text = " · ".join(filter(None, (status, remark, component.belongs_to)))
+        if component.stale:
+            text = _("{value}, stale").format(value=text)
+        name = component.name if len(component.name) <= MAX_NAME_LENGTH else f"…{component.name[-MAX_NAME_LENGTH:]}"
+        facts.append(Fact(name, text, severity, tip=component.tooltip or component.name))
+    if (hidden := len(components) - MAX_LISTED_COMPONENTS) > 0:
+        facts.append(Fact("", ngettext("And {n} more.", "And {n} more.", hidden).format(n=hidden)))
+    return facts or [Fact("", _("None found"))]
