@@ -27,7 +27,8 @@ from PySide6.QtGui import QFileOpenEvent, QIcon
 from PySide6.QtWidgets import QApplication
 
 from nasclustergui.core import bugs
-from nasclustergui.core.i18n import set_language
+from nasclustergui.core.errors import NasError
+from nasclustergui.core.i18n import _, set_language
 from nasclustergui.core.resources import resource
 from nasclustergui.core.settings import LaunchOptions, Settings
 from nasclustergui.local import display
@@ -41,6 +42,7 @@ from nasclustergui.ui.dialogs.bugs import BugDialogs
 from nasclustergui.ui.screen_size import set_initial_size
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme import style
+from nasclustergui.window.loading_page import show_loading
 from nasclustergui.window.main_window import APP_NAME, MainWindow
 
 if TYPE_CHECKING:
@@ -69,6 +71,7 @@ class BackgroundLoader(QObject):
     """Imports the remaining modules in a thread once the window is visible, then starts the `ClusterOpener`."""
 
     _loaded = Signal()
+    _failed = Signal(object)
 
     def __init__(self, window: MainWindow, launch: LaunchOptions, settings: Settings) -> None:
         super().__init__(window)
@@ -77,6 +80,7 @@ class BackgroundLoader(QObject):
         self._settings = settings
         self.opener: ClusterOpener | None = None
         self._loaded.connect(self._on_loaded, Qt.ConnectionType.QueuedConnection)
+        self._failed.connect(self._on_failed, Qt.ConnectionType.QueuedConnection)
 
     def open_file(self, path: Path) -> None:
         """Open a double-clicked file, or remember it if loading has not finished."""
@@ -92,17 +96,41 @@ class BackgroundLoader(QObject):
         threading.Thread(target=self._load, name="import", daemon=True).start()
 
     def _load(self) -> None:
-        import nasclustergui.window.cluster_opener  # noqa: F401  # imported only to preload it
-        from nasclustergui.registry import load_pages
+        try:
+            import nasclustergui.window.cluster_opener  # noqa: F401  # imported only to preload it
+            from nasclustergui.registry import load_pages
 
-        load_pages()
-        self._loaded.emit()
+            load_pages()
+        except BaseException as error:  # also a library's SystemExit, which would end the thread silently
+            self._failed.emit(error)
+        else:
+            self._loaded.emit()
+
+    def _on_failed(self, error: BaseException) -> None:
+        """Show why the application cannot start, instead of loading forever."""
+        from nasclustergui.ui.widgets.placeholders import ErrorPlaceholder
+
+        bugs.log_bug(error)
+        details = bugs.format_traceback(error)
+        if self._launch.smoke:
+            qWarning(details)
+            QApplication.exit(1)
+            return
+        hint = _("A part of it is missing or damaged. Reinstall the application.")
+        page = ErrorPlaceholder(NasError(_("The application could not be loaded."), hint=hint, details=details))
+        page.retry.connect(self.start_loading)
+        self._window.show_standalone(page)
+        self._window.status_bar.set_disconnected()
 
     def _on_loaded(self) -> None:
         from nasclustergui.window.cluster_opener import ClusterOpener
 
-        self.opener = ClusterOpener(self._window, self._launch, self._settings)
-        self.opener.start()
+        try:
+            self.opener = ClusterOpener(self._window, self._launch, self._settings)
+            self.opener.start()
+        except Exception as error:
+            self._on_failed(error)
+            return
         if self._launch.smoke:
             SmokeTest(self, self._window, self.opener, self._launch)
 
@@ -159,6 +187,7 @@ def main(launch: LaunchOptions) -> int:
     window = MainWindow()
     if not window.restore_saved_geometry(settings.geometry):
         set_initial_size(window, DEFAULT_SIZE)
+    show_loading(window, launch.recording or launch.cluster)
     loader = BackgroundLoader(window, launch, settings)
     if isinstance(app, Application):
         app.file_opened.connect(loader.open_file)

@@ -45,7 +45,9 @@ def build_parser(json: bool = False, argv: Container[str] | None = None) -> argp
     parser = (JsonParser if json else CommandParser)(
         prog="nasclustergui",
         description=_("Manage a cluster of NAS machines. Without a command, opens the window."),
-        epilog=_("Exit status: see docs/user/reference/command-line.md."),
+        epilog=_(
+            "“nasclustergui help” lists the manual's topics. For exit statuses, see “nasclustergui help command-line”."
+        ),
     )
     help_text = _("show the version and exit")
     parser.add_argument("--version", action="version", version=f"%(prog)s {__version__}", help=help_text)
@@ -63,6 +65,7 @@ def build_parser(json: bool = False, argv: Container[str] | None = None) -> argp
     status.add_argument("--check", action="store_true", help=check_help)
     timeout_help = _("with --check: exit with 3 if the cluster cannot be read within this time (default: 30)")
     status.add_argument("--timeout", type=seconds, metavar="SECONDS", help=timeout_help)
+    status.add_argument("--health-probe", action="store_true", help=argparse.SUPPRESS)  # for the list of clusters
     for entry in entries():
         if entry.commands:
             service = commands.add_parser(entry.subsystem_id, help=entry.commands)
@@ -79,6 +82,9 @@ def build_parser(json: bool = False, argv: Container[str] | None = None) -> argp
     _add_incident_arguments(commands.add_parser("incident", help=_("export an incident bundle to share with others")))
     _add_audit_commands(commands.add_parser("audit", help=_("show or verify the audit log")))
     _add_profile_commands(commands.add_parser("profile", help=_("manage the cluster profiles on this workstation")))
+    manual = commands.add_parser("help", help=_("list the topics of the manual, or print one"))
+    manual.add_argument("topic", nargs="?", metavar="TOPIC", default="", help=_("for example quotas"))
+    add_common_options(manual, change=False)
     global_options = {
         option: str(action.metavar or "") if action.nargs is None else ""
         for action in parser._actions

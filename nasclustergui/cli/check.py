@@ -96,17 +96,17 @@ def plugin_result(state: ClusterState) -> tuple[PluginStatus, str]:
     """Return the plugin status and its explanation. An unreadable part counts as the worst that it may hide."""
     current_problems = find_problems(state)
     verdict = compute_verdict(state, current_problems)
-    unreadable_reason = _unreadable_reason(state)
+    unreadable = unreadable_reason(state)
     # if every login was rejected, nothing is known about the cluster
     any_login_accepted = any(node.link is not Link.REFUSED for node in state.nodes.nodes)
-    if (verdict.severity >= Severity.CRITICAL and any_login_accepted) or not unreadable_reason:
+    if (verdict.severity >= Severity.CRITICAL and any_login_accepted) or not unreadable:
         status = _PLUGIN_STATUSES[verdict.severity]
         label = _plugin_label(verdict.severity)
-        title = f"{verdict.title.rstrip('.')}. {unreadable_reason}" if unreadable_reason else verdict.title
+        title = f"{verdict.title.rstrip('.')}. {unreadable}" if unreadable else verdict.title
     else:
         status = PluginStatus.UNKNOWN
         label = _plugin_label(Severity.UNKNOWN)
-        title = unreadable_reason
+        title = unreadable
     other_count = sum(not item.quiet for item in current_problems[1:] if verdict.problem is not None)
     others = (
         ngettext("{n} more problem.", "{n} more problems.", other_count).format(n=other_count) if other_count else ""
@@ -135,7 +135,7 @@ def _plugin_label(severity: Severity) -> str:
     return labels.get(severity, _("Healthy"))
 
 
-def _unreadable_reason(state: ClusterState) -> str:
+def unreadable_reason(state: ClusterState) -> str:
     """Return why part of the cluster could not be read, or ""."""
     partial_errors = (
         str(reason)

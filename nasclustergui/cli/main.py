@@ -89,6 +89,10 @@ def _find_handler(options: Namespace) -> Callable[[Namespace], int]:
 
 def _handler_name(options: Namespace) -> str:
     """Return the handler as "module:function", relative to the top-level package."""
+    if options.command == "help":
+        return "cli.manual:show_help"
+    if options.command == "status" and options.health_probe:
+        return "cli.health_probe:probe"
     if options.command == "status":
         return "cli.check:check" if options.check else "cli.session:status"
     if options.command == "audit":

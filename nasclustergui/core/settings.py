@@ -8,6 +8,7 @@ from typing import Any
 from nasclustergui.core.i18n import languages
 
 THEMES = ("system", "light", "dark", "contrast-light", "contrast-dark")
+START_PAGE = "start"
 NOTIFICATION_LEVELS = ("", "critical", "warn")
 TEXT_SCALE_RANGE = (90, 200)
 POLL_SECONDS_RANGE = (1, 300)
@@ -29,6 +30,7 @@ class Settings:
         keep_mb: The total size limit for recordings, in megabytes.
         notices: Desktop notifications while the window is inactive: "critical", "warn" (both severities) or "" (none).
         updates: Whether to check for a new version once a day. Requires a package built with an update URL.
+        check_clusters: Whether the list of clusters checks their health in the background.
     """
 
     theme: str = "system"
@@ -42,6 +44,7 @@ class Settings:
     keep_mb: int = 1024
     notices: str = "warn"
     updates: bool = False
+    check_clusters: bool = True
 
     def normalized(self) -> Settings:
         return replace(
@@ -79,7 +82,7 @@ class LaunchOptions:
         shot: With `smoke`, the file for a screenshot of the window.
         recording: A file or folder to play back instead of connecting, or "".
         at: The playback start time, as typed by the user.
-        page: The ID of the initial page, or "" for the first one.
+        page: The ID of the initial page, "" for the first one, or `START_PAGE` to open no cluster.
     """
 
     cluster: str = ""

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import subprocess
 import sys
 from collections.abc import Sequence
@@ -32,6 +33,7 @@ def start_instance(arguments: Sequence[str]) -> None:
                 [*application_command(), *arguments],
                 stdin=subprocess.DEVNULL,
                 stderr=error_output,
+                env=os.environ | {"PYINSTALLER_RESET_ENVIRONMENT": "1"},  # A frozen build must not act as our child
                 start_new_session=True,
             )
             status = process.wait(STARTUP_TIMEOUT)

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from dataclasses import fields
+from dataclasses import fields, replace
 from pathlib import Path
+from typing import Any
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.settings import Settings, settings_from
@@ -20,6 +21,12 @@ def load_settings(path: Path | None = None) -> tuple[Settings, InvalidInput | No
         return settings_from(read_toml(file)), None
     except InvalidInput as error:
         return Settings(), error
+
+
+def update_settings(**values: Any) -> None:
+    """Change these settings in the file, keeping what another window has saved. Raises InvalidInput."""
+    stored, _problem = load_settings()
+    save_settings(replace(stored, **values))
 
 
 def save_settings(settings: Settings, path: Path | None = None) -> None:

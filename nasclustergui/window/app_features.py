@@ -1,4 +1,4 @@
-"""Features that are independent of a cluster: settings, the About dialog, update checks and crash reports."""
+"""Features that are independent of a cluster: settings, help, the About dialog, update checks and crash reports."""
 
 from __future__ import annotations
 
@@ -7,7 +7,7 @@ from dataclasses import replace
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from PySide6.QtCore import QObject
+from PySide6.QtCore import QObject, Signal
 from PySide6.QtWidgets import QApplication
 
 from nasclustergui.core.i18n import _
@@ -15,12 +15,13 @@ from nasclustergui.core.settings import Settings
 from nasclustergui.local.bug_log import BugLog
 from nasclustergui.local.crashes import Crash, collect_crash_reports
 from nasclustergui.local.paths import bugs_file, crashes_dir, updates_file
-from nasclustergui.local.settings_store import save_settings
+from nasclustergui.local.settings_store import update_settings
 from nasclustergui.remote.updates import Release, UpdateChecker, update_channel
 from nasclustergui.ui.dialogs.errors import error_report, show_error
 from nasclustergui.ui.jobs.runner import Jobs
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
+from nasclustergui.window.help.launcher import HelpLauncher
 from nasclustergui.window.main_window import MainWindow
 
 if TYPE_CHECKING:
@@ -28,7 +29,13 @@ if TYPE_CHECKING:
 
 
 class AppFeatures(QObject):
-    """One per window. `settings` are the current settings. In `smoke` mode nothing is saved or reported."""
+    """One per window. `settings` are the current settings. In `smoke` mode nothing is saved or reported.
+
+    Signals:
+        settings_changed: The user has changed a setting.
+    """
+
+    settings_changed = Signal()
 
     def __init__(self, frame: MainWindow, jobs: Jobs, settings: Settings, smoke: bool) -> None:
         super().__init__(frame)
@@ -38,6 +45,7 @@ class AppFeatures(QObject):
         self._smoke = smoke
         self._update_checker: UpdateChecker | None = None
         self._update_notifier: UpdateNotifier | None = None
+        self.help = HelpLauncher(frame)
         frame.settings_requested.connect(self.show_settings)
         frame.about_requested.connect(self.show_about)
         frame.text_size_requested.connect(self._change_text_size)
@@ -82,6 +90,7 @@ class AppFeatures(QObject):
 
     def _on_settings(self, settings: Settings) -> None:
         self.settings = settings
+        self.settings_changed.emit()
         if self._update_notifier is not None:
             self._update_notifier.set_enabled(settings.updates)
 
@@ -100,11 +109,11 @@ class AppFeatures(QObject):
         settings = replace(self.settings, **values)
         if settings != self.settings and not self._smoke:
             self.settings = settings
-            self._jobs.submit_quiet(self, partial(save_settings, settings))
+            self._jobs.submit_quiet(self, partial(update_settings, **values), touches=("settings",))
 
     def close(self) -> None:
         """Save the window geometry."""
         geometry = bytes(self._window.saveGeometry().toBase64().data()).decode()
         if not self._smoke:
             with suppress(Exception):  # a full disk must not keep the window open
-                save_settings(replace(self.settings, geometry=geometry))
+                update_settings(geometry=geometry)

@@ -12,11 +12,12 @@ from PySide6.QtCore import QObject, QTimer
 from PySide6.QtWidgets import QApplication, QFileDialog
 
 from nasclustergui.core import clock
+from nasclustergui.core.cluster_health import ClusterHealth
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.settings import LaunchOptions, Settings
+from nasclustergui.core.settings import START_PAGE, LaunchOptions, Settings
 from nasclustergui.local import profiles
 from nasclustergui.local.secret_store import SecretStore, StoredCredentials
 from nasclustergui.recording import DEMO, SUFFIX
@@ -28,19 +29,23 @@ from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.dialogs.frame import ConfirmationDialog
 from nasclustergui.ui.garbage import GarbageCollector
 from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.buttons import button
 from nasclustergui.window.app_features import AppFeatures
 from nasclustergui.window.credential_prompts import ClusterPrompts, CredentialPrompter
-from nasclustergui.window.history_window import open_history_window
+from nasclustergui.window.health_monitor import HealthMonitor
 from nasclustergui.window.host_key_dialog import HostKeyPrompter
+from nasclustergui.window.loading_page import loading_text, show_loading
 from nasclustergui.window.main_window import MainWindow
 from nasclustergui.window.menu_bar import MenuBar
+from nasclustergui.window.other_windows import open_cluster_window, open_history_window
 from nasclustergui.window.player import OpenRecording, RecordingPlayer, load_recording
 from nasclustergui.window.table_storage import FileTableStorage
 from nasclustergui.window.welcome import WelcomePage
 from nasclustergui.window.workspace import Workspace
 
 if TYPE_CHECKING:
+    from nasclustergui.ui.widgets.toast import Toast
     from nasclustergui.window.profile_dialog import ProfileDialog
 
 SHUTDOWN_TIMEOUT = 2.0  # time allowed for pending writes when the window closes
@@ -55,6 +60,7 @@ class ClusterOpener(QObject):
         workspace: The open cluster, or None.
         welcome: The start page, shown while no cluster is open.
         app_features: The settings and other features that are independent of a cluster.
+        health_monitor: The health of the stored clusters, for their list.
         player: The player of the open recording, or None.
     """
 
@@ -65,6 +71,7 @@ class ClusterOpener(QObject):
         self.jobs = Jobs(self)
         self._table_storage = FileTableStorage(frame, self.jobs)
         self.app_features = AppFeatures(frame, self.jobs, settings, launch.smoke)
+        self.health_monitor = HealthMonitor(self.jobs, self)
         self.workspace: Workspace | None = None
         self.player: RecordingPlayer | None = None
         self.welcome: WelcomePage | None = None
@@ -74,8 +81,12 @@ class ClusterOpener(QObject):
         self._host_keys: HostKeyPrompter | None = None
         self._profile_path: Path | None = None
         self._node_to_join = ""
+        self._loading_toasts: list[Toast] = []
         self._garbage = GarbageCollector(self)
         self._closed = False
+        self._apply_settings()
+        self.app_features.settings_changed.connect(self._apply_settings)
+        frame.new_window_requested.connect(lambda: self.open_in_new_window(None))
         frame.closing.connect(self.close)
         frame.chooser_requested.connect(self.choose_cluster)
         frame.history_requested.connect(self.open_history)
@@ -89,6 +100,9 @@ class ClusterOpener(QObject):
         frame.quit_requested.connect(partial(self._leave_cluster, frame.close))
         self.menu_bar = MenuBar(frame)
 
+    def _apply_settings(self) -> None:
+        self.health_monitor.is_enabled = self.app_features.settings.check_clusters and not self.launch_options.smoke
+
     def start(self) -> None:
         """Open what the command line asks for, else the last cluster, else the start page."""
         self._garbage.start()
@@ -98,9 +112,9 @@ class ClusterOpener(QObject):
         if self.launch_options.recording:
             self.open_recording(self.launch_options.recording, self.launch_options.at)
         elif self.launch_options.cluster:
-            self._load(partial(profiles.find_profile, self.launch_options.cluster))
-        elif last := self.app_features.settings.last_cluster:
-            self._load(partial(Path, last), quiet=True)
+            self._load(partial(profiles.find_profile, self.launch_options.cluster), self.launch_options.cluster)
+        elif (last := self.app_features.settings.last_cluster) and self.launch_options.page != START_PAGE:
+            self._load(partial(Path, last), last, quiet=True)
         else:
             self.show_welcome()
 
@@ -109,7 +123,7 @@ class ClusterOpener(QObject):
         if path.suffix.lower() == SUFFIX:
             self.open_recording(path)
         else:
-            self._replace_cluster(lambda: self._load(lambda: path))
+            self._replace_cluster(lambda: self._load(lambda: path, str(path)))
 
     def _choose_file(self) -> None:
         file_types = _("Profiles and recordings (*.toml *.nasrec)")
@@ -138,20 +152,28 @@ class ClusterOpener(QObject):
         self._profile_path = None
         self.show_welcome()
 
+    def open_in_new_window(self, path: Path | None) -> None:
+        """Open a profile in another window, or the start page for None."""
+        work = partial(open_cluster_window, path, self.launch_options)
+        self.jobs.submit_quiet(self, work, failed=partial(show_error, self.main_window))
+
     def _replace_cluster(self, load: Callable[[], object]) -> None:
         """Call `load` to replace the open cluster, after confirmation if programs are running in its terminals."""
         if self.workspace is None or self.workspace.may_close(load):
             load()
 
-    def _load(self, find: Callable[[], Path], quiet: bool = False) -> None:
+    def _load(self, find: Callable[[], Path], name: str, quiet: bool = False) -> None:
         def read() -> tuple[Path, Profile]:
             path = find()
             return path, profiles.load_profile(path)
 
+        if self.workspace is None:
+            show_loading(self.main_window, name)
         failed = partial(self._on_failed, quiet=quiet)
         self.jobs.submit_quiet(self, read, lambda loaded: self.open_profile(*loaded), failed)
 
     def _on_failed(self, error: Exception, quiet: bool = False) -> None:
+        self._close_loading_toasts()
         if self.workspace is None:
             self.show_welcome()
         if not quiet:
@@ -159,10 +181,24 @@ class ClusterOpener(QObject):
 
     def open_recording(self, name: Path | str, at: str = "") -> None:
         """Open a recording like a cluster, starting at the time `at`."""
-        read = partial(load_recording, str(name), at)
-        self._replace_cluster(lambda: self.jobs.submit_quiet(self, read, self._play, self._on_failed))
+        self._replace_cluster(partial(self._load_recording, str(name), at))
+
+    def _load_recording(self, name: str, at: str) -> None:
+        """Load a recording. An open cluster stays on screen meanwhile, and for good if loading fails."""
+        if self.workspace is None:
+            show_loading(self.main_window, name)
+        else:
+            self._loading_toasts.append(self.main_window.toasts.show(DisplayState.WAITING, loading_text(name)))
+        self.jobs.submit_quiet(self, partial(load_recording, name, at), self._play, self._on_failed)
+
+    def _close_loading_toasts(self) -> None:
+        for toast in self._loading_toasts:
+            if toast in self.main_window.toasts.shown:
+                toast.close_toast()
+        self._loading_toasts.clear()
 
     def _play(self, recording: OpenRecording) -> None:
+        self._close_loading_toasts()
         self._close_cluster()
         self._profile_path = None
         clock.set_playback_clock(recording.playback.clock.now)
@@ -212,8 +248,13 @@ class ClusterOpener(QObject):
             workspace.run_action(f"node.join:{self._node_to_join}")
         self._node_to_join = ""
         if path is not None:
+            workspace.controller.changed.connect(partial(self._record_health, path, workspace))
             self.app_features.remember(last_cluster=str(path.resolve()))
         return workspace
+
+    def _record_health(self, path: Path, workspace: Workspace) -> None:
+        verdict = workspace.controller.verdict
+        self.health_monitor.record(path, ClusterHealth(verdict.severity, verdict.label, verdict.title))
 
     def _create_workspace(self, session: Session) -> Workspace:
         workspace = self.workspace = Workspace(
@@ -275,22 +316,25 @@ class ClusterOpener(QObject):
 
     def show_welcome(self) -> None:
         if self.welcome is None:
-            self.welcome = WelcomePage(self.jobs)
+            self.welcome = WelcomePage(self.jobs, self.health_monitor)
             self.welcome.new_requested.connect(self.new_cluster)
             self.welcome.import_requested.connect(self.import_ssh_hosts)
             self.welcome.settings_requested.connect(self.app_features.show_settings)
             self.welcome.about_requested.connect(self.app_features.show_about)
             self.welcome.open_requested.connect(self.open_file)
+            self.welcome.cluster_list.new_window_requested.connect(self.open_in_new_window)
             self.welcome.demo_requested.connect(partial(self.open_recording, DEMO))
             self.welcome.recording_requested.connect(self.open_recording)
         self.main_window.set_cluster(None)
         self.main_window.show_standalone(self.welcome)
+        self.main_window.status_bar.set_disconnected()
         self.welcome.refresh()
 
     def choose_cluster(self) -> None:
         from nasclustergui.window.cluster_chooser import ClusterChooser
 
-        chooser = ClusterChooser(self.jobs, self._profile_path, self.main_window)
+        chooser = ClusterChooser(self.jobs, self._profile_path, self.main_window, self.health_monitor)
+        chooser.cluster_list.new_window_requested.connect(self.open_in_new_window)
         chooser.open_requested.connect(self.open_file)
         chooser.new_requested.connect(self.new_cluster)
         chooser.edit_requested.connect(self.edit_cluster)
@@ -348,6 +392,7 @@ class ClusterOpener(QObject):
 
     def _on_saved(self, path: Path, _profile: Profile) -> None:
         """Open the saved profile if it is the current one or no cluster is open."""
+        self.health_monitor.forget(path)
         if self.workspace is None or self._profile_path is None or path.resolve() == self._profile_path.resolve():
             self.open_file(path)
 

@@ -29,6 +29,9 @@ class ComparablePlayer(Protocol):
 
     bar: PlaybackBar
 
+    @property
+    def is_settled(self) -> bool: ...
+
     def snapshot(self) -> ClusterSnapshot: ...
 
     def seek(self, at: float) -> None: ...
@@ -62,6 +65,7 @@ class CompareDialog(DialogFrame):
         self.setAttribute(Qt.WidgetAttribute.WA_DeleteOnClose)
         self._player = player
         self.reference = player.snapshot()
+        self._other = self.reference  # The last snapshot that was completely read
         self._sides = (_SnapshotPanel(_("Before")), _SnapshotPanel(_("After")))
         columns = [(_("Difference"), -1), (_("Before"), 210), (_("After"), 270)]
         self.tree = Tree(columns, flat=True, hide_below={1: 560}, name=_("Comparison"), severity_first=False)
@@ -84,16 +88,20 @@ class CompareDialog(DialogFrame):
         close = button(_("Close"), on_click=self.close)
         body = col(sides, choose, (self._stack, 1), gap=12, margins=(24, 16, 24, 12))
         self.compose(body, row(None, self.copy_button, close, margins=(24, 12, 24, 12)))
-        self.refresh()
+        self._sides[0].show_snapshot(self.reference)
 
     def snapshots(self) -> tuple[ClusterSnapshot, ClusterSnapshot]:
         """Return both snapshots, the earlier one first."""
-        shown = self._player.snapshot()
+        shown = self._other
         return (self.reference, shown) if self.reference.at <= shown.at else (shown, self.reference)
 
     def refresh(self) -> None:
+        """Follow the player, unless it is still reading: its time would then be new, but its verdict old."""
+        if not self._player.is_settled:
+            return
+        self._other = self._player.snapshot()
         old, new = self.snapshots()
-        self.field.show_time(self._player.snapshot().at)
+        self.field.show_time(self._other.at)
         for side, snapshot in zip(self._sides, (old, new), strict=True):
             side.show_snapshot(snapshot)
         changes = compare_snapshots(old, new)
@@ -106,7 +114,7 @@ class CompareDialog(DialogFrame):
             self._stack.show_empty("git-compare", _("No differences"), text)
 
     def _use_as_reference(self) -> None:
-        self.reference = self._player.snapshot()
+        self.reference = self._other
         self.refresh()
 
     def _copy(self) -> None:

@@ -76,6 +76,7 @@ class RecordingPlayer(QObject):
         self._jobs = jobs
         self.bar = PlaybackBar()
         self.speed = 1
+        self._is_comparison_pending = False
         self._rebuild_job: Job | None = None
         self._seek_target: float | None = None  # the time to show next
         # `_last_seek_at` and `_stepped_at` are monotonic times; `_read_at` is the playback time of the last reading
@@ -122,17 +123,32 @@ class RecordingPlayer(QObject):
         job = self._rebuild_job = Job("rebuild-events", quiet=True)
         self._jobs.submit(self, job, partial(rebuild_events, self._playback, batches), show)
 
+    @property
+    def is_settled(self) -> bool:
+        """Whether the state and the verdict belong to the time on the clock."""
+        return not self._seek_timer.isActive() and not self._workspace.controller.is_reading
+
     def snapshot(self) -> ClusterSnapshot:
         """Return the snapshot that is currently displayed."""
         controller = self._workspace.controller
         return ClusterSnapshot(self._playback.clock.now(), controller.state, controller.verdict, controller.problems)
 
     def compare(self) -> None:
+        """Open the comparison, as soon as the pages show the time that is to be its reference."""
+        self.set_playing(False)
+        if self.is_settled:
+            self._open_comparison()
+        elif not self._is_comparison_pending:
+            self._is_comparison_pending = True
+            self._seek_timer.start()
+
+    def _open_comparison(self) -> None:
         from nasclustergui.window.compare_dialog import CompareDialog
 
-        self.set_playing(False)
+        self._is_comparison_pending = False
         dialog = CompareDialog(self, self._main_window)
         self.settled.connect(dialog.refresh)
+        self._workspace.controller.changed.connect(dialog.refresh)
         self.destroyed.connect(dialog.close)  # the recording was closed
         self.seek_for_comparison(dialog.reference.at)
         dialog.show()
@@ -149,11 +165,14 @@ class RecordingPlayer(QObject):
             self._continue_seek()
 
     def _continue_seek(self) -> None:
-        if self._workspace.controller.is_reading and time.monotonic() - self._last_seek_at < SEEK_TIMEOUT:
+        is_overdue = self._seek_target is not None and time.monotonic() - self._last_seek_at >= SEEK_TIMEOUT
+        if self._workspace.controller.is_reading and not is_overdue:
             return
         if self._seek_target is None:
             self._seek_timer.stop()
             self.settled.emit()
+            if self._is_comparison_pending:
+                self._open_comparison()
         else:
             at = self._seek_target
             self._seek_target = None

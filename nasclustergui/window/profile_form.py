@@ -18,7 +18,7 @@ from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.environment import EnvironmentStripe, environment_color, environment_tag
 from nasclustergui.ui.widgets.list_fields import FilesField, PathField
 from nasclustergui.ui.widgets.parts import Field, Panel, clear_layout, col, combo, label, row, side_by_side
-from nasclustergui.window.profile_form_nodes import MissingValue, NodesForm, form_problems, problem_message
+from nasclustergui.window.profile_form_nodes import MissingValue, NodesForm, form_problems
 
 # Each has a contrast of at least 4.5:1 with white text, and none is a status colour.
 STRIPE_COLOURS = ("#1E4E8C", "#4338CA", "#0E7490", "#4D7C0F", "#7C4A1E", "#9D174D", "#374151")
@@ -251,14 +251,14 @@ class ProfileForm(QWidget):
 
     def first_problem(self) -> str:
         """Return the message of the first problem that prevents saving, or ""."""
-        return problem_message(self.problems[0]) if self.problems else ""
+        return self.problems[0].with_hint if self.problems else ""
 
     def _validate(self) -> None:
         self.problems = form_problems(self.profile(), self._taken_names)
         messages: dict[str, str] = {}
         for problem in self.problems:
             if not isinstance(problem, MissingValue):
-                messages.setdefault(problem.field, problem_message(problem))
+                messages.setdefault(problem.field, problem.with_hint)
         for name, field in (pair for part in self._parts for pair in part.fields.items()):
             field.set_invalid(messages.get(name, ""))
         self.nodes.show_problems(self.problems)

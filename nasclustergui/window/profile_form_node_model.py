@@ -20,7 +20,9 @@ EMPTY_NODE = NodeProfile("", host="")
 NO_INDEX = QModelIndex()
 _TEXT_ROLES = (Qt.ItemDataRole.DisplayRole, Qt.ItemDataRole.EditRole)
 _FLAGS = Qt.ItemFlag.ItemIsEnabled | Qt.ItemFlag.ItemIsSelectable | Qt.ItemFlag.ItemIsEditable
-COLUMNS = ("name", "host", "user", "port", "rack", "role", "jump")
+# The address comes first, because it is all that a node needs. Copied and pasted rows begin with the name.
+COLUMNS = ("host", "name", "user", "port", "rack", "role", "jump")
+CLIPBOARD_COLUMNS = ("name", "host", *COLUMNS[2:])
 _LOGIN_PATTERN = re.compile(
     r"(?:ssh://)?(?:(?P<user>[^@\s]+)@)?(?:\[(?P<ip6>[^]]+)\]|(?P<host>[^:\s]+))(?::(?P<port>\d+))?/?"
 )
@@ -39,7 +41,7 @@ class NodeTableModel(QAbstractTableModel):
         super().__init__(parent)
         self._nodes: list[NodeProfile] = []
         self._problems: dict[tuple[int, str], str] = {}
-        self._headers = (_("Name"), _("Address"), _("User"), _("Port"), _("Rack"), _("Role"), _("Jump host"))
+        self._headers = (_("Address"), _("Name"), _("User"), _("Port"), _("Rack"), _("Role"), _("Jump host"))
 
     def set_nodes(self, nodes: Iterable[NodeProfile]) -> None:
         self.beginResetModel()
@@ -165,9 +167,9 @@ def _is_empty(node: NodeProfile) -> bool:
 def parse_hosts(text: str, taken_names: Collection[str] = ()) -> tuple[NodeProfile, ...]:
     """Parse pasted text into nodes without validating them. Empty lines and comments are skipped.
 
-    A line can be a tab-separated row in the order of `COLUMNS`, "10.0.0.1 node1" as in /etc/hosts, "node1 10.0.0.1", or
-    one or more "user@host:port" separated by spaces, commas or semicolons. Unnamed nodes get a name that is not taken
-    yet.
+    A line can be a tab-separated row in the order of `CLIPBOARD_COLUMNS`, "10.0.0.1 node1" as in /etc/hosts,
+    "node1 10.0.0.1", or one or more "user@host:port" separated by spaces, commas or semicolons. Unnamed nodes get a
+    name that is not taken yet.
     """
     nodes: list[NodeProfile] = []
     for line in text.splitlines():

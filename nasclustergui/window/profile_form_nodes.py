@@ -29,6 +29,7 @@ from nasclustergui.ui.theme.manager import draw_icon, role_color
 from nasclustergui.ui.theme.style import size_columns
 from nasclustergui.ui.widgets.parts import Field, Icon, Label, Panel, Separator, box, button, col, label, row
 from nasclustergui.window.profile_form_node_model import (
+    CLIPBOARD_COLUMNS,
     COLUMNS,
     EMPTY_NODE,
     Index,
@@ -39,7 +40,7 @@ from nasclustergui.window.profile_form_node_model import (
 )
 
 _NODE_FIELD = re.compile(r"nodes\[(\d+)\]\.(\w+)")
-_COLUMN_WIDTHS = (140, -1, 92, 66, 92, 104, 150)  # in the order of `COLUMNS`
+_COLUMN_WIDTHS = (-1, 140, 92, 66, 92, 104, 150)  # in the order of `COLUMNS`
 _EDIT = QAbstractItemView.EditTrigger
 _VISIBLE_ROWS = 5  # rows visible without scrolling
 
@@ -97,9 +98,9 @@ class NodesForm(ProfilePart):
             if isinstance(problem, MissingValue):
                 continue
             if (cell := problem_cell(problem)) is not None:
-                cells.setdefault(cell, problem_message(problem))
+                cells.setdefault(cell, problem.with_hint)
             elif problem.field == "nodes":
-                self._general_problem = self._general_problem or problem_message(problem)
+                self._general_problem = self._general_problem or problem.with_hint
         self.model.set_problems(cells)
         self._cell_problems = cells
         self._update_note()
@@ -146,11 +147,6 @@ def problem_cell(problem: InvalidInput) -> tuple[int, str] | None:
     """Return the node index and the field of a problem, or None if it does not concern one node."""
     match = _NODE_FIELD.fullmatch(problem.field)
     return (int(match[1]), match[2]) if match else None
-
-
-def problem_message(problem: InvalidInput) -> str:
-    """Return the problem's message followed by its hint."""
-    return problem.with_hint
 
 
 def _reword_if_empty(profile: Profile, problem: InvalidInput) -> InvalidInput:
@@ -344,6 +340,8 @@ class NodeTable(QTableView):
 
     def copy(self) -> None:
         rows: dict[int, list[str]] = {}
-        for index in sorted(self.selectedIndexes(), key=lambda i: (i.row(), i.column())):
+        for index in sorted(
+            self.selectedIndexes(), key=lambda cell: (cell.row(), CLIPBOARD_COLUMNS.index(COLUMNS[cell.column()]))
+        ):
             rows.setdefault(index.row(), []).append(str(index.data(Qt.ItemDataRole.EditRole) or ""))
         QGuiApplication.clipboard().setText("\n".join("\t".join(cells) for cells in rows.values()))

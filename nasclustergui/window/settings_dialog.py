@@ -57,6 +57,8 @@ class SettingsDialog(SmallDialog):
         self.language_choice = _combo_box(_language_choices(), settings.language)
         self.motion_check = QCheckBox(_("Reduce motion (disable animations)"))
         self.motion_check.setChecked(settings.reduce_motion)
+        self.health_check = QCheckBox(_("Check the health of all clusters while their list is shown"))
+        self.health_check.setChecked(settings.check_clusters)
         self.poll_spin = QSpinBox()
         self.poll_spin.setRange(*POLL_SECONDS_RANGE)
         self.poll_spin.setValue(settings.poll_seconds)
@@ -85,6 +87,7 @@ class SettingsDialog(SmallDialog):
             )
         self.language_choice.currentIndexChanged.connect(self._on_language)
         self.motion_check.toggled.connect(lambda checked: self._change(reduce_motion=checked))
+        self.health_check.toggled.connect(lambda checked: self._change(check_clusters=checked))
         self.poll_spin.valueChanged.connect(self._on_poll)
         if self.updates_field is not None:
             self.updates_field.check.toggled.connect(lambda checked: self._change(updates=checked))
@@ -111,6 +114,7 @@ class SettingsDialog(SmallDialog):
         sections = (
             refresh_section,
             self._language_note,
+            self.health_check,
             notifications,
             retention_section,
             *update_section,

@@ -14,9 +14,10 @@ from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.command_link import CommandLinkButton
 from nasclustergui.ui.widgets.parts import Background, Panel, Separator, box, button, col, label, row
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
-from nasclustergui.window.cluster_chooser import ClusterList
+from nasclustergui.window.cluster_list import ClusterList
+from nasclustergui.window.health_monitor import HealthMonitor
 
-_WIDTH = 680
+_WIDTH = 780
 
 
 class WelcomePage(Background):
@@ -40,10 +41,12 @@ class WelcomePage(Background):
     settings_requested = Signal()
     about_requested = Signal()
 
-    def __init__(self, jobs: Jobs) -> None:
+    def __init__(self, jobs: Jobs, monitor: HealthMonitor | None = None) -> None:
         super().__init__("canvas")
-        self.cluster_list = ClusterList(jobs)
-        head = box(row(label(_("Clusters on this workstation"), "heading"), margins=(16, 12, 16, 10)))
+        self.cluster_list = ClusterList(jobs, monitor=monitor)
+        heading = label(_("Clusters on this workstation"), "heading")
+        open_button = button(_("Open cluster"), "primary", on_click=self.cluster_list.open_selected)
+        head = box(row(heading, None, self.cluster_list.new_window_button, open_button, margins=(16, 8, 10, 8)))
         self._card = Panel(col(head, Separator(), (self.cluster_list, 1), gap=0, margins=(1, 1, 1, 8)))
         self._card.hide()
         text = _(
@@ -55,7 +58,7 @@ class WelcomePage(Background):
         title = label(_("NAS Cluster GUI"), "display")
         self._create_buttons()
         parts = (title, self._intro_label, (self._card, 1), self._button_panel(), self._footer())
-        middle = box(col(*parts, None, gap=16, margins=(24, 40, 24, 24)))
+        middle = box(col(*parts, None, gap=16, margins=(24, 24, 24, 12)))
         middle.setMaximumWidth(theme.px(_WIDTH) + 48)
         self.setLayout(col(FormScrollArea(box(row(None, (middle, 8), None, gap=0))), gap=0))
         self.cluster_list.open_requested.connect(self.open_requested)

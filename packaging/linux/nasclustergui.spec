@@ -1,6 +1,7 @@
 # The PyInstaller specification: bundles the application, Python and all libraries in one directory.
 import gc
 import re
+import tomllib
 from importlib.metadata import distributions
 from pathlib import Path
 
@@ -34,10 +35,17 @@ def licences():
             yield from copy_metadata(part.name)
 
 
+def resources():
+    """Yield the files and folders that the wheel has besides the code, each with the folder that it goes into."""
+    wheel = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["tool"]["hatch"]["build"]["targets"]["wheel"]
+    for source, target in wheel["force-include"].items():
+        yield str(ROOT / source), target if (ROOT / source).is_dir() else str(Path(target).parent)
+
+
 analysis = Analysis(
     [str(ROOT / "packaging" / "linux" / "start.py")],
     pathex=[str(ROOT)],
-    datas=[(str(ROOT / "resources"), "nasclustergui/resources"), (str(ROOT / "LICENSE"), "nasclustergui"), *licences()],
+    datas=[*resources(), (str(ROOT / "LICENSE"), "nasclustergui"), *licences()],
     hiddenimports=collect_submodules("nasclustergui"),  # subsystems and pages are imported by name
     excludes=["tkinter", "readline", "PySide6.QtNetwork", "PySide6.QtDBus"],
 )

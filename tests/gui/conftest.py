@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from unittest.mock import Mock
 
 import pytest
 from PySide6.QtCore import QCoreApplication, QEvent
 from PySide6.QtWidgets import QApplication
 
+from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import set_language
 from nasclustergui.ui.garbage import GarbageCollector
 from nasclustergui.ui.theme import manager as theme
@@ -22,6 +24,13 @@ def _style(qapp: QApplication) -> None:
 @pytest.fixture(scope="session")
 def _garbage(qapp: QApplication) -> GarbageCollector:
     return GarbageCollector(qapp)
+
+
+@pytest.fixture(autouse=True)
+def _no_health_checks(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Keep the list of clusters from connecting to the made-up addresses in the tests' profiles."""
+    check = Mock(side_effect=NasError("Tests do not check clusters."))
+    monkeypatch.setattr("nasclustergui.window.health_monitor.check_health", check)
 
 
 @pytest.fixture(autouse=True)

@@ -12,6 +12,8 @@ from nasclustergui.machines.model import Link
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.window.credential_prompts import CredentialDialog
+from nasclustergui.core.job import Job
+from nasclustergui.local.health_check import check_health
 from nasclustergui.window.host_key_dialog import HostKeyChangedDialog, HostKeyDialog
 from tests.lab.cluster import Lab
 from tests.lab.full_window import FullWindow
@@ -111,6 +113,21 @@ def test_rejected_key_is_reported(cluster: Lab, tmp_path: Path, output: Path) ->
         assert "No data yet" in visible_texts(window.frame.status_bar) or "Connecting" in visible_texts(
             window.frame.status_bar
         )
+
+
+def test_background_health_check_never_prompts_or_accepts_keys(cluster: Lab, tmp_path: Path) -> None:
+    def health(profile: Path) -> tuple[str, bool]:
+        with on_hub(cluster.name):
+            result = check_health(profile, Job("check"))
+        return result.label, result.needs_user
+
+    assert health(cluster.profile_path) == ("Healthy", False)
+    hosts = tmp_path / "known_hosts"
+    hosts.touch()
+    untrusted = write_profile(cluster, tmp_path, user="root", keys=f'"{cluster.ssh_key}"', known_hosts=hosts)
+    assert health(untrusted) == ("Host key not accepted", True)
+    assert hosts.read_text() == ""
+    assert health(write_profile(cluster, tmp_path, user="root")) == ("Login required", True)
 
 
 def test_unknown_host_keys_must_be_verified_first(cluster: Lab, tmp_path: Path, output: Path) -> None:

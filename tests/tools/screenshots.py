@@ -11,6 +11,8 @@ from pathlib import Path
 
 from PySide6.QtGui import QImage
 
+from tests.tools.shrink_pictures import shrink
+
 ROOT = Path(__file__).resolve().parents[2]
 OUTPUT = ROOT / "tests" / "output"
 IMAGES = ROOT / "docs" / "images"
@@ -86,7 +88,9 @@ def update_images(output: Path, images: Path) -> list[str]:
         image = QImage(str(output / f"{source}.png"))
         if image.isNull():
             missing.append(name)
-        elif not image.save(str(images / f"{name}.png"), quality=0):  # for PNG, 0 means maximum compression
+        elif image.save(str(images / f"{name}.png")):
+            shrink(images / f"{name}.png")
+        else:
             raise OSError(f"cannot write {name}.png in {images}")
     return missing
 

@@ -20,6 +20,7 @@ from tests.lab.netns import enter_hub
 from tests.lab.paths import LabError
 from tests.lab.requirements import unavailable_reason
 from tests.tools.screen import NoScreen, virtual_screen
+from tests.tools.shrink_pictures import shrink
 
 FOLDER = ROOT / "tests" / "output" / "tour"
 IMAGES = ROOT / "docs" / "images"
@@ -116,6 +117,7 @@ def _update_images() -> None:
         name = path.stem.partition("-")[2]
         if name in DOCUMENTED_STATIONS:
             shutil.copyfile(path, IMAGES / f"{name}.png")
+            shrink(IMAGES / f"{name}.png")
     print(f"Updated: {IMAGES}", flush=True)
 
 

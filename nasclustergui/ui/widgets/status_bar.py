@@ -72,6 +72,9 @@ class StatusBar(Background):
     def restyle(self) -> None:
         self.setFixedHeight(theme.size("status_bar"))
 
+    def set_disconnected(self) -> None:
+        self.set_freshness(DisplayState.UNKNOWN, _("Not connected"), "")
+
     def set_live(self, read_at: float, interval: float) -> None:
         """Show that the data is current: read at the Unix time `read_at` and refreshed every `interval` seconds."""
         detail = _("updated {time}, every {interval}").format(time=short_time(read_at), interval=duration(interval))

@@ -16,10 +16,10 @@ from nasclustergui.local import new_instance
 from nasclustergui.recording import retention
 from nasclustergui.ui.pages.page import Page
 from nasclustergui.ui.widgets.buttons import Button
-from nasclustergui.window import history_window as way
-from nasclustergui.window.history_window import open_history_window
+from nasclustergui.window import other_windows as way
 from nasclustergui.window.main_window import MainWindow
 from nasclustergui.window.menu_bar import MenuBar
+from nasclustergui.window.other_windows import open_history_window
 from tests.support.cluster_scenes import PROFILE
 from tests.support.recording_scenes import CLUSTER, recording
 

@@ -194,6 +194,32 @@ def test_two_times_can_be_compared(opener: ClusterOpener, qtbot: QtBot) -> None:
         opener._close_cluster()  # closes the dialog too
 
 
+def test_comparison_waits_for_a_slow_reading(
+    opener: ClusterOpener, qtbot: QtBot, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    player = opener.player
+    seek(player, LAST, qtbot)
+    final_verdict = player.snapshot().verdict
+    seek(player, FAILS + 60, qtbot)
+    assert player.snapshot().verdict.title != final_verdict.title
+    monkeypatch.setattr("nasclustergui.window.player.SEEK_TIMEOUT", 0.0)
+    for poller in opener.workspace.controller.pollers.values():
+        monkeypatch.setattr(poller, "_read", lambda job, read=poller._read: job.sleep(0.5) or read(job))
+    with qtbot.waitSignal(player.settled, timeout=60_000):
+        player.compare()
+    dialog = next(each for each in QApplication.topLevelWidgets() if isinstance(each, CompareDialog))
+    after = dialog.snapshots()[1]
+    assert (after.at, after.verdict.title) == (LAST, final_verdict.title)
+
+
+def test_loading_page_is_shown_until_the_recording_is_open(file: Path, frame: MainWindow, qtbot: QtBot) -> None:
+    with closing(start_opener(frame, LaunchOptions(recording=str(file), smoke=True))) as opener:
+        assert frame.stack.currentWidget().text_label.text() == "Opening office.nasrec…"
+        assert frame.status_bar._state_label.text() == "Loading…"
+        wait_shown(opener, qtbot)
+        assert frame.current_page() is opener.workspace.overview
+
+
 def test_new_entries_are_appended_to_rebuilt_events(frame: MainWindow, qtbot: QtBot, tmp_path: Path) -> None:
     set_language("de")
     path = recording(tmp_path / "de.nasrec")

@@ -285,7 +285,7 @@ def test_invalid_key_path_is_shown_at_the_node_name(qtbot: QtBot) -> None:
     form.set_profile(
         replace(FULL_PROFILE, nodes=(replace(FULL_PROFILE.nodes[0], identity_files=("id",)), *FULL_PROFILE.nodes[1:]))
     )
-    assert "is a relative path" in form.nodes.model.problem(form.nodes.model.index(0, 0))
+    assert "is a relative path" in form.nodes.model.problem(form.nodes.model.index(0, 1))
 
 
 @pytest.mark.parametrize(("name", "scale"), [("light", 1.0), ("dark", 1.0), ("light", 1.5)])

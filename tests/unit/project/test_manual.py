@@ -7,12 +7,17 @@ variable parts. Plain emphasis starts with a lower-case letter or ends like a se
 from __future__ import annotations
 
 import re
+import shutil
+import subprocess
+import sys
 from collections.abc import Iterator
 from functools import cache
 from pathlib import Path
 
 import pytest
+from hatchling.builders.wheel import WheelBuilder
 
+from nasclustergui.core.manual import FOLDERS, manual_pages, resolve_link
 from tests.support.source import PACKAGE
 from tests.tools import catalogue
 
@@ -116,6 +121,27 @@ def test_links_have_targets(page: Path) -> None:
         if "://" not in link:
             assert to.is_file(), link
             assert not anchor or anchor in anchors(to), link
+
+
+@pytest.mark.parametrize("language", ["en", "de"])
+def test_bundled_manual_has_every_page_and_no_link_leaves_it(language: str) -> None:
+    pages = manual_pages(language)
+    assert {DOCS / page.path for page in pages} == set((DOCS / FOLDERS[language]).rglob("*.md"))
+    assert len({page.topic for page in pages}) == len(pages), "file names must be unique, because they are the topics"
+    for page in pages:
+        for link in LINK.findall(CODE.sub("`", page.markdown)):
+            assert link.startswith("https://") or "/images/" in link or resolve_link(page, link), link
+
+
+def test_wheel_has_the_manual(tmp_path: Path) -> None:
+    wheel = next(WheelBuilder(str(PACKAGE.parent)).build(directory=str(tmp_path), versions=["standard"]))
+    shutil.unpack_archive(wheel, tmp_path / "installed", "zip")
+    bundled = tmp_path / "installed/nasclustergui/resources/manual"
+    for file in (*PAGES, *(DOCS / "images").iterdir()):
+        assert (bundled / file.relative_to(DOCS)).is_file()
+    command = (sys.executable, "-m", "nasclustergui", "--language", "de", "help", "quotas")
+    done = subprocess.run(command, cwd=tmp_path / "installed", capture_output=True, check=True)
+    assert done.stdout.decode().startswith("# Quota")
 
 
 def test_pages_in_subfolders_are_checked() -> None:

@@ -1,0 +1,55 @@
+"""The other end of `local.health_check`: reads a cluster once, without secrets or prompts, and prints its health."""
+
+from __future__ import annotations
+
+from argparse import Namespace
+from contextlib import closing
+from dataclasses import asdict
+
+from nasclustergui.cli.check import unreadable_reason
+from nasclustergui.cli.session import selected_profile_file
+from nasclustergui.cluster.verdict import compute_verdict, find_problems
+from nasclustergui.console.exit_codes import Exit
+from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.terminal import print_json
+from nasclustergui.core.cluster_health import ClusterHealth
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _
+from nasclustergui.core.job import Job
+from nasclustergui.core.prompts import LoginPrompt
+from nasclustergui.local import profiles
+from nasclustergui.local.secret_store import SecretStore, StoredCredentials
+from nasclustergui.machines.model import Link
+from nasclustergui.session.session import Session
+from nasclustergui.session.state import ClusterState
+
+
+def probe(options: Namespace) -> int:
+    profile = profiles.load_profile(selected_profile_file(options.cluster))
+    declined_prompts: list[LoginPrompt] = []
+    # Without the keyring, which may open a dialog of its own.
+    credentials = StoredCredentials(SecretStore(load=lambda: None), declined_prompts.append)
+    with closing(Session(profile, credentials)) as session:
+        session.nodes.connect_all()
+        session.skip_slow_nodes()
+        state = run_job(Job("health", quiet=True), session.read_in_full)
+    print_json(asdict(summarize_health(state, lacks_secret=bool(declined_prompts))))
+    return Exit.OK
+
+
+def summarize_health(state: ClusterState, lacks_secret: bool) -> ClusterHealth:
+    """Return the overall status. What could not be read for want of a login is not reported as the cluster's fault."""
+    refused = [node for node in state.nodes.nodes if node.link is Link.REFUSED]
+    unreadable = unreadable_reason(state)
+    if any(node.untrusted for node in refused):
+        title = _("Open the cluster to check the host keys of its nodes.")
+        return ClusterHealth(Severity.UNKNOWN, _("Host key not accepted"), title, needs_user=True)
+    if refused or (lacks_secret and unreadable):
+        title = _("Open the cluster to log in. Background checks use no passwords.")
+        return ClusterHealth(Severity.UNKNOWN, _("Login required"), title, needs_user=True)
+    if not any(node.online for node in state.nodes.nodes):
+        return ClusterHealth(Severity.UNKNOWN, _("Unreachable"), _("No node responds to this workstation."))
+    verdict = compute_verdict(state, find_problems(state))
+    if unreadable and verdict.severity < Severity.UNKNOWN:
+        return ClusterHealth(Severity.UNKNOWN, _("Unknown"), unreadable)
+    return ClusterHealth(verdict.severity, verdict.label, verdict.title)

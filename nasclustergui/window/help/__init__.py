@@ -1,0 +1,1 @@
+"""The manual in the window: its viewer, and which page F1 opens."""

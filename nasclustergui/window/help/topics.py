@@ -1,0 +1,92 @@
+"""Finds the manual's topic for what is on screen. Topics are written as `core.manual.find_topic` takes them."""
+
+from __future__ import annotations
+
+from PySide6.QtWidgets import QWidget
+
+from nasclustergui.core.manual import HOME_TOPIC
+from nasclustergui.ui.pages.page import Page
+
+# By the module or package that defines a page, tab or dialog. The longest match wins.
+MODULE_TOPICS = {
+    "cluster.alerts": "alerts",
+    "cluster.audit": "audit-log",
+    "cluster.discovery": "overview#unchecked-services",
+    "cluster.drift": "drift",
+    "cluster.impact": "failure-simulation",
+    "cluster.incident": "incident-bundle",
+    "cluster.maintenance": "maintenance",
+    "cluster.membership.join": "add-node",
+    "cluster.membership.leave": "remove-node",
+    "cluster.nodes": "nodes",
+    "cluster.overview": "overview",
+    "cluster.reboot": "reboot-check",
+    "subsystems.balancer": "load-balancers",
+    "subsystems.balancer.dialogs.virtual_ip": "load-balancers#manage-virtual-ips",
+    "subsystems.docker": "swarm",
+    "subsystems.docker.dialogs.stack": "stacks",
+    "subsystems.etcd": "keys",
+    "subsystems.etcd.access": "access-control",
+    "subsystems.etcd.changes": "history",
+    "subsystems.etcd.coordination": "coordination",
+    "subsystems.etcd.members": "members",
+    "subsystems.etcd.node_roles": "node-roles",
+    "subsystems.gluster": "volumes",
+    "subsystems.gluster.bitrot": "bitrot",
+    "subsystems.gluster.bricks.dialogs.add_bricks": "expand-volume",
+    "subsystems.gluster.bricks.dialogs.remove_bricks": "shrink-volume",
+    "subsystems.gluster.clients": "clients",
+    "subsystems.gluster.disk_replacement": "replace-disk",
+    "subsystems.gluster.geo_replication": "geo-replication",
+    "subsystems.gluster.heal": "self-heal",
+    "subsystems.gluster.mounting": "create-volume#mount-the-volume-on-clients",
+    "subsystems.gluster.options": "options",
+    "subsystems.gluster.peers": "peers",
+    "subsystems.gluster.performance": "clients#profiling",
+    "subsystems.gluster.quorum": "quorum",
+    "subsystems.gluster.quota": "quotas",
+    "subsystems.gluster.rebalance": "rebalance",
+    "subsystems.gluster.snapshots": "snapshots",
+    "subsystems.gluster.split_brain": "split-brain",
+    "subsystems.gluster.volumes.dialogs": "create-volume",
+    "subsystems.logs": "logs",
+    "subsystems.monitoring": "prometheus",
+    "subsystems.monitoring.dialogs.notifications": "alerts",
+    "subsystems.monitoring.dialogs.rules": "alerts",
+    "subsystems.scaling": "scaling",
+    "subsystems.terminal": "terminal",
+    "ui.dialogs.errors": "troubleshooting",
+    "ui.plans.dialog": "index#changing-something",
+    "window": "connect",
+    "window.cluster_chooser": "connect#several-clusters",
+    "window.compare_dialog": "recordings#compare-two-points-in-time",
+    "window.credential_prompts": "connect#passwords-and-host-keys",
+    "window.host_key_dialog": "connect#passwords-and-host-keys",
+    "window.profile_dialog": "connect#create-a-profile",
+    "window.settings_dialog": "connect#settings",
+}
+# By page ID and tab ID, for tabs that share a module with others.
+TAB_TOPICS = {
+    ("docker", "stacks"): "stacks",
+    ("monitoring", "rules"): "alerts",
+    ("monitoring", "silences"): "alerts",
+}
+
+
+def module_topic(widget: QWidget) -> str:
+    """Return the topic of the module that defines the widget's class, or ""."""
+    module = type(widget).__module__.removeprefix("nasclustergui.")
+    while module and module not in MODULE_TOPICS:
+        module = module.rpartition(".")[0]
+    return MODULE_TOPICS.get(module, "")
+
+
+def screen_topic(screen: QWidget | None) -> str:
+    """Return the topic of a page, of its visible tab, or of what is shown in place of the pages."""
+    if screen is None:
+        return HOME_TOPIC
+    if isinstance(screen, Page) and hasattr(screen, "page_layout"):
+        tabs = screen.page_layout.visible_tabs()
+        if topic := TAB_TOPICS.get((screen.page_id, tabs.current_id)) or module_topic(tabs.current_content()):
+            return topic
+    return module_topic(screen) or HOME_TOPIC
