@@ -121,7 +121,7 @@ class SettingsDialog(SmallDialog):
             Separator(),
             AboutLine(),
         )
-        return col(self._error_banner, appearance, self.motion_check, *sections, gap=12)
+        return col(self._error_banner, appearance, self.motion_check, *sections, gap=8)
 
     def _on_about(self) -> None:
         self.accept()

@@ -8,12 +8,12 @@ from pathlib import Path
 import pytest
 from PySide6.QtWidgets import QWidget
 
+from nasclustergui.core.job import Job
+from nasclustergui.local.health_check import check_health
 from nasclustergui.machines.model import Link
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.window.credential_prompts import CredentialDialog
-from nasclustergui.core.job import Job
-from nasclustergui.local.health_check import check_health
 from nasclustergui.window.host_key_dialog import HostKeyChangedDialog, HostKeyDialog
 from tests.lab.cluster import Lab
 from tests.lab.full_window import FullWindow

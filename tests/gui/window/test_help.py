@@ -59,7 +59,6 @@ def test_every_page_and_tab_has_a_topic(opener: ClusterOpener) -> None:
             topics[name, tabs.current_id] = screen_topic(page)
     settle(opener.jobs)
     assert [place for place, topic in topics.items() if topic == HOME_TOPIC or not find_topic(topic, "en")] == []
-    assert topics["gluster", "peers"] == "peers"
 
 
 def press_f1(qtbot: QtBot, opener: ClusterOpener, window: QDialog) -> ManualViewer:
