@@ -27,6 +27,7 @@ nav:
       - Getting started:
           - user/getting-started/connect.md
           - user/getting-started/overview.md
+          - user/getting-started/tables.md
       - Storage:
           - user/storage/volumes.md
           - user/storage/layout.md
@@ -87,6 +88,7 @@ nav:
       - Erste Schritte:
           - de/getting-started/connect.md
           - de/getting-started/overview.md
+          - de/getting-started/tables.md
       - Speicher:
           - de/storage/volumes.md
           - de/storage/layout.md

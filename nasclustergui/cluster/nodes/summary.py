@@ -117,5 +117,10 @@ def component_facts(state: ClusterState, node: NodeState) -> list[Fact]:
         name = component.name if len(component.name) <= MAX_NAME_LENGTH else f"…{component.name[-MAX_NAME_LENGTH:]}"
         facts.append(Fact(name, text, severity, tip=component.tooltip or component.name))
     if (hidden := len(components) - MAX_LISTED_COMPONENTS) > 0:
-        facts.append(Fact("", ngettext("And {n} more.", "And {n} more.", hidden).format(n=hidden)))
+        facts.append(
+            Fact(
+                "",
+                ngettext("{n} more in the table of nodes", "{n} more in the table of nodes", hidden).format(n=hidden),
+            )
+        )
     return facts or [Fact("", _("None found"))]

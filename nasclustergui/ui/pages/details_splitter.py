@@ -12,7 +12,7 @@ from nasclustergui.ui.timers import single_shot_timer
 from nasclustergui.ui.widgets.layout import box, col
 
 SIDE_BY_SIDE_WIDTH = 1560  # Reached in a window of 1920 px, but not of 1680 px
-_SHARE_BESIDE = 0.34  # Of the width
+_SHARE_BESIDE = 0.31  # Of the width
 _MAX_SHARE_OF_LONG_TABLE = 0.42  # Of the height; details get more only if the table does not need it
 _MIN_TABLE_ROWS = 3
 _GAP = 12

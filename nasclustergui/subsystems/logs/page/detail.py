@@ -5,10 +5,13 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import partial
 
+from PySide6.QtCore import QSize
+
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.logs.model import JOURNAL, LOKI, LogEntry, severity_label
 from nasclustergui.subsystems.logs.page.rows import SEVERITY_STYLES, format_time, source_label
 from nasclustergui.subsystems.logs.read.message_ids import explain_message_id
+from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.parts import (
     ElidedLabel,
     Icon,
@@ -41,6 +44,9 @@ class EntryDetail(Panel):
         close_button = button("", "quiet", "x", small=True, tip=_("Close"), on_click=self.hide)
         head = row(self._icon, self.title, self.time_label, None, close_button, gap=8, margins=(14, 6, 8, 6))
         self.setLayout(col(head, Separator(), (self.text, 1), gap=0, margins=(1, 1, 1, 8)))
+
+    def sizeHint(self) -> QSize:
+        return QSize(super().sizeHint().width(), theme.px(170))
 
     def show_entry(self, entry: LogEntry) -> None:
         """Show an entry. Its remaining journal fields are added once they have been read."""
