@@ -154,6 +154,7 @@ nav:
       - packaging.md
       - updates.md
       - Design notes:
+          - design/alerts.md
           - design/discovery.md
           - design/docker.md
           - design/etcd.md

@@ -58,6 +58,7 @@ from tests.lab.joining import (
     wait_for_success,
 )
 from tests.lab.netns import on_hub
+from tests.lab.notification_servers import start_notification_servers
 from tests.lab.procs import wait_until
 
 pytestmark = pytest.mark.lab
@@ -79,28 +80,6 @@ AMTOOL = ("amtool", "--alertmanager.url=http://localhost:9093")
 OFTEN = "sed -i s/15s/1s/g /etc/prometheus/nascluster-prometheus/config.yml && systemctl reload prometheus"
 PROC = """for f in uptime loadavg stat; do head -n 1 /proc/$f; done; cat /proc/net/dev /proc/diskstats /proc/meminfo
 echo @df; df -l -B1 -P -T -x tmpfs -x devtmpfs -x overlay -x squashfs"""
-HOOK = """
-import http.server, socketserver, threading
-class Hook(http.server.BaseHTTPRequestHandler):
-    def do_POST(self):
-        open("/run/called", "ab").write(self.rfile.read(int(self.headers["Content-Length"])) + b"\\n")
-        self.send_response(200)
-        self.end_headers()
-class Mail(socketserver.StreamRequestHandler):
-    def handle(self):
-        self.wfile.write(b"220 lab\\r\\n")
-        for line in self.rfile:
-            open("/run/mail", "ab").write(line)
-            word = line[:4].upper().strip()
-            said = {b"EHLO": "250-lab\\r\\n250 AUTH PLAIN", b"AUTH": "235 in", b"DATA": "354 go", b"QUIT": "221 bye"}
-            self.wfile.write(said.get(word, "250 ok").encode() + b"\\r\\n")
-            while word == b"DATA" and (part := self.rfile.readline()) != b".\\r\\n":
-                open("/run/mail", "ab").write(part)
-            if word == b"DATA":
-                self.wfile.write(b"250 taken\\r\\n")
-threading.Thread(target=socketserver.ThreadingTCPServer(("127.0.0.1", 2525), Mail).serve_forever).start()
-http.server.HTTPServer(("127.0.0.1", 9999), Hook).serve_forever()
-"""
 SENDS = 'sum by (node) (rate(node_network_transmit_bytes_total{device!="lo"}[10s]))'
 # Seconds; a node's second alert waits for the one-minute group interval in `receivers_file`
 NOTIFICATION_TIMEOUT = 150.0
@@ -362,7 +341,7 @@ def check_notifications(window: FullWindow, cluster: Lab, output: Path) -> None:
     job = confirm_plan(window, plan_dialog(window))
     window.wait(lambda: is_finished(job), "the end of the test", 120)
     assert "connection refused" in str(job.error), job.error  # Nothing is listening yet
-    cluster.exec(1, "systemd-run", "--quiet", "--unit=hook", "python3", "-c", HOOK)
+    start_notification_servers(cluster, 1)
     page.rules.press("test")
     run_shown_plan(window)
     assert "This is a test. No action is needed." in cluster.sh(1, "cat /run/called").stdout

@@ -6,9 +6,9 @@ from pathlib import Path
 
 # Files that only `./run test all` runs. Their tests depend on each other, so they are listed whole.
 LONG_LAB_FILES = frozenset({
-    "balancer_guarantees", "docker_plans", "faults", "impact", "maintenance", "scripts", "window_bitrot",
-    "window_bricks", "window_clients", "window_coordination", "window_create", "window_disk", "window_docker",
-    "window_docker_faults", "window_faults_changes", "window_faults_nodes", "window_faults_services",
+    "balancer_guarantees", "docker_plans", "faults", "impact", "maintenance", "scripts", "window_alerts",
+    "window_bitrot", "window_bricks", "window_clients", "window_coordination", "window_create", "window_disk",
+    "window_docker", "window_docker_faults", "window_faults_changes", "window_faults_nodes", "window_faults_services",
     "window_geo_replication", "window_heal", "window_join", "window_leave", "window_machine", "window_options",
     "window_peers", "window_polling", "window_prometheus", "window_quorum", "window_quota", "window_rebalance",
     "window_roles", "window_snapshots", "window_two_admins", "window_watch",

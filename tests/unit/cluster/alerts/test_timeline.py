@@ -1,0 +1,98 @@
+"""Storing events, merging their sources, and grouping them into incidents."""
+
+from __future__ import annotations
+
+import os
+import stat
+import time
+from pathlib import Path
+
+import pytest
+
+from nasclustergui.cluster.alerts.event_nodes import EventNodes
+from nasclustergui.cluster.alerts.incidents import group_events
+from nasclustergui.cluster.alerts.timeline import UnwatchedPeriod, merge_events, unwatched_periods
+from nasclustergui.core.events import Event, Severity
+from nasclustergui.local import timeline_store
+from nasclustergui.local.timeline_store import Segment, delete_old_segments, read_segments, write_segment
+from tests.support import cluster_scenes
+
+NODES = EventNodes(cluster_scenes.PROFILE)
+POWER_CUT = (
+    Event(100, Severity.WARN, "Peer node3 disconnected", subject="node3"),
+    Event(101, Severity.CRITICAL, "node3 became unreachable", subject="node3"),
+    Event(140, Severity.WARN, "data: brick went offline", "10.20.0.13:/bricks/d1", "data"),
+    Event(141, Severity.INFO, "node1 is now the etcd leader", "The previous leader was node3.", "node1"),
+    Event(9000, Severity.OK, "node3 is back online", subject="node3"),
+    Event(9020, Severity.OK, "data: 12 files healed", subject="data"),
+)
+
+
+def headlines(*events: Event) -> list[tuple[str, str]]:
+    newest_first = sorted(events, key=lambda event: -event.at)
+    return [(incident.headline.title, incident.summary) for incident in group_events(newest_first, NODES)]
+
+
+def test_power_cut_and_its_recovery_hours_later_are_one_incident() -> None:
+    assert headlines(*POWER_CUT) == [("node3 became unreachable", "5 related events")]
+
+
+def test_other_faults_and_plan_results_stay_in_sight() -> None:
+    other_brick = Event(150, Severity.WARN, "data: 2 bricks went offline", "node2:/bricks/d1", "data")
+    other_node = Event(151, Severity.WARN, "HAProxy on node1 stopped", subject="node1")
+    plan = Event(152, Severity.CRITICAL, "Failed: Reboot node3")
+    titles = [title for title, _summary in headlines(*POWER_CUT, other_brick, other_node, plan)]
+    assert titles == [plan.title, other_node.title, other_brick.title, "node3 became unreachable"]
+
+
+def test_flapping_is_folded_until_it_pauses() -> None:
+    def flap(at: float) -> tuple[Event, Event]:
+        down = Event(at, Severity.WARN, "web: node2 went down", subject="node2")
+        return down, Event(at + 10, Severity.OK, "web: node2 is up", subject="node2")
+
+    assert headlines(*flap(0), *flap(600), *flap(1200), *flap(9000)) == [
+        ("web: node2 went down", "1 related event"),
+        ("web: node2 went down", "3 times · 3 related events"),
+    ]
+
+
+def test_event_that_two_windows_saw_is_listed_once_but_repetitions_are_kept() -> None:
+    first = [Event(at, Severity.WARN, "down") for at in (20, 10)]
+    second = [Event(at, Severity.WARN, "down") for at in (500, 22, 12)]
+    assert [event.at for event in merge_events((first, second))] == [500, 20, 10]
+
+
+def test_only_gaps_between_all_windows_are_unwatched() -> None:
+    gaps = unwatched_periods([(1000, 5000), (2000, 3000), (5010, 6000), (9000, 9500)])
+    assert gaps == (UnwatchedPeriod(None, 1000), UnwatchedPeriod(6000, 9000))
+
+
+def test_segment_is_private_and_read_back_whole(tmp_path: Path) -> None:
+    segment = Segment("window", 0, 50.0, 9100.0, (*POWER_CUT, Event(9050, Severity.INFO, "not UTF-8: \udcff")))
+    write_segment(tmp_path / "cluster", segment)
+    assert read_segments(tmp_path / "cluster") == (segment,)
+    assert [stat.S_IMODE(path.stat().st_mode) for path in (tmp_path / "cluster").iterdir()] == [0o600]
+
+
+@pytest.mark.parametrize(
+    "content", ["", "[]", '{"events": 7}', '{"window": "a", "number": 1, "since": NaN, "until": 1, "events": []}']
+)
+def test_damaged_file_is_skipped(tmp_path: Path, content: str) -> None:
+    write_segment(tmp_path, Segment("good", 0, 1.0, 2.0))
+    (tmp_path / "bad-0.json").write_text(content)
+    assert [segment.window for segment in read_segments(tmp_path)] == ["good"]
+
+
+def test_oldest_files_are_deleted(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    now = time.time()
+    for number, days in enumerate((40, 3, 2, 1)):
+        write_segment(tmp_path, Segment("window", number, number, number))
+        os.utime(tmp_path / f"window-{number}.json", (now, now - days * 86400))
+    delete_old_segments(tmp_path, now)
+    assert [segment.number for segment in read_segments(tmp_path)] == [1, 2, 3]
+    monkeypatch.setattr(timeline_store, "MAX_FILES", 2)
+    delete_old_segments(tmp_path, now)
+    assert [segment.number for segment in read_segments(tmp_path)] == [2, 3]
+    monkeypatch.setattr(timeline_store, "MAX_TOTAL_BYTES", (tmp_path / "window-3.json").stat().st_size)
+    delete_old_segments(tmp_path, now)
+    assert [segment.number for segment in read_segments(tmp_path)] == [3]
