@@ -12,7 +12,7 @@ from nasclustergui.cluster.incident.flow import export_incident_command
 from nasclustergui.cluster.verdict import Verdict, problem_label, problem_state
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.events import Problem, Severity
-from nasclustergui.core.i18n import N_, _, ngettext
+from nasclustergui.core.i18n import N_, _, ngettext, pgettext
 from nasclustergui.core.units import exact_time
 from nasclustergui.machines.health import ALL_UNREACHABLE_KEY
 from nasclustergui.session.state import ClusterState
@@ -53,7 +53,7 @@ class AlertsPage(Page):
     def __init__(self) -> None:
         super().__init__()
         self._alerts: dict[str, AlertGroup] = {}  # by the key of the cause
-        columns = [(_("Alert"), -1), (_("Status"), 150), (_("Subject"), 130), (_("Since"), 140)]
+        columns = [(_("Alert"), -1), (_("Status"), 150), (pgettext("alert", "Subject"), 130), (_("Since"), 140)]
         self.tree = Tree(columns, hide_below={2: 760}, name=_("Alerts"), severity_first=False)
         self._stack = ContentStack(self.tree, _("Reading cluster status…"))
         self.notification_banner = ProblemBanner()

@@ -11,14 +11,14 @@ from PySide6.QtGui import QShowEvent
 from PySide6.QtWidgets import QDateTimeEdit, QWidget
 
 from nasclustergui.cluster.alerts.event_nodes import EventNodes
-from nasclustergui.cluster.alerts.incidents import Incident, group_events
+from nasclustergui.cluster.alerts.incidents import RECOVERY_SECONDS, Incident, group_events
 from nasclustergui.cluster.alerts.log_links import subject_logs_command
 from nasclustergui.cluster.alerts.timeline import UnwatchedPeriod
 from nasclustergui.cluster.incident.flow import export_incident_command
 from nasclustergui.cluster.verdict import severity_label
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.events import Event, Severity
-from nasclustergui.core.i18n import N_, _, ngettext
+from nasclustergui.core.i18n import N_, _, ngettext, pgettext
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import day, duration, exact_time
 from nasclustergui.ui.pages.action_bar import ActionBar
@@ -30,12 +30,14 @@ from nasclustergui.ui.pages.tabs import Tab, TableTab
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.event_list import SEVERITY_STATES
-from nasclustergui.ui.widgets.parts import Cell, CellKind, ContentStack, Row, Tree, button, col, combo, label
+from nasclustergui.ui.widgets.parts import Cell, CellKind, ContentStack, Row, Tree, box, button, col, combo, label, row
 
 _HOUR = 3600
 _DAY = 24 * _HOUR
 _ALL_TIME = 0
 _CUSTOM_RANGE = -1
+_DEFAULT_RANGE = 7 * _DAY
+_TIME_FORMAT = "yyyy-MM-dd HH:mm"
 
 
 class EventFilter(NamedTuple):
@@ -67,11 +69,18 @@ class TimelinePage(Page):
         self._shown_basis: tuple[object, ...] = ()  # what the rows were built from
         self._rows: dict[Incident, Row] = {}
         self._rows_day = ""  # the times in rows depend on the current date
-        columns = [(_("Event"), -1), (_("Time"), 150), (_("Severity"), 130), (_("Subject"), 130), (_("Details"), 280)]
+        columns = [
+            (_("Event"), -1),
+            (_("Time"), 150),
+            (_("Severity"), 130),
+            (pgettext("alert", "Subject"), 130),
+            (_("Details"), 280),
+        ]
         self.tree = Tree(columns, hide_below={3: 700, 4: 900}, name=_("Events"), severity_first=False)
         self._stack = ContentStack(self.tree, _("Reading cluster status…"))
         self._detail_text = label("", "body", "text2", wrap=True, select=True)
-        self._details = DetailsPane(col(self._detail_text, None))
+        self._incident_text = label("", "body", "text2", wrap=True, select=True)
+        self._details = DetailsPane(col(self._detail_text, self._incident_text, None, gap=8))
         self._details.hide()
         self.logs_button = button(_("Show logs"), icon="scroll-text", small=True, on_click=self._show_logs)
         self.export_button = button(
@@ -82,7 +91,7 @@ class TimelinePage(Page):
             filter_hint=N_("Search events"),
             action_bar=ActionBar([self.logs_button], menu=self._menu_groups),
             details=self._details,
-            body=self._stack,
+            body=box(col(self._create_custom_range(), (self._stack, 1), gap=0)),
             filter_controls=self._create_filter_controls(),
         )
         self.set_page_layout(PageLayout(_("Timeline"), [Tab("events", _("Events"), table)]))
@@ -106,19 +115,24 @@ class TimelinePage(Page):
         self.severity_filter = combo(severities, _("Severity"))
         self.node_filter = combo([(_("All nodes"), "")], _("Node"))
         self.range_filter = combo(ranges, _("Time range"))
-        self.since_edit, self.until_edit = (self._create_time_edit(name) for name in (_("From"), _("To")))
+        self.range_filter.setCurrentIndex(self.range_filter.findData(_DEFAULT_RANGE))
         self.node_filter.setSizeAdjustPolicy(self.node_filter.SizeAdjustPolicy.AdjustToContents)
         self.range_filter.currentIndexChanged.connect(lambda _index: self._on_range_changed())
         for choice in (self.severity_filter, self.node_filter):
             choice.currentIndexChanged.connect(lambda _index: self._update_rows())
-        return [self.severity_filter, self.node_filter, self.range_filter, self.since_edit, self.until_edit]
+        return [self.severity_filter, self.node_filter, self.range_filter]
 
-    def _create_time_edit(self, name: str) -> QDateTimeEdit:
-        edit = QDateTimeEdit(self, displayFormat="yyyy-MM-dd HH:mm", calendarPopup=True)
-        edit.setAccessibleName(name)
-        edit.hide()
-        edit.dateTimeChanged.connect(lambda _time: self._update_rows())
-        return edit
+    def _create_custom_range(self) -> QWidget:
+        self.since_edit = QDateTimeEdit(displayFormat=_TIME_FORMAT, calendarPopup=True)
+        self.until_edit = QDateTimeEdit(displayFormat=_TIME_FORMAT, calendarPopup=True)
+        fields: list[QWidget] = []
+        for name, edit in ((_("From"), self.since_edit), (_("To"), self.until_edit)):
+            edit.setAccessibleName(name)
+            edit.dateTimeChanged.connect(lambda _time: self._update_rows())
+            fields += [label(name, "label", "text2"), edit]
+        self._custom_range = box(row(None, *fields, gap=8, margins=(12, 8, 12, 8)))
+        self._custom_range.hide()
+        return self._custom_range
 
     def header_actions(self) -> list[QWidget]:
         return [self.export_button]
@@ -140,10 +154,11 @@ class TimelinePage(Page):
 
     def _on_range_changed(self) -> None:
         is_custom = self.range_filter.currentData() == _CUSTOM_RANGE
-        for edit, at in ((self.since_edit, wall_time() - _DAY), (self.until_edit, wall_time())):
-            if is_custom:
-                edit.setDateTime(QDateTime.fromSecsSinceEpoch(int(at // 60 * 60)))
-            edit.setVisible(is_custom)
+        if is_custom:
+            this_minute = int(wall_time() // 60 * 60)
+            self.since_edit.setDateTime(QDateTime.fromSecsSinceEpoch(this_minute - _DAY))
+            self.until_edit.setDateTime(QDateTime.fromSecsSinceEpoch(this_minute))
+        self._custom_range.setVisible(is_custom)
         self._update_rows()
 
     def _filter(self) -> EventFilter:
@@ -187,13 +202,15 @@ class TimelinePage(Page):
         self._show_details()
 
     def _matching_incidents(self, selection: EventFilter, nodes: EventNodes) -> Iterator[Incident]:
-        for incident in group_events(self._events, nodes):
+        # earlier events are needed too, since they may have begun an incident that reaches into the range
+        earliest = selection.since - RECOVERY_SECONDS
+        for incident in group_events([event for event in self._events if event.at >= earliest], nodes):
             if events := tuple(event for event in incident.events if selection.matches(event, nodes)):
                 yield incident if len(events) == len(incident.events) else Incident(events)
 
     def _selected_event(self) -> Event | None:
-        row = self.tree.current_row()
-        return row.data if row is not None and isinstance(row.data, Event) else None
+        selected = self.tree.current_row()
+        return selected.data if selected is not None and isinstance(selected.data, Event) else None
 
     def _show_details(self) -> None:
         event = self._selected_event()
@@ -202,7 +219,24 @@ class TimelinePage(Page):
         if event is not None:
             state = SEVERITY_STATES[event.severity]
             self._details.set_title(event.title, state, _event_label(event), subtitle=exact_time(event.at))
-            self._detail_text.set_text(event.text)
+            for widget, text in ((self._detail_text, event.text), (self._incident_text, self._incident_description())):
+                widget.set_text(text)
+                widget.setVisible(bool(text))
+
+    def _incident_description(self) -> str:
+        """Describe the size and duration of the selected incident, or return "" for a single event."""
+        selected = self.tree.current_row()
+        if selected is None or not selected.children:
+            return ""
+        first = _row_time(selected.children[0])
+        last = _row_time(selected.children[-1])
+        text = _("{n} events in {duration}, from {first} to {last}.")
+        return text.format(
+            n=len(selected.children),
+            duration=duration(round(last - first)),
+            first=exact_time(first),
+            last=exact_time(last),
+        )
 
     def _show_logs(self) -> None:
         if (event := self._selected_event()) is not None:
@@ -241,11 +275,11 @@ def _event_label(event: Event) -> str:
 def _event_row(key: str, event: Event, summary: str = "") -> Row:
     state = SEVERITY_STATES[event.severity]
     cells = (
-        Cell(event.title, CellKind.NAME, icon=theme.STATES[state][0], sub=summary, state=state),
+        Cell(event.title, CellKind.NAME, icon=theme.STATES[state][0], state=state),
         Cell(exact_time(event.at), role="text2"),
         Cell(_event_label(event), CellKind.STATE, state=state),
         Cell(event.subject),
-        Cell(event.text, role="text2"),
+        Cell(summary or event.text, sub=event.text if summary else "", role="text2"),
     )
     return Row(key, cells, sort=(event.title, event.at, float(-event.severity)), data=event)
 
@@ -254,11 +288,11 @@ def _incident_row(incident: Incident) -> Row:
     """Return the incident's row. Its key comes from the first event, so that it stays while the incident grows."""
     first = incident.events[0]
     key = f"{first.at!r}/{first.subject}/{first.title}"
-    row = _event_row(key, incident.headline, incident.summary)
+    headline_row = _event_row(key, incident.headline, incident.summary)
     if len(incident.events) == 1:
-        return row
+        return headline_row
     children = (_event_row(f"{key}/{position}", event) for position, event in enumerate(incident.events))
-    return row._replace(children=tuple(children))
+    return headline_row._replace(children=tuple(children))
 
 
 def _unwatched_row(period: UnwatchedPeriod) -> Row:
@@ -270,10 +304,10 @@ def _unwatched_row(period: UnwatchedPeriod) -> Row:
         )
     text = _("No window was open on this workstation. Only what the nodes and the audit log recorded is shown.")
     event = Event(at=period.until, severity=Severity.UNKNOWN, title=title, text=text)
-    row = _event_row(f"unwatched/{period.until!r}", event)
+    plain_row = _event_row(f"unwatched/{period.until!r}", event)
     name = Cell(title, CellKind.NAME, icon="circle-dashed", state=DisplayState.UNKNOWN, role="text3")
-    return row._replace(cells=(name, *row.cells[1:]))
+    return plain_row._replace(cells=(name, *plain_row.cells[1:]))
 
 
-def _row_time(row: Row) -> float:
-    return row.data.at if isinstance(row.data, Event) else 0.0
+def _row_time(event_row: Row) -> float:
+    return event_row.data.at if isinstance(event_row.data, Event) else 0.0

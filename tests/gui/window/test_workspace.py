@@ -110,6 +110,7 @@ def test_event_links_to_the_logs_at_its_time(space: Workspace, page: str) -> Non
     show_state(space, cluster_scenes.cluster())
     space.controller.event_log.add((Event(1_700_000_000.4, Severity.WARN, "node2 was restarted", "", "node2"),))
     space.refresh()
+    space.timeline.range_filter.setCurrentText("All time")
     space.main_window.show_page(page)
     QApplication.processEvents()
     events = space.overview.events if page == "overview" else space.timeline.tree
