@@ -267,6 +267,8 @@ class HeadlineTracker:
         return ()
 
     def _report(self, problem: Problem, at: float) -> tuple[Event, ...]:
+        if problem.planned:  # one event for the whole maintenance, not one for each step
+            problem = replace(problem, title=_("{node} is in maintenance").format(node=problem.subject), text="")
         headline = (problem.key, problem.severity, STANDALONE_NUMBER.sub("#", problem.title))
         if headline in self._reported:
             return ()

@@ -21,6 +21,7 @@ from nasclustergui.ui.timers import repeating_timer, single_shot_timer
 HEARTBEAT_SECONDS = 30
 SUSPENDED_SECONDS = 120.0  # a longer pause between two heartbeats means that the workstation was asleep
 MAX_SEGMENT_EVENTS = 200  # limits what each write has to repeat
+MAX_UNSAVED_SEGMENTS = 25  # kept in memory while writing fails
 
 
 class TimelineWriter(QObject):
@@ -72,6 +73,7 @@ class TimelineWriter(QObject):
             segment = Segment(self.window, number=segment.number + 1, since=since, until=now)
         self._segment = segment._replace(until=now, events=(*segment.events, *events))
         self._unsaved[segment.number] = self._segment
+        self._unsaved.pop(segment.number - MAX_UNSAVED_SEGMENTS, None)
         self._save_timer.start()
         if was_suspended:
             self.periods.append((now, now))

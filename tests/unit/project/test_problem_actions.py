@@ -6,10 +6,13 @@ import sys
 
 import pytest
 
+from nasclustergui.cluster.maintenance.status import RunningMaintenance, with_maintenance
 from nasclustergui.cluster.verdict import find_problems
 from nasclustergui.core.events import Problem
 from nasclustergui.session.state import ClusterState
+from nasclustergui.subsystems.monitoring.alerts.readiness import notification_gap
 from tests.recorded.troubles import troubles
+from tests.support.monitoring_states import no_monitoring
 from tests.support.source import PACKAGE, calls
 
 NOTHING_TO_OFFER = ("The clock of this workstation is",)  # The application never changes the workstation.
@@ -43,6 +46,9 @@ def test_sample_clusters_cover_every_problem_in_source(monkeypatch: pytest.Monke
         for subsystem, now in state.subsystem_states:  # Also cover the problems that block removing a node.
             for node in state.nodes.nodes:
                 subsystem.lifecycle_steps(now, node.name, "leave")
+    # These two are no faults and have no button: the running maintenance, and the banner of the Alerts page.
+    with_maintenance((), RunningMaintenance("node3", "node3 is rebooting", "", started_at=None, may_be_down=True))
+    notification_gap(no_monitoring(), None)
     missing = []
     for path, name, call in calls():
         lines = range(call.lineno, (call.end_lineno or call.lineno) + 1)
