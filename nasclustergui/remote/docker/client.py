@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 from urllib.parse import urlencode
 
 from nasclustergui.core.command import Command
-from nasclustergui.core.errors import CommandFailed, ServiceDown, Unreachable
+from nasclustergui.core.errors import CommandFailed, CommandTimeout, ServiceDown, Unreachable
 from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.job import Job
 from nasclustergui.core.threads import AdaptiveSemaphore, Deadline, DeadlineExceeded
@@ -84,6 +84,7 @@ class DockerNode:
         self._client: TunnelledClient | None = None
         self._use_dial_stdio_until = self._not_installed_until = 0.0  # Monotonic times.
         self._timed_out = False
+        self._is_installed = False  # Whether Docker has ever been found on the node.
 
     def request(
         self, path: str, job: Job, seconds: float = DEFAULT_TIMEOUT, body: Mapping[str, object] | None = None
@@ -138,6 +139,9 @@ class DockerNode:
             self._timed_out = False
         except DeadlineExceeded:
             self._timed_out = True
+            if not self._is_installed:  # The node itself is slow; it may have no Docker at all.
+                text = _("no response within {time}").format(time=duration(seconds or 0.0))
+                raise CommandTimeout(self.node.name, text) from None
             message = _("Docker on {node} did not respond within {time}.")
             message = message.format(node=self.node.name, time=duration(seconds or 0.0))
             raise ServiceDown(message, hint=_(_LOG_HINT)) from None
@@ -170,13 +174,17 @@ class DockerNode:
             self._not_installed_until = self._use_dial_stdio_until = 0.0  # Docker has been installed in the meantime.
         if time.monotonic() >= self._use_dial_stdio_until:
             try:
-                return open_forwarded(self.node, "direct-streamlocal@openssh.com", (SOCKET, "", 0), deadline)
+                tunnel = open_forwarded(self.node, "direct-streamlocal@openssh.com", (SOCKET, "", 0), deadline)
             except ChannelRefused:
                 try:
                     self._probe_dial_stdio(deadline)
                 except DockerNotInstalled:
                     self._not_installed_until = time.monotonic() + SOCKET_RETRY_DELAY
                     raise
+            else:
+                self._is_installed = True
+                return tunnel
+        self._is_installed = True
         return CommandTunnel(self.node, DIAL_STDIO)
 
     def _probe_dial_stdio(self, deadline: Deadline) -> None:
@@ -195,6 +203,7 @@ class DockerNode:
         elif _MISSING.search(result.stderr):
             raise DockerNotInstalled(_("Docker is not installed on {node}.").format(node=name), details=result.stderr)
         elif _DOWN.search(result.stderr):
+            self._is_installed = True
             hint = _("Start it on the node: systemctl start docker")
             raise ServiceDown(_("Docker is not running on {node}.").format(node=name), hint=hint, details=result.stderr)
         else:

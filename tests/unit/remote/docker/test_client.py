@@ -9,7 +9,7 @@ from unittest.mock import Mock
 import pytest
 
 from nasclustergui.core.command import Result
-from nasclustergui.core.errors import ServiceDown
+from nasclustergui.core.errors import CommandTimeout, ServiceDown
 from nasclustergui.core.job import Job
 from nasclustergui.core.threads import DeadlineExceeded
 from nasclustergui.remote.docker import client
@@ -40,8 +40,19 @@ def test_missing_socket_is_not_retried_every_time(monkeypatch: pytest.MonkeyPatc
         assert docker._open() == "a line"  # type: ignore[comparison-overlap]
 
 
-def test_unresponsive_daemon_gets_shorter_timeout_except_for_slow_requests() -> None:
+def test_timeout_does_not_blame_docker_where_none_was_found() -> None:
+    """An overloaded node without Docker must not be reported as a Docker that is not responding."""
     docker = DockerNode(SimpleNamespace(name="node1"))
+    docker._client = Mock(**{"send_versioned.side_effect": DeadlineExceeded})
+    with pytest.raises(CommandTimeout, match="node1: no response within"):
+        docker.request("/info", Job("ask"))
+
+
+def test_unresponsive_daemon_gets_shorter_timeout_except_for_slow_requests(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(client, "open_forwarded", Mock())
+    docker = DockerNode(SimpleNamespace(name="node1"))
+    with request_deadline(5.0, Job("ask")):
+        docker._open()
     docker._client = Mock(**{"send_versioned.side_effect": DeadlineExceeded})
     for seconds, given in ((client.DEFAULT_TIMEOUT, "5.0"), (client.DEFAULT_TIMEOUT, "1.5"), (30.0, "30")):
         with pytest.raises(ServiceDown, match=rf"did not respond within {given}\ss"):
