@@ -126,7 +126,6 @@ def _capture_charts(frame: MainWindow, opener: ClusterOpener) -> None:
     frame.show_page("monitoring")
     charts = frame.findChild(ChartsSection)
     assert charts is not None
-    charts.range_buttons[900].click()
     pause(6 * SETTLE_MS)
     frame.grab().save(str(IMAGES / "monitoring.png"))
     _capture_rules(frame, opener)
@@ -150,7 +149,7 @@ def _capture_rules(frame: MainWindow, opener: ClusterOpener) -> None:
     acknowledgement = Acknowledgement("gluster/media/set/1", "ben", now, "", "Volume media: 2 of 3 replicas online")
     page = opener.workspace.services["monitoring"]
     assert isinstance(page, MonitoringPage)
-    page.tabs.setCurrentIndex(3)
+    page.tabs.show_tab("rules")
     pause(SETTLE_MS)
     stations = tuple(replace(station, node=station.node.replace("node", "nas")) for station in state.nodes)
     rules = tuple((default_rules() | prometheus_only_rules()).values())

@@ -306,7 +306,7 @@ def sums(of: ProcReading, place: int) -> tuple[int, int]:
 def check_query_and_failing_target(window: FullWindow, cluster: Lab) -> None:
     """Run a PromQL query, then stop an exporter."""
     page = page_of(window)
-    page.tabs.setCurrentIndex(2)
+    page.tabs.show_tab("query")
     page.query.query_field.setText('node_load1{job="node"}')
     window.click(page.query.run_button)
     window.wait(lambda: page.query.tree.rows.rowCount() == 4, "an answer")
@@ -324,7 +324,7 @@ def check_notifications(window: FullWindow, cluster: Lab, output: Path) -> None:
     page = page_of(window)
     manager = session_of(window).of(MONITORING)
     name = session_of(window).profile.name
-    page.tabs.setCurrentIndex(3)
+    page.tabs.show_tab("rules")
     page.rules.press("receivers")
     people = window.dialog(ReceiversDialog)
     people.recipients.set_lines(["anna@example.org"])

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import replace
 
 from nasclustergui.core.events import Severity
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import N_, _
 from nasclustergui.subsystems.monitoring.alerts.delivery import find_central_node, unloaded_rules
-from nasclustergui.subsystems.monitoring.alerts.rules import prometheus_only_rules
+from nasclustergui.subsystems.monitoring.alerts.rules import default_rules, prometheus_only_rules
 from nasclustergui.subsystems.monitoring.alerts.status_text import condition_text, format_value
 from nasclustergui.subsystems.monitoring.alerts.suppression import silence_scope
 from nasclustergui.subsystems.monitoring.labels import describe_series
@@ -23,6 +24,15 @@ from nasclustergui.subsystems.monitoring.model import (
 )
 from nasclustergui.ui.tables.columns import Column, ColumnKind
 from nasclustergui.ui.theme.states import DisplayState
+
+# What the queries of the built-in PromQL rules measure
+_BUILTIN_MEASURES = {
+    "disk-waits": N_("I/O wait (%)"),
+    "disk-fills": N_("Disk usage forecast for 3 days (%)"),
+    "bricks-unknown": N_("Age of the brick report (s)"),
+    "node-silent": N_("Node up"),
+    "brick-down": N_("Brick up"),
+}
 
 
 def node_columns() -> tuple[Column[MonitoringNode], ...]:
@@ -109,13 +119,23 @@ def _rule_states(state: MonitoringState) -> Callable[[AlertRule], tuple[str, str
     return state_of
 
 
+def rule_condition(rule: AlertRule) -> str:
+    """Describe when a rule fires, without its note: "CPU above 90 % for 15 min", or a query with its threshold."""
+    if rule.metric:
+        return condition_text(rule)
+    builtin = (default_rules() | prometheus_only_rules()).get(rule.name)
+    is_builtin_query = builtin is not None and builtin.query == rule.query and rule.name in _BUILTIN_MEASURES
+    measure = _(_BUILTIN_MEASURES[rule.name]) if is_builtin_query else " ".join(rule.query.split())
+    return condition_text(replace(rule, name=measure, note=""))  # Without a note, a rule is described by its name
+
+
 def rule_columns(monitoring: MonitoringState) -> tuple[Column[AlertRule], ...]:
     state = _rule_states(monitoring)
     return (
-        Column(_("Rule"), lambda rule: rule.name, ColumnKind.NAME, width=160, icon="bell", tip=lambda rule: rule.note),
+        Column(_("Rule"), lambda rule: rule.name, ColumnKind.NAME, width=150, icon="bell"),
         Column(_("Status"), state, ColumnKind.STATE, width=160),
-        Column(_("Condition"), condition_text, width=-1),
-        Column(_("Nodes"), lambda rule: ", ".join(rule.nodes) or _("all"), width=140),
+        Column(_("Condition"), rule_condition, width=-1, tip=lambda rule: rule.query),
+        Column(_("Nodes"), lambda rule: ", ".join(rule.nodes) or _("all"), width=90),
     )
 
 

@@ -20,6 +20,7 @@ if TYPE_CHECKING:
 class Monitoring(Subsystem[MonitoringState, "MonitoringManager"]):
     id = "monitoring"
     name = "Monitoring"
+    search_items = lazy_hook("search")
     drifts = lazy_hook("drift")
     lifecycle_steps = lazy_hook("plans")
     check_reboot = lazy_hook("reboot")

@@ -77,7 +77,7 @@ class TimeRuler:
 
     def ticks(self) -> list[tuple[float, str]]:
         """Return the time and label of each tick below the track."""
-        label_width = px(64)
+        label_width = px(72)
         min_step = (self.last - self.first) * label_width / self.track().width()
         step = next((step for step in TICK_STEPS if step >= min_step), TICK_STEPS[-1])
         # In local wall-clock time

@@ -5,9 +5,9 @@ from __future__ import annotations
 import math
 from typing import NamedTuple
 
-from PySide6.QtCore import QEvent, QObject, QPointF, QRectF, QSize, Qt
-from PySide6.QtGui import QKeyEvent, QMouseEvent, QPainter, QPaintEvent, QPen, QWheelEvent
-from PySide6.QtWidgets import QSizePolicy, QWidget
+from PySide6.QtCore import QEvent, QObject, QPointF, QRectF, QSize, Qt, Signal
+from PySide6.QtGui import QHelpEvent, QKeyEvent, QMouseEvent, QPainter, QPaintEvent, QPen, QWheelEvent
+from PySide6.QtWidgets import QSizePolicy, QToolTip, QWidget
 from shiboken6 import isValid
 
 from nasclustergui.core.events import Severity
@@ -23,7 +23,7 @@ from nasclustergui.ui.charts.rendering import (
     heat_map_colors,
     render_chart,
 )
-from nasclustergui.ui.charts.ruler import MARK_MERGE_DISTANCE
+from nasclustergui.ui.charts.ruler import MARK_MERGE_DISTANCE, TimeRuler
 from nasclustergui.ui.charts.strip_chart import ALIGN_LEFT, ALIGN_RIGHT, line_pen
 from nasclustergui.ui.charts.time_view import TimeView
 from nasclustergui.ui.jobs.runner import Jobs
@@ -31,21 +31,26 @@ from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.event_list import SEVERITY_STATES
 
 _PADDING = 12
-_LEGEND_LINE_LENGTH = 28  # Length of a line sample in the legend
+_HEADER_HEIGHT = 38
+_TIME_AXIS_HEIGHT = 22
+_VALUE_AXIS_WIDTH = 68
+_MIN_PLOT_HEIGHT = 124
+_PREFERRED_WIDTH = 480
+_LEGEND_LINE_LENGTH = 24  # Length of a line sample in the legend
+_LEGEND_GAP = 16
+_USUAL_LEGEND_COLUMNS = 4  # Assumed until the names are known
+_WIDEST_VALUE = "000 MB/s"  # Reserves space for a value in the legend
 # Heights of a legend row and of a name next to the heat map
 _LEGEND_ROW_HEIGHT = 17
 _NAME_HEIGHT = 14
 # The heat map aims for this total height, with rows of 2 to 16 pixels
 _MAP_HEIGHT = 360
 _MAX_MAP_ROW_HEIGHT = 16
+_MAP_NAMES_WIDTH = 200
+_TALL_MAP_SERIES = 24  # A heat map with more rows also asks for more width
+_TALL_MAP_WIDTH = 760
 _COLOR_SCALE_HEIGHT = 120  # Height of the heat map's colour scale
 _MAX_SPOKEN_SERIES = 8  # Series whose values are given to screen readers
-
-
-def plot_edges(width: float) -> tuple[float, float]:
-    """Return the plot's left and right edge in a card of this width. They are the same for all charts and the axis."""
-    left = min(theme.px(220), width * 0.3)
-    return left, max(width - theme.px(68), left + 8)
 
 
 class ChartRenderer(QObject):
@@ -93,12 +98,17 @@ class _RenderKey(NamedTuple):
     series_id: int
 
 
-class TimeChart(QWidget):
+class TimeChart(TimeRuler, QWidget):
     """Immediately paints the last image, shifted and stretched to the current range, while a sharp one is rendered.
 
     Attributes:
         series: The data shown; see `set_series`.
+
+    Signals:
+        series_count_changed: The preferred size may have changed.
     """
+
+    series_count_changed = Signal()
 
     def __init__(self, title: str, quantity: Quantity, view: TimeView, renderer: ChartRenderer) -> None:
         super().__init__()
@@ -109,14 +119,16 @@ class TimeChart(QWidget):
         self._renderer = renderer
         self.series: SeriesByName = {}
         self._series_count = 0
+        self._legend_entry_width = 0.0  # 0 until the first image is rendered
         self._rendered: RenderedChart | None = None
         self._render_key: _RenderKey | None = None
         self._hovered_row: int | None = None  # The heat map row under the pointer
         self._drag_x: float | None = None
+        self._track = QRectF()
         self.setMouseTracking(True)
         self.setFocusPolicy(Qt.FocusPolicy.TabFocus)
         self.setProperty("focusRing", True)
-        self.setSizePolicy(QSizePolicy.Policy.Expanding, QSizePolicy.Policy.Fixed)
+        self.setSizePolicy(QSizePolicy.Policy.Expanding, QSizePolicy.Policy.Expanding)
         view.moved.connect(self.update)
         view.cursor_moved.connect(self._on_cursor_moved)
         self._update_accessibility()
@@ -126,6 +138,7 @@ class TimeChart(QWidget):
         if count != self._series_count:
             self._series_count = count
             self.updateGeometry()
+            self.series_count_changed.emit()
 
     def set_threshold(self, threshold: float | None) -> None:
         """Set the dashed threshold line, in the unit of the series."""
@@ -143,29 +156,59 @@ class TimeChart(QWidget):
 
     def show_rendered(self, rendered: RenderedChart) -> None:
         self._rendered = rendered
+        self._legend_entry_width = _legend_entry_width(rendered)
         self._update_accessibility()
         self.update()
 
     def sizeHint(self) -> QSize:
         count = self._series_count
         if count > MAX_LINE_SERIES:
-            plot = count * min(max(_MAP_HEIGHT // count, 2), theme.px(_MAX_MAP_ROW_HEIGHT))
+            body = count * min(max(_MAP_HEIGHT // count, 2), theme.px(_MAX_MAP_ROW_HEIGHT))
         else:
-            plot = theme.px(_LEGEND_ROW_HEIGHT) * max(count, 5)
-        return QSize(theme.px(600), plot + theme.px(34 + _PADDING))
+            legend_rows = max(1, math.ceil(count / _USUAL_LEGEND_COLUMNS))
+            body = theme.px(_MIN_PLOT_HEIGHT + legend_rows * _LEGEND_ROW_HEIGHT)
+        width = _TALL_MAP_WIDTH if count > _TALL_MAP_SERIES else _PREFERRED_WIDTH
+        return QSize(theme.px(width), body + theme.px(_HEADER_HEIGHT + _TIME_AXIS_HEIGHT) + _PADDING)
 
     def minimumSizeHint(self) -> QSize:
         return QSize(theme.px(320), self.sizeHint().height())
 
     def plot_rect(self) -> QRectF:
-        """Return the plot's rectangle, aligned to device pixels."""
+        """Return the plot's rectangle, aligned to device pixels.
+
+        A heat map has its names to the left of it, and a line chart has its legend below.
+        """
+        left: float = _PADDING
+        bottom = self.height() - _PADDING - theme.px(_TIME_AXIS_HEIGHT)
+        if self._series_count > MAX_LINE_SERIES:
+            left = min(theme.px(_MAP_NAMES_WIDTH), self.width() * 0.3)
+        else:
+            bottom -= theme.px(_LEGEND_ROW_HEIGHT) * max(1, math.ceil(self._series_count / self._legend_columns()))
         dpr = self.devicePixelRatioF()
-        (left, right) = plot_edges(self.width())
-        edges = (left, theme.px(34), right, self.height() - _PADDING)
+        edges = (left, theme.px(_HEADER_HEIGHT), self.width() - theme.px(_VALUE_AXIS_WIDTH), bottom)
         x0, y0, x1, y1 = (round(edge * dpr) / dpr for edge in edges)
-        return QRectF(x0, y0, x1 - x0, max(y1 - y0, 8.0))
+        return QRectF(x0, y0, max(x1 - x0, 8.0), max(y1 - y0, 8.0))
+
+    def track(self) -> QRectF:
+        return self._track
+
+    def _legend_columns(self) -> int:
+        if not self._legend_entry_width:
+            return _USUAL_LEGEND_COLUMNS
+        return max(1, int((self.width() - 2 * _PADDING + _LEGEND_GAP) // (self._legend_entry_width + _LEGEND_GAP)))
 
     # ---- Input
+
+    def event(self, event: QEvent) -> bool:
+        """List the events at a mark in its tooltip."""
+        if not isinstance(event, QHelpEvent):
+            return super().event(event)
+        x = event.pos().x()
+        if any(abs(mark.x - x) <= MARK_MERGE_DISTANCE for mark in self.marks()):
+            QToolTip.showText(event.globalPos(), self.tooltip_at(x), self)
+        else:
+            QToolTip.hideText()
+        return True
 
     def mouseMoveEvent(self, event: QMouseEvent) -> None:
         plot = self.plot_rect()
@@ -249,10 +292,12 @@ class TimeChart(QWidget):
             painter, rect=QRectF(self.rect()), radius=8, fill=theme.role_color("surface"), line=theme.role_color("line")
         )
         header = QRectF(_PADDING, theme.px(8), self.width() - 2 * _PADDING, theme.px(18))
-        theme.draw_text(painter, rect=header, text=self.title, style="label", role="text2")
+        theme.draw_text(painter, rect=header, text=self.title, style="strong")
         if rendered is None or not rendered.names:
             if rendered is not None:
-                theme.draw_text(painter, rect=plot, text=_("No values yet"), style="caption", role="text3")
+                text = _("No values yet")
+                center = Qt.AlignmentFlag.AlignCenter
+                theme.draw_text(painter, rect=self.rect(), text=text, style="caption", role="text3", align=center)
             return
         values = self._current_values(rendered)
         if len(rendered.names) > MAX_LINE_SERIES:
@@ -277,8 +322,21 @@ class TimeChart(QWidget):
                 role="text",
                 align=ALIGN_RIGHT,
             )
-        self._paint_ticks(painter, plot, rendered)
+        self._paint_value_axis(painter, plot, rendered)
+        self._update_ruler(plot)
+        self.paint_ticks(painter)
         self._paint_image(painter, plot, rendered)
+        self.paint_marks(painter)
+
+    def _update_ruler(self, plot: QRectF) -> None:
+        view = self._view
+        track = QRectF(plot.x(), plot.bottom(), plot.width(), 0)
+        if (view.since, view.until, track) != (self.first, self.last, self._track) or view.events is not self.events:
+            self.first = view.since
+            self.last = view.until
+            self.events = view.events
+            self._track = track
+            self._marks = ()
 
     def _request_render(self, plot: QRectF) -> None:
         """Request a new image if needed. Only visible charts are painted, so only those are rendered."""
@@ -311,14 +369,10 @@ class TimeChart(QWidget):
         painter.drawImage(
             QRectF(left, plot.y(), (request.until - request.since) * per_second, plot.height()), rendered.image
         )
-        last = -math.inf
-        for event in view.events:
-            # Close events share a line, as they share a mark on the axis
-            near = (event.at - last) * per_second < MARK_MERGE_DISTANCE
-            if event.severity >= Severity.WARN and view.since <= event.at <= view.until and not near:
-                last = event.at
-                painter.setPen(QPen(theme.state_color(SEVERITY_STATES[event.severity]), 1, Qt.PenStyle.DotLine))
-                self._paint_time_marker(painter, plot, event.at)
+        for mark in self.marks():
+            if mark.severity >= Severity.WARN:
+                painter.setPen(QPen(theme.state_color(SEVERITY_STATES[mark.severity]), 1, Qt.PenStyle.DotLine))
+                self._paint_time_marker(painter, plot, mark.events[0].at)
         if view.cursor_time is not None:
             painter.setPen(QPen(theme.role_color("text"), 1))
             self._paint_time_marker(painter, plot, view.cursor_time)
@@ -328,21 +382,24 @@ class TimeChart(QWidget):
         painter.drawLine(QPointF(x, plot.top()), QPointF(x, plot.bottom()))
 
     def _paint_legend(self, painter: QPainter, plot: QRectF, rendered: RenderedChart, values: Values) -> None:
-        """Draw each line's sample, name and value to the left of the plot."""
+        """Draw each line's sample, name and value below the time axis."""
         height = theme.px(_LEGEND_ROW_HEIGHT)
+        width = min(self._legend_entry_width, self.width() - 2 * _PADDING)
+        top = plot.bottom() + theme.px(_TIME_AXIS_HEIGHT) + 4
+        column_count = self._legend_columns()
         for index, name in enumerate(rendered.names):
-            row = QRectF(_PADDING, plot.y() + index * height, plot.x() - 2 * _PADDING, height)
+            line, column = divmod(index, column_count)
+            row = QRectF(_PADDING + column * (width + _LEGEND_GAP), top + line * height, width, height)
             painter.setPen(line_pen(index))
             painter.drawLine(
                 QPointF(row.x(), row.center().y()), QPointF(row.x() + _LEGEND_LINE_LENGTH, row.center().y())
             )
-            self._paint_name(
-                painter,
-                row=row.adjusted(_LEGEND_LINE_LENGTH + 6, 0, 0, 0),
-                name=name,
-                value=self._value_text(rendered, values, index),
-                number=values[index],
+            label = row.adjusted(_LEGEND_LINE_LENGTH + 6, 0, 0, 0)
+            value = self._value_text(rendered, values, index)
+            label.setWidth(
+                min(label.width(), theme.text_width(name, "caption") + theme.text_width(value, "caption") + 6)
             )
+            self._paint_name(painter, row=label, name=name, value=value, number=values[index])
 
     def _paint_name(self, painter: QPainter, row: QRectF, name: str, value: str, number: float) -> None:
         role = "text3" if math.isnan(number) else "text"
@@ -390,7 +447,7 @@ class TimeChart(QWidget):
         )
         return f"{when}  {text}".strip()
 
-    def _paint_ticks(self, painter: QPainter, plot: QRectF, rendered: RenderedChart) -> None:
+    def _paint_value_axis(self, painter: QPainter, plot: QRectF, rendered: RenderedChart) -> None:
         height = theme.px(16)
         left = plot.right() + (16 if len(rendered.names) > MAX_LINE_SERIES else 6)
         top = (
@@ -415,3 +472,14 @@ class TimeChart(QWidget):
         row_height = min(plot.height(), theme.px(_COLOR_SCALE_HEIGHT)) / len(colors)
         for index, color in enumerate(reversed(colors)):
             painter.fillRect(QRectF(plot.right() + 5, plot.top() + index * row_height, 7, row_height + 0.5), color)
+
+
+def _legend_entry_width(rendered: RenderedChart) -> float:
+    """Return a width that fits the longest name and any value, so that the legend stays still as values change."""
+    if not 0 < len(rendered.names) <= MAX_LINE_SERIES:
+        return 0.0
+    newest = rendered.values_at(rendered.request.until).tolist()
+    last_seen = [at for at, value in zip(rendered.last_seen, newest, strict=True) if math.isnan(value) and at > 0]
+    value = _("Last seen {time}").format(time=short_time(min(last_seen))) if last_seen else _WIDEST_VALUE
+    name_width = max(theme.text_width(name, "caption") for name in rendered.names)
+    return _LEGEND_LINE_LENGTH + 12 + name_width + theme.text_width(value, "caption")

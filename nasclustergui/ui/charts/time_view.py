@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import math
+
 from PySide6.QtCore import QObject, Qt, Signal
 from PySide6.QtGui import QKeyEvent, QWheelEvent
 
@@ -9,6 +11,7 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.events import Event
 
 MIN_RANGE_SECONDS = 60.0
+MAX_FITTED_SECONDS = 3600.0
 _YEAR = 366 * 86400.0
 _NAVIGATION_KEYS = {  # Key → (pan distance as a fraction of the range, zoom factor)
     Qt.Key.Key_PageUp: (-0.5, 1.0),
@@ -28,6 +31,7 @@ class TimeView(QObject):
         since: The Unix time at the left edge.
         until: The Unix time at the right edge.
         follows_newest: Whether the range tracks the newest data.
+        fits_data: Whether the range is the span that has data. It is until the user chooses a range.
         max_seconds: The maximum range in seconds.
         cursor_time: The Unix time whose values are shown; None for the newest.
         events: The events marked in all charts, oldest first.
@@ -40,11 +44,13 @@ class TimeView(QObject):
     moved = Signal()
     cursor_moved = Signal()
 
-    def __init__(self, parent: QObject | None = None, seconds: float = 3600.0) -> None:
+    def __init__(self, parent: QObject | None = None, seconds: float = MAX_FITTED_SECONDS) -> None:
         super().__init__(parent)
         self.newest_time = self.until = wall_time()
         self.since = self.until - seconds
         self.follows_newest = True
+        self.fits_data = True
+        self._oldest_time = -math.inf
         self.max_seconds = _YEAR
         self.cursor_time: float | None = None
         self.events: tuple[Event, ...] = ()
@@ -56,11 +62,23 @@ class TimeView(QObject):
     def set_newest(self, at: float) -> None:
         """Record the time of the newest data, and scroll to it if the view is following."""
         self.newest_time = at
-        if self.follows_newest:
+        if self.fits_data:
+            self.fit_to_data()
+        elif self.follows_newest:
             self.show_newest(self.seconds)
 
+    def set_data_span(self, oldest: float, newest: float) -> None:
+        """Like `set_newest`, but also record where the data begins; -inf if that is unknown."""
+        self._oldest_time = oldest
+        self.set_newest(newest)
+
+    def fit_to_data(self) -> None:
+        """Show the span that has data, up to `MAX_FITTED_SECONDS`, and keep doing so as data arrives."""
+        self.fits_data = True
+        self._set_range(max(self._oldest_time, self.newest_time - MAX_FITTED_SECONDS), self.newest_time)
+
     def show_newest(self, seconds: float) -> None:
-        self._set_range(self.newest_time - seconds, self.newest_time)
+        self._choose_range(self.newest_time - seconds, self.newest_time)
 
     def set_events(self, events: tuple[Event, ...]) -> None:
         if events != self.events:
@@ -69,7 +87,7 @@ class TimeView(QObject):
 
     def pan(self, seconds: float) -> None:
         """Move the range forwards in time, or backwards if `seconds` is negative."""
-        self._set_range(self.since + seconds, self.until + seconds)
+        self._choose_range(self.since + seconds, self.until + seconds)
 
     def zoom(self, factor: float, at: float | None = None) -> None:
         """Multiply the range by `factor`, keeping `at` in place (default: the cursor, the newest time or the
@@ -78,7 +96,11 @@ class TimeView(QObject):
         if at is None:
             at = self.cursor_time or (self.newest_time if self.follows_newest else (self.since + self.until) / 2)
         factor = min(max(factor, MIN_RANGE_SECONDS / self.seconds), self.max_seconds / self.seconds)
-        self._set_range(at - (at - self.since) * factor, at + (self.until - at) * factor)
+        self._choose_range(at - (at - self.since) * factor, at + (self.until - at) * factor)
+
+    def _choose_range(self, since: float, until: float) -> None:
+        self.fits_data = False
+        self._set_range(since, until)
 
     def _set_range(self, since: float, until: float) -> None:
         """Set the range, but never beyond the newest data."""
@@ -114,7 +136,8 @@ class TimeView(QObject):
             distance, factor = _NAVIGATION_KEYS[key]
             self.pan(distance * self.seconds) if distance else self.zoom(factor)
         elif key == Qt.Key.Key_End:
-            self.show_newest(self.seconds)
+            if not self.fits_data:
+                self.show_newest(self.seconds)
         elif key == Qt.Key.Key_Escape and self.cursor_time is not None:
             self.set_cursor(None)
         else:

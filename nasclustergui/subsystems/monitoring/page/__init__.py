@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from typing import Any
-
-from PySide6.QtWidgets import QSplitter
 
 from nasclustergui.core.errors import NasError, ServiceDown
 from nasclustergui.core.events import Event
@@ -24,13 +22,27 @@ from nasclustergui.subsystems.monitoring.page.query import QuerySection
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.pages.layout import PageLayout
 from nasclustergui.ui.pages.page import ServicePage
-from nasclustergui.ui.pages.section import build_splitter, build_tabs
+from nasclustergui.ui.pages.section import Section
+from nasclustergui.ui.pages.tabs import Tab
 from nasclustergui.ui.tables.action_table import ActionTable
-from nasclustergui.ui.widgets.layout import col, row
-from nasclustergui.ui.widgets.parts import Panel
 
 FLOW = AlertsFlow
+# Action ID → the tab to show and the action to trigger in its table
+_RULE_ACTIONS = {
+    "monitoring.open-rule": ("rules", ""),
+    "monitoring.edit-rule": ("rules", "edit"),
+    "monitoring.delete-rule": ("rules", "remove"),
+}
+_TABLE_ACTIONS = {
+    "monitoring.targets": ("targets", ""),
+    "monitoring.setup": ("components", "setup"),
+    "monitoring.sync-targets": ("components", "sync-targets"),
+    "monitoring.dashboards": ("components", "dashboards"),
+    "monitoring.new-rule": ("rules", "new"),
+    **_RULE_ACTIONS,
+}
 
 
 def make(session: Session, jobs: Jobs) -> MonitoringPage:
@@ -69,18 +81,20 @@ class MonitoringPage(ServicePage):
         self.charts = ChartsSection(history_reader, jobs, subsystem_charts=subsystem_charts)
         self.query = QuerySection(reader, jobs)
         self.components = tables.ComponentsTable(reader, profile)
-        self.targets = tables.targets_table(reader, profile)
+        self.targets = tables.TargetsTable(reader, profile)
         self.rules = tables.AlertRulesTable(reader, profile)
-        self.silences = tables.silences_table(reader, profile, user)
-        parts = {
-            _("Charts"): self.charts,
-            _("Targets"): _stacked_tables({self.components: 1, self.targets: 1}),
-            _("Query"): self.query,
-            _("Rules"): _stacked_tables({self.rules: 3, self.silences: 2}),
-        }
-        self.tabs, pages = build_tabs(_("Monitoring tabs"), parts)
+        self.silences = tables.SilencesTable(reader, profile, user)
+        tabs = [
+            Tab("charts", _("Charts"), self.charts),
+            Tab("targets", _("Targets"), self.targets),
+            Tab("query", _("Query"), self.query),
+            Tab("rules", _("Rules"), self.rules),
+            Tab("silences", _("Silences"), self.silences),
+            Tab("components", _("Components"), self.components),
+        ]
+        self.set_page_layout(PageLayout(_("Monitoring tabs"), tabs))
+        self.tabs = self.page_layout.tabs
         self.connect_sections(self.components, self.targets, self.query, self.rules, self.silences)
-        self.setLayout(col(row(self.tabs, None), (pages, 1), gap=12, margins=(24, 4, 24, 12)))
 
     def set_cluster(self, nodes: NodesState, series_store: SeriesStore, events: Sequence[Event]) -> None:
         """Pass the node data on to the charts."""
@@ -90,8 +104,8 @@ class MonitoringPage(ServicePage):
         if (state, error) != self._shown:  # Called after every reading of any subsystem
             self._shown = state, error
             if state is not None:
-                self.tabs.setVisible(bool(state.nodes))  # Recordings of earlier releases contain only charts
-                self.tabs.setCurrentIndex(self.tabs.currentIndex() if state.nodes else 0)
+                for tab_id in self.tabs.ids[1:]:  # Recordings of earlier releases contain only charts
+                    self.tabs.set_tab_visible(tab_id, bool(state.nodes))
                 self.set_subtitle(summary_line(state))
                 self.charts.show_thresholds(state.rules)
             for section in (self.components, self.targets, self.query):
@@ -101,24 +115,32 @@ class MonitoringPage(ServicePage):
             for part in (self.rules, self.silences):
                 part.show_state(state, error)
 
+    def create_new(self) -> None:
+        section = self.tabs.current_content()
+        assert isinstance(section, Section)
+        section.create_new()
+
     def run_action(self, action: str) -> bool:
-        if action not in ("monitoring.targets", "monitoring.setup"):
+        """Run an action such as "monitoring.tab:query", "monitoring.setup" or "monitoring.edit-rule:cpu"."""
+        action_id, _colon, subject = action.partition(":")
+        if action_id == "monitoring.tab" and subject in self.tabs.ids:
+            self.tabs.show_tab(subject)
+            return True
+        if action_id not in _TABLE_ACTIONS:
             return False
-        self.tabs.setCurrentIndex(1)
-        if action == "monitoring.setup":
-            self.components.press("setup")
-        return True
+        tab_id, row_action = _TABLE_ACTIONS[action_id]
+        self.tabs.show_tab(tab_id)
+        table = self.tabs.content(tab_id)
+        assert isinstance(table, ActionTable)
+        if action_id in _RULE_ACTIONS:
+            self.tabs.filter.clear()
+            if not table.tree.select_key(subject):
+                return False
+        return not row_action or table.press(row_action)
 
     def reload_data(self) -> None:
         for reader in self._readers:
             reader.changed.emit()
-
-
-def _stacked_tables(parts: Mapping[ActionTable, int]) -> QSplitter:
-    """Stack the tables in a splitter, each with its stretch factor."""
-    splitter = build_splitter({Panel(col((part, 1), margins=(1, 1, 1, 8))): stretch for part, stretch in parts.items()})
-    splitter.setFocusProxy(next(iter(parts)))
-    return splitter
 
 
 def summary_line(state: MonitoringState) -> str:

@@ -2,13 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+import math
+from collections.abc import Iterable, Sequence
 from typing import NamedTuple, Protocol
 
 import numpy as np
 
 from nasclustergui.core.job import Job
-from nasclustergui.core.series import SeriesStore, Values
+from nasclustergui.core.series import SeriesStore, Times, Values
 from nasclustergui.ui.charts.rendering import SeriesByName
 
 POINTS = 2000  # Per request, which covers the visible range plus half of it on each side
@@ -103,6 +104,16 @@ def extend_with_live(
             values = np.concatenate((values, live_values[indexes]))
         result[node] = times, values
     return result
+
+
+def first_value_time(series: Iterable[tuple[Times, Values]]) -> float:
+    """Return the Unix time of the oldest known value, or inf if there is none."""
+    oldest = math.inf
+    for times, values in series:
+        if len(times) and times[0] < oldest:
+            known = np.flatnonzero(~np.isnan(values))
+            oldest = min(oldest, float(times[known[0]])) if len(known) else oldest
+    return oldest
 
 
 def counters_to_rates(series: SeriesByName) -> SeriesByName:

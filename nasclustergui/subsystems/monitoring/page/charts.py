@@ -2,22 +2,22 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Iterable, Mapping, Sequence
 from functools import partial
 from itertools import chain
 from types import MappingProxyType
 from typing import Any
 
-from PySide6.QtCore import Qt
 from PySide6.QtGui import QResizeEvent
-from PySide6.QtWidgets import QLayout
+from PySide6.QtWidgets import QComboBox
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.events import Event
 from nasclustergui.core.forecast import Forecast, forecast
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.series import SeriesStore, Values
+from nasclustergui.core.series import SeriesStore
 from nasclustergui.core.units import duration, percent, size
 from nasclustergui.machines.model import NodesState
 from nasclustergui.subsystem import Chart
@@ -30,6 +30,7 @@ from nasclustergui.subsystems.monitoring.page.chart_data import (
     LoadedHistory,
     counters_to_rates,
     extend_with_live,
+    first_value_time,
     load_history,
 )
 from nasclustergui.subsystems.monitoring.page.totals import (
@@ -37,18 +38,21 @@ from nasclustergui.subsystems.monitoring.page.totals import (
     TREND_POINTS,
     TREND_SECONDS,
     TotalsRow,
+    Trends,
     compute_trends,
 )
 from nasclustergui.ui.charts.axis import ENTRIES, MILLISECONDS, PER_SECOND, PERCENT, RATE, Quantity
-from nasclustergui.ui.charts.time_axis import TimeAxis
+from nasclustergui.ui.charts.chart_grid import ChartGrid
+from nasclustergui.ui.charts.rendering import SeriesByName
 from nasclustergui.ui.charts.time_chart import ChartRenderer, TimeChart
 from nasclustergui.ui.charts.time_view import TimeView
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.jobs.runner import Jobs
-from nasclustergui.ui.pages.section import Section, tab_bar
+from nasclustergui.ui.pages.action_bar import ActionBar
+from nasclustergui.ui.pages.section import Section
 from nasclustergui.ui.tables.cell import natural_sort_key
 from nasclustergui.ui.timers import single_shot_timer
-from nasclustergui.ui.widgets.parts import ContentStack, box, button, col, label, row
+from nasclustergui.ui.widgets.parts import ContentStack, box, button, col, combo
 from nasclustergui.ui.widgets.scrolling import PlainScrollArea
 
 FULLEST_METRIC = "fullest_percent"
@@ -68,6 +72,7 @@ _FORECAST_HISTORY_SECONDS = 60 * 86400.0
 _TIME_RANGES = (900, 3600, 86400, 7 * 86400, 30 * 86400)
 _DEBOUNCE_MS = 150
 _STALE_AFTER = 15.0  # Seconds after which the latest value is stale
+_EDGE_FRACTION = 0.1  # Data that begins this close to the start of what was loaded may well begin earlier
 _MAX_TOOLTIP_NODES = 10
 
 
@@ -97,24 +102,22 @@ class ChartsSection(Section):
         self._groups = [[item.id for item in group] for group in groups.values()]
         self._counters = {item.id for item in chain(*subsystem_charts.values()) if item.is_counter}
         self._series_names: dict[str, list[str]] = {}  # Subsystem chart ID → names of its series
-        self.group_tabs = tab_bar(_("Chart group"), groups)
+        self._group_titles = list(groups)
+        self.group_combo = combo([(self._group_titles[0], 0)], _("Chart group"))
+        self.group_combo.setSizeAdjustPolicy(QComboBox.SizeAdjustPolicy.AdjustToContents)
         self._nodes = NodesState()
         self._request = ChartRequest()
         self._series_store = SeriesStore()
         self._events: Sequence[Event] = ()
         self._loaded: dict[str, LoadedHistory] = {}
         self._shown_at = 0.0
-        self.scroll_area = PlainScrollArea(box(col(*self.charts.values(), None, gap=8)))
-        bar = self.scroll_area.verticalScrollBar()
-        # Always show the scroll bar, because the time axis above reserves space for it.
-        self.scroll_area.setVerticalScrollBarPolicy(Qt.ScrollBarPolicy.ScrollBarAlwaysOn)
-        axis = row((TimeAxis(self.time_view), 1), bar.sizeHint().width())
-        charts = box(
-            col(self.group_tabs, self._build_toolbar(), axis, (self.scroll_area, 1), gap=0, margins=(0, 4, 0, 0))
-        )
-        self._stack = ContentStack(charts, _("Loading metrics…"))
+        self.grid = ChartGrid(self.charts.values())
+        self.scroll_area = PlainScrollArea(box(col(self.totals, (self.grid, 1), gap=12, margins=(12, 12, 12, 4))))
+        self._stack = ContentStack(self.scroll_area, _("Loading metrics…"))
         self._stack.show_content()
-        self.setLayout(col(self.totals, (self._stack, 1), gap=12))
+        self.action_bar = self._build_toolbar()
+        self.setLayout(col(self.action_bar, (self._stack, 1), gap=0))
+        self.setFocusProxy(self.group_combo)
         self._history_query = self.add_query(self._read_history, self._on_history, self._stack, _REFRESH_INTERVAL_MS)
         self._trends_query = self.add_query(self._read_trends, self._on_trends)
         self._forecast_query = self.add_query(
@@ -122,44 +125,50 @@ class ChartsSection(Section):
         )
         self._debounce = single_shot_timer(self, _DEBOUNCE_MS, self._request_visible_data)
         self.time_view.moved.connect(self._debounce.start)
-        bar.valueChanged.connect(lambda _value: self._debounce.start())
-        self.group_tabs.currentChanged.connect(lambda _index: self._update_visible_charts())
+        self.scroll_area.verticalScrollBar().valueChanged.connect(lambda _value: self._debounce.start())
+        self.group_combo.currentIndexChanged.connect(lambda _index: self._update_visible_charts())
         self._update_visible_charts()
 
-    def _build_toolbar(self) -> QLayout:
+    def _build_toolbar(self) -> ActionBar:
         view = self.time_view
+        tip = _("Show the time that has data, up to one hour")
+        self.fit_button = button(_("Auto"), "quiet", small=True, tip=tip, on_click=self._fit_to_data)
         self.range_buttons = {
             seconds: button(duration(seconds), "quiet", small=True, on_click=partial(self._show_last, seconds))
             for seconds in _TIME_RANGES
         }
-        for range_button in self.range_buttons.values():
-            range_button.setCheckable(True)
+        choices = (self.fit_button, *self.range_buttons.values())
+        for choice in choices:
+            choice.setCheckable(True)
         view.moved.connect(self._update_range_buttons)
         self._update_range_buttons()
         zoom_in = button("", "quiet", "zoom-in", small=True, tip=_("Zoom in (+)"), on_click=partial(view.zoom, 0.5))
         zoom_out = button("", "quiet", "zoom-out", small=True, tip=_("Zoom out (−)"), on_click=partial(view.zoom, 2.0))
-        return row(
-            label(_("Time range"), "caption", "text2"), *self.range_buttons.values(), 8, zoom_in, zoom_out, None, gap=4
-        )
+        return ActionBar([*choices, zoom_in, zoom_out], leading=[self.group_combo])
 
     def _update_visible_charts(self) -> None:
-        """Show the charts of the selected group that have data."""
+        """Offer the groups that have data, and show those charts of the selected group that have data."""
         self._series_names = {}
         for name, chart in self._series_store:
             if "." in chart and len(self._series_store.series(name, chart)):
                 self._series_names.setdefault(chart, []).append(name)
+        position = 0
         for index, group in enumerate(self._groups):
-            available = [chart for chart in group if index == 0 or chart in self._series_names]
-            self.group_tabs.setTabVisible(index, bool(available))
-            for chart in group:
-                self.charts[chart].setVisible(chart in available and index == self.group_tabs.currentIndex())
-        self.group_tabs.setVisible(len(self._series_names) > 0)
-        if self._visible_series() != self._request.nodes:
+            if self.group_combo.itemData(position) != index:
+                if not any(chart in self._series_names for chart in group):
+                    continue
+                self.group_combo.insertItem(position, self._group_titles[index], index)
+            position += 1
+        selected = self.group_combo.currentData()
+        available = [chart for chart in self._groups[selected] if selected == 0 or chart in self._series_names]
+        self.grid.show_charts([self.charts[chart] for chart in available])
+        self.totals.setVisible(selected == 0)
+        if self._visible_series() != self._request.nodes or not set(self._request.metrics) <= set(available):
             self._debounce.start()
 
     def _visible_series(self) -> tuple[str, ...]:
         """Return the names of the series in the selected group of charts."""
-        if (selected := self.group_tabs.currentIndex()) == 0:
+        if (selected := self.group_combo.currentData()) == 0:
             return tuple(node.name for node in self._nodes.nodes)
         return tuple(sorted({name for chart in self._groups[selected] for name in self._series_names.get(chart, ())}))
 
@@ -167,10 +176,17 @@ class ChartsSection(Section):
         self.time_view.show_newest(seconds)
         self._update_range_buttons()  # The click has toggled the button
 
+    def _fit_to_data(self) -> None:
+        self.time_view.fit_to_data()
+        self._update_charts(self._request.metrics)
+        self._update_range_buttons()
+
     def _update_range_buttons(self) -> None:
         """Check the button that matches the visible time range."""
+        view = self.time_view
+        self.fit_button.setChecked(view.fits_data)
         for seconds, range_button in self.range_buttons.items():
-            range_button.setChecked(self.time_view.follows_newest and abs(self.time_view.seconds - seconds) < 1)
+            range_button.setChecked(not view.fits_data and view.follows_newest and abs(view.seconds - seconds) < 1)
 
     # ---- Called by the page
 
@@ -243,6 +259,8 @@ class ChartsSection(Section):
             results = self._history_query.value or {}
             self._loaded = {**self._loaded, **results}
             self._update_charts(results)
+        else:
+            self._update_charts(self._request.metrics)
 
     def _update_charts(self, metrics: Iterable[str]) -> None:
         """Show the data available so far. The latest value becomes the right edge, unless it is stale."""
@@ -262,25 +280,44 @@ class ChartsSection(Section):
             newest = max(newest, *(float(times[-1]) for times, _values in series.values() if len(times)), 0.0)
         if newest:
             self._shown_at = now
-            self.time_view.set_newest(
-                newest if now - newest < max(_STALE_AFTER, self.time_view.seconds / UPDATE_DIVISOR) else now
-            )
+            is_fresh = now - newest < max(_STALE_AFTER, self.time_view.seconds / UPDATE_DIVISOR)
+            self.time_view.set_data_span(self._data_start(), newest if is_fresh else now)
 
-    def _read_trends(self, history: HistorySource, job: Job) -> Mapping[str, Values]:
+    def _data_start(self) -> float:
+        """Return the Unix time of the visible charts' first value, or -inf if there may be earlier ones."""
+        metrics = self._request.metrics
+        loaded = [self._loaded[metric] for metric in metrics if metric in self._loaded]
+        if not self.time_view.fits_data or not (loaded or self._history_query.error):
+            return -math.inf
+        charted = (values for metric in metrics for values in self.charts[metric].series.values())
+        live = (self._series_store.series(name, metric) for metric in metrics for name in self._request.nodes)
+        first = first_value_time(chain(charted, ((series.times, series.values) for series in live)))
+        loaded_since = max((history.since for history in loaded), default=-math.inf)
+        return first if loaded_since + _EDGE_FRACTION * self.time_view.seconds < first < math.inf else -math.inf
+
+    def _read_trends(self, history: HistorySource, job: Job) -> Trends | None:
+        """Load the last hour, or at a finer resolution the part of it that has data."""
         nodes = self._nodes
-        now = wall_time()
         names = [node.name for node in nodes.nodes]
-        wanted = {metric for group in CARD_METRICS.values() for metric in group}
-        read = {
-            metric: history.load(metric, names, now - TREND_SECONDS, now, TREND_POINTS, job)
-            for metric in wanted
-            if names
-        }
-        return compute_trends(read, nodes, now) if read else {}
+        if not names:
+            return None
+        now = wall_time()
+
+        def load(since: float) -> dict[str, SeriesByName]:
+            metrics = chain(*CARD_METRICS.values())
+            return {metric: history.load(metric, names, since, now, TREND_POINTS, job) for metric in metrics}
+
+        since = now - TREND_SECONDS
+        series = load(since)
+        first = first_value_time(values for by_node in series.values() for values in by_node.values())
+        if since + TREND_SECONDS / 2 < first < now:
+            since = first
+            series = load(since)
+        return compute_trends(series, nodes, since, now)
 
     def _on_trends(self) -> None:
-        if self._trends_query.value and self._trends_query.at is not None:
-            self.totals.show_trends(self._trends_query.value, self._trends_query.at)
+        if self._trends_query.value is not None:
+            self.totals.show_trends(self._trends_query.value)
 
     def _read_forecasts(self, history: HistorySource, job: Job) -> Sequence[tuple[str, Forecast]]:
         """Return the nodes whose disks are forecast to fill up, soonest first."""

@@ -20,7 +20,6 @@ from nasclustergui.subsystems.monitoring.model import PROMETHEUS_SERVER, Monitor
 from nasclustergui.subsystems.monitoring.parse import QuerySeries
 from nasclustergui.subsystems.monitoring.query_results import POINTS, PromqlResult
 from nasclustergui.ui.charts.axis import Quantity
-from nasclustergui.ui.charts.time_axis import TimeAxis
 from nasclustergui.ui.charts.time_chart import ChartRenderer, TimeChart
 from nasclustergui.ui.charts.time_view import TimeView
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
@@ -103,7 +102,7 @@ class QuerySection(Section):
         self._job = Job("read")
         self.chart = TimeChart(_("Result"), Quantity(format_number), self.time_view, ChartRenderer(jobs))
         self._status_label = ElidedLabel("", "caption", "text2")
-        chart = PlainScrollArea(box(col(self.chart, None, gap=0)))
+        chart = PlainScrollArea(box(col(self.chart, gap=0)))
         result_panel = Panel(
             col(
                 (self.tree, 1),
@@ -113,9 +112,7 @@ class QuerySection(Section):
                 margins=(1, 1, 1, 1),
             )
         )
-        self._stack = ContentStack(
-            box(col(TimeAxis(self.time_view), (chart, 1), (result_panel, 1), gap=8)), _("Querying Prometheus…")
-        )
+        self._stack = ContentStack(box(col((chart, 1), (result_panel, 1), gap=8)), _("Querying Prometheus…"))
         self._has_prometheus: bool | None = None
         self.setLayout(
             col(
@@ -129,6 +126,7 @@ class QuerySection(Section):
                 ),
                 (self._stack, 1),
                 gap=12,
+                margins=(12, 12, 12, 4),
             )
         )
         self.setFocusProxy(self.query_field)

@@ -12,7 +12,7 @@ from PySide6.QtWidgets import QFileDialog
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import NasError
-from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.i18n import N_, _, ngettext
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.monitoring import columns
 from nasclustergui.subsystems.monitoring.alerts.plans import (
@@ -27,7 +27,7 @@ from nasclustergui.subsystems.monitoring.dialogs.notifications import ReceiversD
 from nasclustergui.subsystems.monitoring.dialogs.rules import RuleDialog
 from nasclustergui.subsystems.monitoring.dialogs.setup import PrometheusSetupDialog
 from nasclustergui.subsystems.monitoring.labels import describe_series
-from nasclustergui.subsystems.monitoring.model import AlertRule, MonitoringState, ScrapeTarget
+from nasclustergui.subsystems.monitoring.model import PROMETHEUS_SERVER, AlertRule, MonitoringState, ScrapeTarget
 from nasclustergui.subsystems.monitoring.plans import plan_remove_prometheus, plan_sync_targets
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.pages.section import build_table
@@ -35,6 +35,7 @@ from nasclustergui.ui.tables.action_table import ActionTable, RowAction
 from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.tables.columns import Column, ColumnKind, build_rows
 from nasclustergui.ui.theme.states import DisplayState
+from nasclustergui.ui.widgets.parts import Button, button
 
 table_action = partial(RowAction, table_wide=True)
 danger_action = partial(RowAction, kind="danger-quiet")
@@ -42,6 +43,8 @@ danger_action = partial(RowAction, kind="danger-quiet")
 
 class ComponentsTable(ActionTable):
     """The monitoring components on each node."""
+
+    filter_hint = N_("Filter nodes")
 
     def __init__(self, reader: BackgroundReader[Any], profile: Profile) -> None:
         actions = (
@@ -52,7 +55,7 @@ class ComponentsTable(ActionTable):
         )
         tree = build_table(_("Monitoring components"), columns.node_columns(), flat=True, severity_first=False)
         super().__init__(reader, profile, _("Loading the monitoring components…"), tree, self._build_rows, actions)
-        self.action_requested.connect(lambda _verb, _row: self._export())
+        self.action_requested.connect(lambda _action_id, _row: self._export())
 
     @staticmethod
     def _build_rows(state: MonitoringState, stale: bool) -> list[Row]:
@@ -71,19 +74,31 @@ class ComponentsTable(ActionTable):
                 self.notice.emit(DisplayState.OK, message.format(n=n, folder=folder))
 
 
-def targets_table(reader: BackgroundReader[Any], profile: Profile) -> ActionTable:
-    def target_rows(state: MonitoringState, stale: bool) -> list[Row]:
+class TargetsTable(ActionTable):
+    """What Prometheus scrapes."""
+
+    filter_hint = N_("Filter targets")
+
+    def __init__(self, reader: BackgroundReader[Any], profile: Profile) -> None:
+        actions = (table_action("sync-targets", _("Sync targets…"), "refresh-cw", plan_sync_targets),)
+        tree = build_table(_("Targets"), columns.target_columns(), flat=True)
+        super().__init__(reader, profile, _("Loading the scrape targets…"), tree, self._build_rows, actions)
+        self._setup_button = button(
+            _("Set up Prometheus…"), "primary", on_click=partial(self.command.emit, "monitoring.setup")
+        )
+
+    @staticmethod
+    def _build_rows(state: MonitoringState, stale: bool) -> list[Row]:
         return build_rows(columns.target_columns(), state.targets, _target_key(), stale)
 
-    tree = build_table(_("Targets"), columns.target_columns(), flat=True)
-    return ActionTable(
-        reader=reader,
-        profile=profile,
-        loading_text=_("Loading the scrape targets…"),
-        tree=tree,
-        rows=target_rows,
-        title=_("Targets"),
-    )
+    def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
+        if any(node.component(PROMETHEUS_SERVER).running for node in self.state.nodes):
+            text = _("Prometheus is running, but has not reported any targets.")
+        elif any(node.error for node in self.state.nodes):
+            text = _("No Prometheus was found on the nodes that could be read.")
+        else:
+            text = _("Targets are the exporters that Prometheus scrapes. Prometheus is not running on any node.")
+        return "target", _("No scrape targets"), text, [self._setup_button]
 
 
 def _target_key() -> Callable[[ScrapeTarget], str]:
@@ -101,16 +116,25 @@ def _target_key() -> Callable[[ScrapeTarget], str]:
 class AlertRulesTable(ActionTable):
     """The alert rules and their current alerts."""
 
+    filter_hint = N_("Filter rules")
+
     def __init__(self, reader: BackgroundReader[Any], profile: Profile) -> None:
         actions = (
-            table_action("new", _("New rule…"), "plus", RuleDialog, kind="primary"),
-            table_action("receivers", _("Email and webhooks…"), "send", ReceiversDialog),
-            table_action("test", _("Send test…"), "bell", plan_test_notification),
-            RowAction("edit", _("Edit…"), "pencil", RuleDialog),
+            table_action("new", _("New rule…"), "plus", RuleDialog, kind="primary", button=True),
+            RowAction("edit", _("Edit…"), "pencil", RuleDialog, button=True),
+            table_action("notifications", _("Set up notifications…"), "bell", group="notify", button=True),
+            table_action("receivers", _("Email and webhooks…"), "send", ReceiversDialog, group="notify"),
+            table_action("test", _("Send test…"), "bell", plan_test_notification, group="notify"),
             danger_action("remove", _("Delete…"), "trash-2", plan_delete_rule),
         )
         tree = build_table(_("Rules"), _rule_columns(MonitoringState()), flat=True, severity_first=False)
         super().__init__(reader, profile, _("Loading the rules…"), tree, self._build_rows, actions)
+        self._new_button = button(_("New rule…"), "primary", "plus", on_click=self.create_new)
+        self.action_requested.connect(lambda _action_id, _row: self.command.emit("notifications.setup"))
+
+    def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
+        text = _("A rule raises an alert when a metric crosses a threshold.")
+        return "bell", _("No alert rules"), text, [self._new_button]
 
     @staticmethod
     def _build_rows(state: MonitoringState, stale: bool) -> list[Row]:
@@ -135,29 +159,35 @@ def _rule_columns(state: MonitoringState) -> Sequence[Column[AlertRule]]:
             return rule.severity.name.lower(), names
         return (DisplayState.WAITING, _("Pending")) if rule_alerts else None
 
-    return *columns.rule_columns(state), Column(_("Current alerts"), current_alerts, ColumnKind.STATE, width=190)
-
-
-def silences_table(reader: BackgroundReader[Any], profile: Profile, user: str) -> ActionTable:
-    """Build the table of silences. New silences are created in the name of `user`."""
-    visible_columns = columns.silence_columns()[:-1]
-
-    def silence_rows(state: MonitoringState, stale: bool) -> list[Row]:
-        return build_rows(visible_columns, current_silences(state, wall_time()), lambda item: item.id, stale)
-
-    actions = (
-        table_action("silence", _("Silence nodes…"), "bell-off", SilenceDialog, extra_args=(user,)),
-        RowAction("remove", _("End silence…"), "bell", plan_end_silence),
+    return (
+        *columns.rule_columns(state),
+        Column(_("Current alerts"), current_alerts, ColumnKind.STATE, width=150),
+        Column(_("Advice"), lambda rule: rule.note or None, width=-1),
     )
-    tree = build_table(_("Silences"), visible_columns, flat=True, severity_first=False)
-    widget = ActionTable(
-        reader=reader,
-        profile=profile,
-        loading_text=_("Loading the silences…"),
-        tree=tree,
-        rows=silence_rows,
-        actions=actions,
-        title=_("Silences"),
-    )
-    widget.default_action = "remove"
-    return widget
+
+
+class SilencesTable(ActionTable):
+    """The current silences. New ones are created in the name of `user`."""
+
+    filter_hint = N_("Filter silences")
+    default_action = "remove"
+
+    def __init__(self, reader: BackgroundReader[Any], profile: Profile, user: str) -> None:
+        actions = (
+            table_action("silence", _("Silence nodes…"), "bell-off", SilenceDialog, extra_args=(user,)),
+            RowAction("remove", _("End silence…"), "bell", plan_end_silence),
+        )
+        self._columns = columns.silence_columns()[:-1]  # The ID is only needed on the command line
+        tree = build_table(_("Silences"), self._columns, flat=True, severity_first=False)
+        super().__init__(reader, profile, _("Loading the silences…"), tree, self._build_rows, actions)
+        self._new_button = button(_("Silence nodes…"), icon="bell-off", on_click=self.create_new)
+
+    def _build_rows(self, state: MonitoringState, stale: bool) -> list[Row]:
+        return build_rows(self._columns, current_silences(state, wall_time()), lambda item: item.id, stale)
+
+    def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
+        text = _("A silence holds back notifications for a while, for example during planned work.")
+        return "bell-off", _("Nothing is silenced"), text, [self._new_button]
+
+    def create_new(self) -> None:
+        self.press("silence")

@@ -208,6 +208,40 @@ def test_all_charts_zoom_and_pan_together(qtbot: QtBot, made: Callable[..., Char
     assert not section.range_buttons[900].isChecked()
 
 
+@pytest.mark.parametrize(("window_width", "columns"), [(1366, 2), (1920, 3), (2560, 4)])
+def test_charts_form_a_grid_of_readable_plots(
+    qtbot: QtBot, made: Callable[..., ChartsSection], window_width: int, columns: int
+) -> None:
+    section = made(nodes(4))
+    section.resize(window_width - 274, 600)  # Without the sidebar and the margins
+    qtbot.waitUntil(lambda: section.grid.column_count == columns)
+    wait_until_rendered(qtbot, section)
+    assert section.charts["cpu_percent"].plot_rect().height() >= 105
+
+
+def test_range_fits_the_data_until_the_user_chooses_one(
+    qtbot: QtBot, past: SyntheticHistory, book: SeriesStore, made: Callable[..., ChartsSection]
+) -> None:
+    past.lost = {"node1": (1e9, 360), "node2": (1e9, 300)}
+    section = made(nodes(2))
+    view = section.time_view
+    qtbot.waitUntil(lambda: view.since == pytest.approx(past.began - 360, abs=15), timeout=20_000)
+    assert section.fit_button.isChecked()
+    sparkline = section.totals.cards["cpu"].sparkline
+    qtbot.waitUntil(lambda: len(sparkline.values) > 0 and not np.isnan(sparkline.values).any(), timeout=20_000)
+    section.range_buttons[900].click()
+    section._shown_at = 0.0
+    section.show_cluster(nodes(2), book, ())
+    assert (view.seconds, section.fit_button.isChecked()) == (900, False)
+    section.fit_button.click()
+    qtbot.waitUntil(lambda: view.since == pytest.approx(past.began - 360, abs=15), timeout=20_000)
+
+
+def test_network_has_no_bar_because_its_limit_is_unknown(made: Callable[..., ChartsSection]) -> None:
+    cards = made(nodes(2)).totals.cards
+    assert [card.meter.isVisible() for card in cards.values()] == [True, True, True, False]
+
+
 def test_range_is_at_least_a_minute_and_never_in_future(made: Callable[..., ChartsSection]) -> None:
     view = made(nodes(1)).time_view
     for _time in range(12):
@@ -326,7 +360,7 @@ def test_totals_are_weighted_by_node_size() -> None:
     times = np.arange(now - 3600, now, 10.0)
     flat = {name: (times, np.full(len(times), value, np.float32)) for name, value in (("node1", 100), ("node2", 20))}
     past = dict.fromkeys((metric for card in CARD_METRICS.values() for metric in card), flat)
-    found = compute_trends(past, NodesState((busy, idle)), now)
+    found = compute_trends(past, NodesState((busy, idle)), now - 3600, now).values
     assert found["cpu"] == pytest.approx(25)
     assert found["network"] == pytest.approx(240)
 
@@ -420,8 +454,9 @@ def test_subsystem_charts_share_the_time_axis(
     section.resize(1180, 760)
     section.show()
     section.time_view.show_newest(600)
-    assert [section.group_tabs.isTabVisible(tab) for tab in range(4)] == [True, False, True, False]
-    section.group_tabs.setCurrentIndex(2)
+    groups_offered = [section.group_combo.itemText(index) for index in range(section.group_combo.count())]
+    assert groups_offered == ["Nodes", "etcd"]
+    section.group_combo.setCurrentIndex(1)
     wait_until_rendered(qtbot, section)
     assert section.charts["etcd.size"].isVisible()
     assert not section.charts["cpu_percent"].isVisible()
@@ -430,6 +465,6 @@ def test_subsystem_charts_share_the_time_axis(
     assert len(times) > 100
     assert np.allclose(speed, 6.0, atol=0.1)
     save_screenshot(section, output, "etcd")
-    section.group_tabs.setCurrentIndex(0)
+    section.group_combo.setCurrentIndex(0)
     qtbot.waitUntil(lambda: section.charts["cpu_percent"].isVisible())
     qtbot.waitUntil(lambda: list(section.charts["cpu_percent"].series) == ["node1", "node2", "node3"])

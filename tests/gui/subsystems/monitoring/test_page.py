@@ -10,19 +10,22 @@ from unittest.mock import Mock
 
 import numpy as np
 import pytest
-from PySide6.QtWidgets import QApplication, QCompleter
+from PySide6.QtWidgets import QApplication, QCompleter, QFileDialog
 from pytestqt.qtbot import QtBot
 
 from nasclustergui.core.errors import ServiceDown
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
+from nasclustergui.core.units import NBSP
 from nasclustergui.subsystems.monitoring import health
+from nasclustergui.subsystems.monitoring.alerts.rules import default_rules
 from nasclustergui.subsystems.monitoring.dialogs.setup import PrometheusSetupDialog
-from nasclustergui.subsystems.monitoring.model import MonitoringState, ScrapeTarget
+from nasclustergui.subsystems.monitoring.model import AlertRule, MonitoringState, ScrapeTarget
 from nasclustergui.subsystems.monitoring.page import MonitoringPage
 from nasclustergui.subsystems.monitoring.page.query import series_names
 from nasclustergui.subsystems.monitoring.parse import QuerySeries
 from nasclustergui.subsystems.monitoring.query_results import POINTS, PromqlResult
+from nasclustergui.subsystems.monitoring.search import search_items
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.jobs.runner import Jobs
 from tests.support.cluster_scenes import PROFILE
@@ -67,7 +70,7 @@ def page(qapp: QApplication) -> Iterator[MonitoringPage]:
 
 def test_missing_prometheus_leads_to_setup_dialog(page: MonitoringPage, qtbot: QtBot) -> None:
     page.set_state(no_monitoring())
-    page.tabs.setCurrentIndex(2)
+    page.tabs.show_tab("query")
     assert page.query.setup_button.isVisible()
     assert not page.query.query_field.isEnabled()
     plans: list[Plan] = []
@@ -105,9 +108,44 @@ def test_query_tab_offers_the_queries_of_a_recording(
 
 def test_old_recording_shows_only_charts(page: MonitoringPage) -> None:
     page.set_state(healthy_monitoring())
-    page.tabs.setCurrentIndex(1)
+    page.tabs.show_tab("targets")
     page.set_state(MonitoringState())
-    assert (page.tabs.isVisible(), page.charts.isVisible()) == (False, True)
+    assert [page.tabs.bar.isTabVisible(index) for index in range(6)] == [True] + [False] * 5
+    assert page.charts.isVisible()
+
+
+def test_empty_tables_say_why(page: MonitoringPage, qtbot: QtBot) -> None:
+    page.set_state(replace(no_monitoring(), rules=()))
+    assert {table.stack.showing() for table in (page.targets, page.rules, page.silences)} == {"empty"}
+    _icon, _title, text, (setup_button,) = page.targets.empty_state()
+    assert text.endswith("Prometheus is not running on any node.")
+    with qtbot.waitSignal(page.command) as command:
+        setup_button.click()
+    assert command.args == ["monitoring.setup"]
+
+
+def test_rules_show_condition_apart_from_advice(page: MonitoringPage) -> None:
+    custom = AlertRule("load", query="node_load1", threshold=8, for_seconds=0, note="Call Anna.")
+    page.set_state(replace(healthy_monitoring(), rules=(custom, default_rules()["disk-waits"])))
+    shown = []
+    for name in ("load", "disk-waits"):
+        assert page.run_action(f"monitoring.open-rule:{name}")
+        row = page.rules.tree.current_row()
+        assert row is not None
+        shown.append((row.cells[2].text, row.cells[-1].text[:10]))
+    assert shown == [("node_load1 above 8", "Call Anna."), (f"I/O wait (%) above 60 for 10{NBSP}min", "Processes ")]
+    assert not page.run_action("monitoring.open-rule:gone")
+
+
+def test_every_search_item_is_handled(page: MonitoringPage, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(QFileDialog, "getExistingDirectory", Mock(return_value=""))
+    state = replace(healthy_monitoring(), rules=tuple(default_rules().values()))
+    page.set_state(state)
+    for item in search_items(state):
+        assert page.run_action(item.command), item
+        for table in (page.rules, page.components):
+            if table.dialog is not None:
+                table.dialog.reject()
 
 
 def test_failing_target_is_listed_first_and_raises_problem(page: MonitoringPage) -> None:
@@ -135,7 +173,7 @@ def test_query_is_completed_run_and_turned_into_rule(
 ) -> None:
     monkeypatch.setattr(QCompleter, "complete", lambda _self: None)  # The popup needs a real screen
     page.set_state(healthy_monitoring())
-    page.tabs.setCurrentIndex(2)
+    page.tabs.show_tab("query")
     query = page.query
     qtbot.waitUntil(lambda: len(query.query_field.metric_names.stringList()) == 3)
     query.query_field.insert("sum(node_l")

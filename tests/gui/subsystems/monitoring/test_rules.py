@@ -41,7 +41,7 @@ from nasclustergui.subsystems.monitoring.model import (
     Silence,
 )
 from nasclustergui.subsystems.monitoring.page.flow import AlertsFlow
-from nasclustergui.subsystems.monitoring.page.tables import AlertRulesTable, silences_table
+from nasclustergui.subsystems.monitoring.page.tables import AlertRulesTable, SilencesTable
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.jobs.runner import Jobs
 from nasclustergui.ui.tables.action_table import ActionTable
@@ -193,7 +193,7 @@ def test_receivers_dialog_validates_email_and_webhooks(here: MonitoringDialogCon
 
 def test_tables_list_rules_and_silences(qtbot: QtBot) -> None:
     rules = AlertRulesTable(BackgroundReader(), cluster_scenes.PROFILE)
-    quiet = silences_table(BackgroundReader(), cluster_scenes.PROFILE, "anna")
+    quiet = SilencesTable(BackgroundReader(), cluster_scenes.PROFILE, "anna")
     plans = list[Plan]()
     for table in (rules, quiet):
         qtbot.addWidget(table)
@@ -219,6 +219,7 @@ def test_tables_list_rules_and_silences(qtbot: QtBot) -> None:
     rules.tree.select_key("cpu")
     assert enabled_actions(rules) == {
         "new": True,
+        "notifications": True,
         "receivers": True,
         "test": False,  # There are no receivers
         "edit": True,
