@@ -25,6 +25,8 @@ def search_items(state: MonitoringState) -> Iterator[SearchItem]:
     yield action(_("Sync targets…"), "monitoring.sync-targets", icon="refresh-cw", keywords="sync scrape targets")
     yield action(_("Grafana dashboards…"), "monitoring.dashboards", icon="download", keywords="export dashboards")
     yield action(_("New rule…"), "monitoring.new-rule", icon="plus", keywords="new create alert rule")
+    keywords = "set up notifications email mail webhook smtp alertmanager receivers"
+    yield action(_("Set up notifications…"), "notifications.setup", icon="bell", keywords=keywords)
     for rule in state.rules:
         name = rule.name
         yield SearchItem(name, f"monitoring.open-rule:{name}", icon="bell", category=_("Alert rule"), keywords="rule")

@@ -39,7 +39,6 @@ _PREFERRED_WIDTH = 480
 _LEGEND_LINE_LENGTH = 24  # Length of a line sample in the legend
 _LEGEND_GAP = 16
 _USUAL_LEGEND_COLUMNS = 4  # Assumed until the names are known
-_WIDEST_VALUE = "000 MB/s"  # Reserves space for a value in the legend
 # Heights of a legend row and of a name next to the heat map
 _LEGEND_ROW_HEIGHT = 17
 _NAME_HEIGHT = 14
@@ -480,6 +479,8 @@ def _legend_entry_width(rendered: RenderedChart) -> float:
         return 0.0
     newest = rendered.values_at(rendered.request.until).tolist()
     last_seen = [at for at, value in zip(rendered.last_seen, newest, strict=True) if math.isnan(value) and at > 0]
-    value = _("Last seen {time}").format(time=short_time(min(last_seen))) if last_seen else _WIDEST_VALUE
+    highest = rendered.request.quantity.format_value(rendered.axis.top)
+    # A lower value can be longer, so one more digit is reserved
+    value = _("Last seen {time}").format(time=short_time(min(last_seen))) if last_seen else f"{highest}0"
     name_width = max(theme.text_width(name, "caption") for name in rendered.names)
     return _LEGEND_LINE_LENGTH + 12 + name_width + theme.text_width(value, "caption")

@@ -193,6 +193,7 @@ class ChartsSection(Section):
     def show_cluster(self, nodes: NodesState, series_store: SeriesStore, events: Sequence[Event]) -> None:
         """Update the charts after a reading of the nodes; see `ServicePage.set_cluster`."""
         nodes_changed = [node.name for node in nodes.nodes] != [node.name for node in self._nodes.nodes]
+        has_new_samples = _sampled_count(nodes) > _sampled_count(self._nodes)
         self._nodes = nodes
         self._series_store = series_store
         self._events = events
@@ -200,8 +201,9 @@ class ChartsSection(Section):
             for chart in self._groups[0]:
                 self.charts[chart].reserve_rows(len(nodes.nodes))
             self._debounce.start()
-            self._trends_query.refresh()
             self._forecast_query.refresh()
+        if nodes_changed or has_new_samples:  # The samples give the nodes their weight in the trends
+            self._trends_query.refresh()
         if self.isVisible():
             self._show_newest()
 
@@ -335,3 +337,7 @@ class ChartsSection(Section):
             for node, prediction in self._forecast_query.value or ()
         ]
         self.totals.show_forecast(lines[0] if lines else "", "\n".join(lines[:_MAX_TOOLTIP_NODES]))
+
+
+def _sampled_count(nodes: NodesState) -> int:
+    return sum(node.sample is not None for node in nodes.nodes)

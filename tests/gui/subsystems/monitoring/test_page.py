@@ -96,7 +96,7 @@ def test_query_tab_offers_the_queries_of_a_recording(
 ) -> None:
     monkeypatch.setattr(FakeQueryManager, "recorded", ("node_load1", "up"))
     page.set_state(healthy_monitoring())
-    page.tabs.setCurrentIndex(page.tabs.count() - 2)
+    page.tabs.show_tab("query")
     qtbot.waitUntil(lambda: page.query.tree.rows.rowCount() == 3)
     assert page.query.query_field.text() == "node_load1"
     assert page.query.recorded_combo.isVisible()
@@ -115,7 +115,7 @@ def test_old_recording_shows_only_charts(page: MonitoringPage) -> None:
 
 
 def test_empty_tables_say_why(page: MonitoringPage, qtbot: QtBot) -> None:
-    page.set_state(replace(no_monitoring(), rules=()))
+    page.set_state(replace(no_monitoring(), rules=(), targets=()))
     assert {table.stack.showing() for table in (page.targets, page.rules, page.silences)} == {"empty"}
     _icon, _title, text, (setup_button,) = page.targets.empty_state()
     assert text.endswith("Prometheus is not running on any node.")
@@ -142,7 +142,7 @@ def test_every_search_item_is_handled(page: MonitoringPage, monkeypatch: pytest.
     state = replace(healthy_monitoring(), rules=tuple(default_rules().values()))
     page.set_state(state)
     for item in search_items(state):
-        assert page.run_action(item.command), item
+        assert item.command == "notifications.setup" or page.run_action(item.command), item  # That one is a flow
         for table in (page.rules, page.components):
             if table.dialog is not None:
                 table.dialog.reject()
