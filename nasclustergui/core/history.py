@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 from collections import deque
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from itertools import chain, pairwise
 from typing import NamedTuple
 
@@ -69,6 +69,24 @@ class MetricHistory:
             for previous, current in pairwise(self._readings):
                 self._append_points(series_by_metric, name, previous, current)
         return self._series[name]
+
+    def recent_values(self, metric: str, count: int) -> Callable[[str], tuple[float, ...]]:
+        """Return a function that gives an object's last `count` values of a gauge, with NaN where it was not read."""
+        readings = [reading for reading in list(self._readings)[-count:] if reading.at]
+        rows = next((reading.rows for reading in reversed(readings) if reading.rows), {})
+        column = self._names.index(metric)
+        table = np.full((len(readings), len(rows)), np.nan)
+        for line, reading in zip(table, readings, strict=True):
+            if reading.rows is rows:
+                line[:] = reading.values[:, column]
+            elif shared := [name for name in rows if name in reading.rows]:
+                line[[rows[name] for name in shared]] = reading.values[[reading.rows[name] for name in shared], column]
+        return lambda name: tuple(table[:, rows[name]].tolist()) if name in rows else ()
+
+    def replace_readings(self, other: MetricHistory) -> None:
+        """Take over the readings of a history with the same metrics. `series` returns new objects afterwards."""
+        self._readings = other._readings
+        self._series = {}
 
     def _append_points(
         self, series_by_metric: Mapping[str, Series], name: str, previous: MetricReading, current: MetricReading

@@ -6,7 +6,7 @@ Recording the individual responses would not be enough, because a state also dep
 from __future__ import annotations
 
 import json
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import replace
 from functools import wraps
 from typing import TYPE_CHECKING, Any, Concatenate, ParamSpec, Protocol, TypeVar
@@ -90,6 +90,20 @@ class StateRecorder:
         recorder.record_answer(self._id, STATE, self._fingerprint, lambda: dump_masked(state))
         recorder.record_answer(self._id, ERROR, 0, lambda: dump_masked({}))
         return state
+
+    def past_states(self, count: int, step: float) -> Iterator[tuple[float, Any]]:
+        """Yield the time and state at `count` moments, `step` seconds apart, that end at the playback position.
+
+        The state is None where none was current. Yields nothing for a live cluster. Raises NasError.
+        """
+        if (playback := self._source.playback) is None:
+            return
+        now = playback.clock.now()
+        for steps_back in reversed(range(count)):
+            at = now - steps_back * step
+            state, read_at = self._recorded_state(playback, at)
+            if state is not None:
+                yield (read_at, state) if at - read_at <= FRESH_SECONDS else (at, None)
 
     def _replay(self, playback: Playback) -> Any:
         now = playback.clock.now()

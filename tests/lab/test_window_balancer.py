@@ -12,6 +12,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.subsystems.balancer.model import BalancerState, ServerStatus
 from nasclustergui.subsystems.balancer.page.page import BalancerPage
 from nasclustergui.subsystems.balancer.subsystem import BALANCER
+from nasclustergui.ui.widgets.buttons import Button
 from tests.lab.app import App
 from tests.lab.cluster import Lab
 
@@ -42,6 +43,13 @@ def press(app: App, button: QWidget) -> Job:
     """Press a button, approve its plan and wait for the job."""
     app.wait(lambda: button.isVisible() and button.isEnabled(), f"the button {button.accessibleName()}")
     app.click(button)
+    return app.finish(app.agree(app.plan()))
+
+
+def choose(app: App, entry: Button) -> Job:
+    """Like `press`, for an action that is only in the menus."""
+    app.wait(entry.isEnabled, f"the entry {entry.text()}")
+    entry.click()
     return app.finish(app.agree(app.plan()))
 
 
@@ -76,8 +84,8 @@ def test_balancer_is_created_confirmed_deleted_and_rolled_back(app: App, output:
     app.finish(app.agree(app.plan()))
     confirm_pending(app, shown)
     app.wait(lambda: len(state(app).balancer("smb").serving_servers) == 3, "the servers of smb")  # type: ignore[union-attr]
-    assert shown.body.select_row("smb")
-    press(app, shown.body.delete)
+    assert shown.select_row("smb")
+    choose(app, shown.body.delete)
     app.wait(lambda: state(app).balancer("smb") is None, "smb to be gone")
     app.frame.grab().save(str(output / "balancer-lab.png"))
     press(app, shown.banner._rollback_button)
@@ -86,11 +94,11 @@ def test_balancer_is_created_confirmed_deleted_and_rolled_back(app: App, output:
 
 def test_server_is_removed_and_added_again(app: App) -> None:
     shown = page(app)
-    assert shown.body.select_row("web/node3")
-    press(app, shown.body.delete)
+    assert shown.select_row("web/node3")
+    choose(app, shown.body.delete)
     confirm_pending(app, shown)
     app.wait(lambda: len(state(app).balancers[0].servers) == 2, "node3 to be gone")
-    assert shown.body.select_row("web")
+    assert shown.select_row("web")
     menu = shown.body.add_button.menu()
     menu.aboutToShow.emit()
     (missing,) = (action for action in menu.actions() if action.isEnabled())
@@ -150,8 +158,9 @@ def test_vip_is_created_and_moved(app: App, output: Path) -> None:
 
 def test_statistics_chart_client_requests(app: App, cluster: Lab, output: Path) -> None:
     shown = page(app)
-    app.click(shown.statistics.button)
-    series = next(iter(shown.statistics.charts)).lines[0].series
+    assert shown.run_action("balancer.open:web")
+    assert shown.detail is not None
+    series = next(iter(shown.detail.statistics.charts)).lines[0].series
     app.wait(lambda: len(series), "two readings")
     cluster.exec(3, "bash", "-c", SEND_REQUESTS)
 
@@ -159,5 +168,5 @@ def test_statistics_chart_client_requests(app: App, cluster: Lab, output: Path) 
         return float((series.values[1:] * np.diff(series.times)).sum())
 
     app.wait(lambda: round(charted()) == 100, "the requests in the chart")
-    assert "connections" in shown.statistics.hosts_card.shown()["node1"]
+    assert "connections" in shown.detail.hosts_card.shown()["node1"]
     app.frame.grab().save(str(output / "balancer-lab-statistics.png"))

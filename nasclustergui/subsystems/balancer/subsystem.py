@@ -27,6 +27,7 @@ class BalancerSubsystem(Subsystem[BalancerState, "BalancerManager"]):
     name = "HAProxy"
     impact = staticmethod(impact)
     critical_node_sets = staticmethod(breaking)
+    search_items = lazy_hook("search")
     drifts = lazy_hook("drift")
     check_reboot = lazy_hook("reboot")
     pending_recovery = lazy_hook("reboot")

@@ -19,6 +19,7 @@ from nasclustergui.core.series import Series
 from nasclustergui.ui.charts.axis import PERCENT, Quantity, ValueAxis
 from nasclustergui.ui.charts.canvas import CanvasScale, ChartCanvas, dash_pattern
 from nasclustergui.ui.theme import manager as theme
+from nasclustergui.ui.widgets.card import Panel
 
 SeriesVersions = tuple[tuple[int, int], ...]  # (total, generation) of each series
 
@@ -45,7 +46,11 @@ class StripCard:
         labels: The left, middle and right time labels.
     """
 
-    def __init__(self, size: QSize, dpr: float, title: str, names: Sequence[str], axis: ValueAxis) -> None:
+    def __init__(
+        self, size: QSize, dpr: float, title: str, names: Sequence[str], axis: ValueAxis, background: str
+    ) -> None:
+        """`background` is the colour role that shows around the card's corners."""
+        self._background = background
         self._size = size
         self._dpr = dpr
         self._title = title
@@ -69,7 +74,7 @@ class StripCard:
         self.labels = labels
         self.pixmap = QPixmap(self._size * self._dpr)
         self.pixmap.setDevicePixelRatio(self._dpr)
-        self.pixmap.fill(theme.role_color("canvas"))
+        self.pixmap.fill(theme.role_color(self._background))
         painter = QPainter(self.pixmap)
         theme.draw_round_rect(
             painter,
@@ -291,7 +296,12 @@ class StripChart(QWidget):
         dpr = self.devicePixelRatioF()
         self._axis = axis = self._fitting_axis()
         self._card = card = StripCard(
-            size=self.size(), dpr=dpr, title=self.title, names=[line.name for line in self.lines], axis=axis
+            size=self.size(),
+            dpr=dpr,
+            title=self.title,
+            names=[line.name for line in self.lines],
+            axis=axis,
+            background=self._background_role(),
         )
         card.draw(self._time_labels())
         width = round(card.plot_rect.width() * dpr)
@@ -304,6 +314,12 @@ class StripChart(QWidget):
         canvas.redraw(lines, end - self.seconds, end, self.gap_after)
         self._drawn_versions = self._series_versions()
         return card, canvas
+
+    def _background_role(self) -> str:
+        ancestor = self.parentWidget()
+        while ancestor is not None and not isinstance(ancestor, Panel):
+            ancestor = ancestor.parentWidget()
+        return "canvas" if ancestor is None else "surface"
 
     def _end_time(self) -> float:
         """Return the Unix time of the right edge, which is that of the latest sample."""

@@ -27,10 +27,11 @@ class CellKind(StrEnum):
     MONO = "mono"
     METER = "meter"  # Text and a bar filled to `value`, coloured by `state`
     PROGRESS = "progress"  # A bar filled to `value`, then the text
+    SPARKLINE = "sparkline"  # A chart of `points`, then a right-aligned number
 
 
 BAR_KINDS = (CellKind.METER, CellKind.PROGRESS)
-NUMERIC_KINDS = (CellKind.NUMBER, *BAR_KINDS)
+NUMERIC_KINDS = (CellKind.NUMBER, CellKind.SPARKLINE, *BAR_KINDS)
 
 
 class Cell(NamedTuple):
@@ -47,6 +48,7 @@ class Cell(NamedTuple):
         stale: Whether the value is out of date. It is shown in grey, with a hatched bar.
         strong: Whether the name is bold.
         tip: The tooltip; empty to use the text.
+        points: The values of a sparkline, oldest first; NaN is a gap.
     """
 
     text: str = ""
@@ -59,6 +61,7 @@ class Cell(NamedTuple):
     stale: bool = False
     strong: bool = False
     tip: str = ""
+    points: tuple[float, ...] = ()
 
 
 EMPTY_CELL = Cell()

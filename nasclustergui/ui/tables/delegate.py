@@ -11,6 +11,7 @@ from PySide6.QtGui import QColor, QHelpEvent, QPainter
 from PySide6.QtWidgets import QAbstractItemView, QStyledItemDelegate, QStyleOptionViewItem, QToolTip, QTreeView, QWidget
 
 from nasclustergui.core.units import NBSP
+from nasclustergui.ui.charts.sparkline import draw_sparkline
 from nasclustergui.ui.tables.cell import Cell, CellKind, cell_text
 from nasclustergui.ui.tables.model import TreeModel
 from nasclustergui.ui.theme import manager as theme
@@ -30,6 +31,7 @@ _UNTINTED_STATES = (DisplayState.OK, DisplayState.STOPPED)  # Drawn without a ti
 _WARNING_STATES = (DisplayState.WARNING, DisplayState.CRITICAL)  # Meters in these states get an icon next to the bar
 _METER_WIDTH = 64
 _PROGRESS_WIDTH = 60
+_SPARKLINE_NUMBER_WIDTH = 52
 _TIP_CHARACTERS = 90
 
 
@@ -48,6 +50,7 @@ class CellDelegate(QStyledItemDelegate):
             CellKind.MONO: self._paint_mono,
             CellKind.METER: self._paint_meter,
             CellKind.PROGRESS: self._paint_progress,
+            CellKind.SPARKLINE: self._paint_sparkline,
         }
 
     def sizeHint(self, _option: QStyleOptionViewItem, _index: Index) -> QSize:
@@ -124,6 +127,12 @@ class CellDelegate(QStyledItemDelegate):
         painter.setFont(font("body", True))
         painter.setPen(text_color)
         painter.drawText(rect.adjusted(10, 0, -10, 0), _ALIGN_RIGHT, cell.text)
+
+    def _paint_sparkline(self, painter: QPainter, rect: QRectF, cell: Cell, text_color: QColor, first: bool) -> None:
+        self._paint_number(painter, rect, cell, text_color, first)
+        chart = rect.adjusted(10, 5, -px(_SPARKLINE_NUMBER_WIDTH) - 16, -6)
+        if chart.width() > 18:
+            draw_sparkline(painter, chart, cell.points, cell.stale)
 
     def _paint_mono(self, painter: QPainter, rect: QRectF, cell: Cell, _text_color: QColor, _first: bool) -> None:
         _draw_line(

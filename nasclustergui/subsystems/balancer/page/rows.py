@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Container
+from collections.abc import Callable, Container, Sequence
 
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import DASH, count, duration
@@ -21,8 +21,10 @@ from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.theme.status_badge import StatusBadge
 
 STATUS_COLUMN = 3  # index of the status column
-# load balancers in these states are expanded when they first appear
+# With more servers than this, only the load balancers in these states are expanded when they first appear.
+_MAX_EXPANDED_SERVERS = 200
 _EXPANDED_STATES = ("critical", "warn", "drain", "maint")
+RecentRates = Callable[[str], tuple[float, ...]]  # row key → the values of its sparkline
 _UNKNOWN = Cell(DASH, CellKind.NUMBER, role="text3")
 
 
@@ -86,13 +88,19 @@ def balancer_badge(balancer: Balancer) -> StatusBadge:
 
 
 def _cells(
-    name: Cell, item: Balancer | BackendServer, mode: str, badge: StatusBadge, is_loaded: bool, stale: bool
+    name: Cell,
+    item: Balancer | BackendServer,
+    mode: str,
+    badge: StatusBadge,
+    is_loaded: bool,
+    stale: bool,
+    rates: tuple[float, ...],
 ) -> tuple[Cell, ...]:
     """Return all cells except the weight."""
     alarm = item.errors and badge.label == _BADGES[ServerStatus.DOWN].label
     numbers = (
         Cell(count(item.sessions), CellKind.NUMBER, stale=stale),
-        Cell(f"{count(item.rate)}/s", CellKind.NUMBER, stale=stale),
+        Cell(f"{count(item.rate)}/s", CellKind.SPARKLINE, stale=stale, points=rates),
         Cell(count(item.errors), CellKind.NUMBER, role="critical" if alarm else "", stale=stale),
     )
     state = Cell(badge.label, CellKind.STATE, state=DisplayState.STALE if stale else badge.state, sub=badge.detail)
@@ -105,7 +113,7 @@ def _cells(
     )
 
 
-def _server_row(key: str, server: BackendServer, stale: bool) -> Row:
+def _server_row(key: str, server: BackendServer, stale: bool, rates: tuple[float, ...]) -> Row:
     badge = server_badge(server)
     is_loaded = server.status is not ServerStatus.NOT_LOADED
     node = "" if server.node == server.name else server.node
@@ -118,6 +126,7 @@ def _server_row(key: str, server: BackendServer, stale: bool) -> Row:
         badge=badge,
         is_loaded=is_loaded,
         stale=stale,
+        rates=rates,
     )
     numbers = (server.sessions, server.rate, server.errors, server.weight) if is_loaded else (None,) * 4
     return Row(
@@ -125,7 +134,9 @@ def _server_row(key: str, server: BackendServer, stale: bool) -> Row:
     )
 
 
-def _balancer_row(balancer: Balancer, servers: tuple[Row, ...], stale: bool) -> Row:
+def _balancer_row(
+    balancer: Balancer, servers: tuple[Row, ...], stale: bool, rates: tuple[float, ...], expand: bool
+) -> Row:
     badge = balancer_badge(balancer)
     is_loaded = balancer.is_loaded
     cells = _cells(
@@ -135,10 +146,11 @@ def _balancer_row(balancer: Balancer, servers: tuple[Row, ...], stale: bool) -> 
         badge=badge,
         is_loaded=is_loaded,
         stale=stale,
+        rates=rates,
     )
     numbers = (balancer.sessions, balancer.rate, balancer.errors) if is_loaded else (None,) * 3
     sort = (balancer.name, balancer.address, balancer.mode, badge.label, *numbers)
-    return Row(balancer.name, (*cells, EMPTY_CELL), servers, sort, open=badge.state in _EXPANDED_STATES)
+    return Row(balancer.name, (*cells, EMPTY_CELL), servers, sort, open=expand or badge.state in _EXPANDED_STATES)
 
 
 class BalancerRowBuilder:
@@ -149,15 +161,21 @@ class BalancerRowBuilder:
         self.outdated: set[str] = set()
 
     def rows(
-        self, state: BalancerState, stale: bool, only_state: str = "", collapsed: Container[str] = ()
+        self,
+        balancers: Sequence[Balancer],
+        stale: bool,
+        recent_rates: RecentRates,
+        only_state: str = "",
+        collapsed: Container[str] = (),
     ) -> list[Row]:
         """Return one row per load balancer, in file order.
 
         `only_state` filters servers by badge state; "" shows all.
         """
         self.outdated = set()
+        expand = len(balancers) == 1 or sum(len(item.servers) for item in balancers) <= _MAX_EXPANDED_SERVERS
         result = []
-        for balancer in {item.name: item for item in state.balancers}.values():
+        for balancer in {item.name: item for item in balancers}.values():
             servers = {f"{balancer.name}/{server.name}": server for server in balancer.servers}
             children = self._server_rows.get(balancer.name, ())
             if balancer.name in collapsed and [row.key for row in children] == list(servers):
@@ -167,10 +185,10 @@ class BalancerRowBuilder:
                     key for key, server in servers.items() if not only_state or server_badge(server).state == only_state
                 ]
                 children = self._server_rows[balancer.name] = tuple(
-                    _server_row(key, servers[key], stale) for key in matching
+                    _server_row(key, servers[key], stale, recent_rates(key)) for key in matching
                 )
             if children or not only_state:
-                result.append(_balancer_row(balancer, children, stale))
+                result.append(_balancer_row(balancer, children, stale, recent_rates(balancer.name), expand))
         return result
 
 
@@ -182,10 +200,10 @@ def balancer_tree() -> DropTree:
         balancer_badge(Balancer("", servers=(BackendServer(""),) * 10)).label,
     )
     state = state_column_width(badge_texts, _("status {status}").format(status="503, 2 h 58 min"))
-    headers = [(_("Load balancer / server"), -1), (_("Address"), 196), (_("Mode"), 64), (_("Status"), state)]
-    headers += [(_("Sessions"), 84), (_("Rate"), 84), (_("Errors"), 76), (_("Weight"), 72)]
+    headers = [(_("Load balancer / server"), -1), (_("Address"), 180), (_("Mode"), 64), (_("Status"), state)]
+    headers += [(_("Sessions"), 84), (_("New sessions"), 168), (_("Errors"), 76), (_("Weight"), 72)]
     name = _("Load balancers and their servers")
-    hide_below = {2: 1000, 7: 900, 5: 820, 1: 720}
+    hide_below = {2: 1200, 7: 980, 1: 900, 5: 720}
     return DropTree(headers, right_aligned=(4, 5, 6, 7), hide_below=hide_below, name=name, severity_first=False)
 
 

@@ -1,35 +1,37 @@
-"""The pane below the tree: traffic charts for the selected load balancer or for all of them, and the load of each
-HAProxy node.
-"""
+"""The traffic history of load balancers and servers, and its charts."""
 
 from __future__ import annotations
 
 import math
 from operator import attrgetter
 
-from nasclustergui.core.clock import wall_time
-from nasclustergui.core.errors import NasError
+from PySide6.QtWidgets import QWidget
+
 from nasclustergui.core.history import MetricHistory
 from nasclustergui.core.i18n import _
-from nasclustergui.core.units import count, duration, percent
-from nasclustergui.subsystems.balancer.model import BalancerState, HaproxyLoad, HaproxyNode, ServerStatus, Traffic
+from nasclustergui.core.job import Job
+from nasclustergui.subsystems.balancer.manager import BalancerManager
+from nasclustergui.subsystems.balancer.model import BalancerState, ServerStatus, Traffic
 from nasclustergui.ui.charts.axis import ENTRIES, MILLISECONDS, PER_SECOND, RATE
 from nasclustergui.ui.charts.statistics_pane import StatisticsPane
 from nasclustergui.ui.charts.strip_chart import StripChart
-from nasclustergui.ui.widgets.facts import Fact, FactCard
-from nasclustergui.ui.widgets.parts import Tree
+from nasclustergui.ui.widgets.parts import ElidedLabel, Tree, button, col, row
 
 GAP_SECONDS = 45.0  # readings are up to 15 s apart, or more if a node is slow
 COUNTERS = ("requests", "failed", "errors", "bytes_in", "bytes_out")
-GAUGES = ("sessions", "response")
-_counts = attrgetter(*COUNTERS, "sessions")
+GAUGES = ("sessions", "rate", "response")
+TOTAL = ""  # the name of the sum of all load balancers in the history
+# a recording's history is loaded as this many readings, this many seconds apart
+_PAST_READINGS = 120
+_PAST_STEP = 5.0
+_counts = attrgetter(*COUNTERS, "sessions", "rate")
 
 
 def record_traffic(history: MetricHistory, timestamp: float, state: BalancerState | None) -> None:
-    """Record the chart values under keys like "web" and "web/node1", and the totals under "". None records a gap."""
+    """Record the chart values under keys like "web" and "web/node1", and under `TOTAL`. None records a gap."""
     if state is None:
         return history.add_reading(timestamp, {})
-    parts: dict[str, Traffic] = {"": Traffic(**Traffic.sum_counters(state.balancers))}
+    parts: dict[str, Traffic] = {TOTAL: Traffic(**Traffic.sum_counters(state.balancers))}
     for balancer in state.balancers:
         if balancer.is_loaded:
             parts[balancer.name] = balancer
@@ -39,43 +41,51 @@ def record_traffic(history: MetricHistory, timestamp: float, state: BalancerStat
     return history.add_reading(timestamp, values, [host.node for host in state.hosts if host.load])
 
 
-class TrafficPane(StatisticsPane):
-    """The traffic charts, updated through `add_reading`."""
-
-    def __init__(self, tree: Tree) -> None:
-        charts = {
-            StripChart(_("Requests or sessions per second"), (), PER_SECOND): {"requests": ""},
-            StripChart(_("Errors per second"), (), PER_SECOND): {"errors": _("connection"), "failed": "5xx"},
-            StripChart(_("Sessions"), (), ENTRIES): {"sessions": ""},
-            StripChart(_("Response time"), (), MILLISECONDS): {"response": ""},
-            StripChart(_("Data"), (), RATE): {"bytes_in": _("in"), "bytes_out": _("out")},
-        }
-        for chart in charts:
-            chart.gap_after = GAP_SECONDS
-        self.history = MetricHistory(COUNTERS, GAUGES)
-        self.hosts_card = FactCard("HAProxy")
-        super().__init__(
-            tree=tree,
-            history=self.history,
-            charts=charts,
-            total_title=_("All load balancers"),
-            last_card=self.hosts_card,
-        )
-
-    def add_reading(self, state: BalancerState, error: NasError | None) -> None:
-        """Record a new reading, or a gap if there is an error."""
-        record_traffic(self.history, wall_time(), None if error else state)
-        self.hosts_card.show_facts(
-            [_host_fact(host, host.load) for host in state.hosts if host.load], stale=error is not None
-        )
-        self.refresh()
+def load_recorded_traffic(manager: BalancerManager, job: Job) -> MetricHistory | None:
+    """Return the traffic before the playback position, or None if there is none. Runs in a worker thread."""
+    history = MetricHistory(COUNTERS, GAUGES)
+    is_empty = True
+    for timestamp, state in (
+        manager.state_recorder.past_states(_PAST_READINGS, _PAST_STEP) if manager.state_recorder else ()
+    ):
+        job.check()
+        record_traffic(history, timestamp, state)
+        is_empty = False
+    return None if is_empty else history
 
 
-def _host_fact(host: HaproxyNode, load: HaproxyLoad) -> Fact:
-    lines = (
-        _("{connections} of {maxconn} connections"),
-        _("{connection_rate} connections/s, {request_rate} requests/s"),
-        _("{version}, {idle} idle, uptime {time}"),
-    )
-    values = {name: count(number) for name, number in vars(load).items()} | {"idle": percent(load.idle)}
-    return Fact(host.node, "\n".join(lines).format(version=host.version, time=duration(host.uptime), **values))
+def traffic_charts(history: MetricHistory, with_data_rate: bool = False) -> StatisticsPane:
+    """Build the charts of a load balancer or server."""
+    charts = {
+        StripChart(_("Requests per second"), (), PER_SECOND): {"requests": ""},
+        StripChart(_("Sessions"), (), ENTRIES): {"sessions": ""},
+        StripChart(_("Response time"), (), MILLISECONDS): {"response": ""},
+        StripChart(_("Errors per second"), (), PER_SECOND): {"errors": _("connection"), "failed": "5xx"},
+    }
+    if with_data_rate:
+        charts[StripChart(_("Data in"), (), RATE)] = {"bytes_in": ""}
+        charts[StripChart(_("Data out"), (), RATE)] = {"bytes_out": ""}
+    for chart in charts:
+        chart.gap_after = GAP_SECONDS
+    return StatisticsPane(history, charts)
+
+
+class TrafficPane(QWidget):
+    """The charts of the tree's selected row, or of the sum of all load balancers."""
+
+    def __init__(self, tree: Tree, history: MetricHistory) -> None:
+        super().__init__()
+        self._tree = tree
+        self.statistics = traffic_charts(history)
+        self.title = ElidedLabel("", "strong")
+        self.total_button = button(_("All load balancers"), "quiet", small=True, on_click=self.refresh)
+        self.total_button.setCheckable(True)
+        self.setLayout(col(row(self.title, None, self.total_button, margins=(4, 0, 0, 0)), (self.statistics, 1), gap=4))
+        tree.row_changed.connect(lambda _key: self.refresh())
+
+    def refresh(self) -> None:
+        """Update the charts after a new reading or a change of selection."""
+        name = TOTAL if self.total_button.isChecked() else self._tree.current_key()
+        title = name or _("All load balancers")
+        self.title.set_text(_("Traffic of {name}").format(name=name) if name else _("Total traffic"))
+        self.statistics.show_object(name, title)

@@ -1,15 +1,16 @@
-"""The tree of load balancers and servers, with its filter and buttons."""
+"""The tree of load balancers and servers, with its actions."""
 
 from __future__ import annotations
 
 from collections.abc import Callable
 from functools import partial
 
-from PySide6.QtCore import QModelIndex
+from PySide6.QtCore import QModelIndex, Signal
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import NasError
-from nasclustergui.core.i18n import _, pgettext
+from nasclustergui.core.history import MetricHistory
+from nasclustergui.core.i18n import N_, _, pgettext
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.balancer import plans
@@ -20,6 +21,8 @@ from nasclustergui.subsystems.balancer.model import BackendServer, BalancerState
 from nasclustergui.subsystems.balancer.page.rows import BalancerRowBuilder, balancer_tree, status_badge
 from nasclustergui.ui.dialogs.form import ValidatingDialog
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
+from nasclustergui.ui.pages.action_bar import ActionBar
+from nasclustergui.ui.pages.menus import MenuGroups, build_row_menu
 from nasclustergui.ui.pages.section import Section, tool_button
 from nasclustergui.ui.tables.drop_tree import DropTree
 from nasclustergui.ui.widgets.drag_strip import DragStrip, DragStripMenu
@@ -27,8 +30,6 @@ from nasclustergui.ui.widgets.parts import (
     Button,
     ContentStack,
     Label,
-    OverflowButtonRow,
-    SearchField,
     Separator,
     box,
     button,
@@ -38,15 +39,27 @@ from nasclustergui.ui.widgets.parts import (
 )
 
 NODE_MIME_TYPE = "application/x-nasclustergui-node"  # the MIME type of a dragged node
+SPARKLINE_READINGS = 40
 
 
 class BalancersSection(Section):
-    """The main section of the page, updated through `set_state`."""
+    """The tree, updated through `set_state`.
 
+    Signals:
+        open_requested: Carries the name of the load balancer whose detail page is to be shown.
+    """
+
+    open_requested = Signal(str)
+
+    filter_hint = N_("Filter load balancers")
     tree: DropTree
 
-    def __init__(self, profile: Profile, reader: BackgroundReader[BalancerManager]) -> None:
+    def __init__(self, profile: Profile, reader: BackgroundReader[BalancerManager], history: MetricHistory) -> None:
+        """`history` supplies the sparklines."""
         super().__init__(reader)
+        self._history = history
+        self._filter_text = ""
+        self._only_balancer = ""
         self._profile = profile
         self._row_builder = BalancerRowBuilder()
         self.state = BalancerState()
@@ -57,18 +70,16 @@ class BalancersSection(Section):
         description = _("Nodes that can be dragged onto a load balancer")
         self.tree = balancer_tree()
         self.nodes = DragStrip(NODE_MIME_TYPE, names, description)
-        self.filter = SearchField(_("Filter load balancers"), 220)
         states = (ServerStatus.UP, ServerStatus.DOWN, ServerStatus.DRAIN, ServerStatus.MAINT)
         choices = [(_("State: {state}").format(state=badge.label), badge.state) for badge in map(status_badge, states)]
         self.status_filter = combo([(_("State: all"), ""), *choices], _("Show servers in this state"))
         self._make_buttons()
-        tools = row(self.filter, self.status_filter, (self.buttons, 1), gap=8, margins=(12, 8, 12, 8))
+        self.filter_controls = [self.status_filter]
+        self.action_bar = ActionBar([self.drain_button, self.ready_button, self.edit_button], menu=self.menu_groups)
         hint = Label(_("Drag a node onto a load balancer:"), "caption", "text2")
-        nodes = row(hint, (self.nodes, 1), gap=8, margins=(12, 4, 12, 0))
-        self.stack = ContentStack(
-            box(col(tools, Separator(), (self.tree, 1), Separator(), nodes, gap=0)), _("Loading load balancers…")
-        )
-        self.setLayout(col(self.stack, gap=0))
+        nodes = row(hint, (self.nodes, 1), self.add_button, gap=8, margins=(12, 4, 12, 0))
+        self.stack = ContentStack(box(col((self.tree, 1), Separator(), nodes, gap=0)), _("Loading load balancers…"))
+        self.setLayout(col(self.action_bar, (self.stack, 1), gap=0))
         self.setFocusProxy(self.tree)
         self._connect_signals()
         self._update_buttons()
@@ -97,19 +108,27 @@ class BalancersSection(Section):
             lambda item: self.propose_plan(self._plan_add_node, self.tree.current_key(), item.text())
         )
         self._server_buttons = (self.drain_button, self.maint_button, self.ready_button, self.weight_button)
-        self.buttons = OverflowButtonRow((*self._server_buttons, self.add_button, self.edit_button, self.delete))
+        self.open_button = tool_button(_("Open"), "arrow-right", self._open)
+        for menu_only in (self.open_button, self.maint_button, self.weight_button, self.delete):
+            menu_only.setParent(self)
+            menu_only.hide()
+
+    def menu_groups(self) -> MenuGroups:
+        """Return the groups of the "Actions" menu and of the context menu."""
+        return [
+            [] if self._only_balancer else [self.open_button],
+            self._server_buttons if self.selected_item(BackendServer) else [self.add_button],
+            [self.edit_button, self.delete],
+        ]
 
     def _connect_signals(self) -> None:
-        self.filter.textChanged.connect(lambda _text: self._update_rows())  # the filter must see up-to-date rows
-        self.filter.textChanged.connect(self.set_filter)
-        self.filter.down_pressed.connect(self.tree.setFocus)
-        self.status_filter.currentIndexChanged.connect(lambda _index: self._update_rows())
+        self.status_filter.currentIndexChanged.connect(lambda _index: self.update_rows())
         self.tree.expanded.connect(self._on_expanded)
         self.tree.row_changed.connect(lambda _key: self._update_buttons())
-        self.tree.row_activated.connect(lambda _key: self.edit_button.click())
+        self.tree.row_activated.connect(lambda _key: self._open())
         self.tree.properties_requested.connect(lambda _key: self.edit_button.click())
         self.tree.delete_requested.connect(lambda _key: self.delete.click())
-        self.tree.set_menu(lambda _row: self.row_menu(self.buttons.present_buttons()))
+        self.tree.set_menu(lambda _row: build_row_menu(self.tree, self.menu_groups()))
         self.tree.accept_drops_of(NODE_MIME_TYPE, self._drop_feedback)
         self.tree.dropped.connect(partial(self.propose_plan, self._plan_add_node))
 
@@ -121,7 +140,7 @@ class BalancersSection(Section):
             self._read_at = wall_time()
         self.state = state
         self.disabled_reason = _("The load balancers are currently unavailable.") if error else ""
-        self._update_rows()
+        self.update_rows()
         if state.balancers:
             self.stack.show_content()
         elif error is None:
@@ -130,46 +149,54 @@ class BalancersSection(Section):
         if error is not None:
             self.stack.show_failed(error, self._read_at)
 
-    def select_row(self, key: str) -> bool:
-        """Select a row such as "web" or "web/node3". Return False if it does not exist."""
-        self.filter.clear()
-        self.status_filter.setCurrentIndex(0)
-        return self.tree.select_key(key)
+    def set_filter(self, text: str) -> None:
+        self._filter_text = text
+        self.update_rows()  # the filter must see up-to-date rows
+        super().set_filter(text)
 
-    def _update_rows(self) -> None:
-        self.tree.update_rows(
-            self._row_builder.rows(
-                self.state, bool(self.disabled_reason), self.status_filter.currentData(), self._collapsed()
-            )
+    def restrict_to(self, balancer: str) -> None:
+        """Show only this load balancer from the next state on."""
+        self._only_balancer = balancer
+        self.status_filter.setCurrentIndex(0)
+
+    def update_rows(self) -> None:
+        rows = self._row_builder.rows(
+            [balancer for balancer in self.state.balancers if self._only_balancer in ("", balancer.name)],
+            stale=bool(self.disabled_reason),
+            recent_rates=self._history.recent_values("rate", SPARKLINE_READINGS),
+            only_state=self.status_filter.currentData(),
+            collapsed=self._collapsed(),
         )
+        self.tree.update_rows(rows)
         if self.tree.rows.shown_count() and not self.tree.current_key():
             self.tree.setCurrentIndex(self.tree.rows.index(0, 0))
         self._update_buttons()
 
     def _collapsed(self) -> set[str]:
         """Return the load balancers whose servers are not visible, filtered or selected."""
-        if self.filter.text() or self.status_filter.currentData():
+        if self._filter_text or self._only_balancer or self.status_filter.currentData():
             return set()
         names = {balancer.name for balancer in self.state.balancers} - {self._selected_names()[0]}
         return {name for name in names if not self.tree.isExpanded(self.tree.rows.find(name))}
 
     def _on_expanded(self, index: QModelIndex) -> None:
         if self.tree.rows.key(index) in self._row_builder.outdated:
-            self._update_rows()
+            self.update_rows()
 
     def _update_buttons(self) -> None:
-        """Show the buttons for the selected row. A disabled button gives the reason in its tooltip."""
+        """Enable the buttons for the selected row. A disabled button gives the reason in its tooltip."""
         server = self.selected_item(BackendServer)
         selected = self.tree.current_key()
-        for item in self._server_buttons:
-            self.buttons.set_present(item, server is not None)
-        self.buttons.set_present(self.add_button, server is None)
+        self.open_button.set_enabled(bool(selected), _("Select a load balancer."))
         self.delete.set_text(_("Remove…") if server else _("Delete…"))
         disabled_reason = self.disabled_reason or ("" if selected else _("Select a load balancer."))
         for item in (self.add_button, self.edit_button, self.delete):
             item.set_enabled(not disabled_reason, disabled_reason)
         self.nodes.setEnabled(not self.disabled_reason)
-        if server is not None:
+        if server is None:
+            for item in self._server_buttons:
+                item.set_enabled(False, self.disabled_reason or _("Select a server."))
+        else:
             self._update_server_buttons(server, disabled_reason)
 
     def _update_server_buttons(self, server: BackendServer, disabled_reason: str) -> None:
@@ -191,6 +218,12 @@ class BalancersSection(Section):
     def _selected_names(self) -> list[str]:
         """Return the name of the selected load balancer, followed by that of the server if one is selected."""
         return self.tree.current_key().split("/")
+
+    def _open(self) -> None:
+        if self._only_balancer:
+            self.edit_button.click()
+        else:
+            self.open_requested.emit(self._selected_names()[0])
 
     def propose_plan(self, planner: Callable[..., Plan], *args: object) -> None:
         """Propose the plan that `planner` builds from the latest state, `args` and the cluster name."""

@@ -2,9 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
 from functools import partial
-from typing import Any
 
 from PySide6.QtCore import Qt
 from PySide6.QtWidgets import QMenu
@@ -15,12 +13,13 @@ from nasclustergui.subsystems.balancer.model import VirtualIp, VrrpRouter
 from nasclustergui.subsystems.balancer.page.table import BalancersSection
 from nasclustergui.subsystems.balancer.vrrp_failover import plan_failover_test
 from nasclustergui.subsystems.balancer.vrrp_plans import plan_delete_vip, plan_move_vip
+from nasclustergui.ui.pages.menus import ActionsButton
+from nasclustergui.ui.pages.section import tool_button
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.theme.status_badge import StatusBadge
 from nasclustergui.ui.widgets.parts import (
     Badge,
-    Button,
     ElidedLabel,
     Icon,
     Label,
@@ -54,9 +53,6 @@ class VirtualIpCard(Panel):
     """The card of one virtual IP. `section` proposes its plans and opens its dialog."""
 
     def __init__(self, name: str, section: BalancersSection) -> None:
-        def icon_button(icon: str, tip: str, handler: Callable[..., None], target: Callable[..., Any]) -> Button:
-            return button("", "quiet", icon, small=True, tip=tip, on_click=partial(handler, target, name))
-
         self._move_to = partial(section.propose_plan, plan_move_vip, name)
         self._shown: tuple[VirtualIp, str] | None = None
         self._title = Label("", "strong")
@@ -65,13 +61,22 @@ class VirtualIpCard(Panel):
         self.move_button = button(
             _("Move VIP…"), "caution", "arrow-left-right", small=True, on_click=self._choose_target
         )
-        self.test_failover_button = icon_button("timer", _("Test failover…"), section.propose_plan, plan_failover_test)
-        self.edit_button = icon_button("pencil", _("Edit…"), section.open_dialog, VirtualIpDialog)
-        self.delete = icon_button("trash-2", _("Delete…"), section.propose_plan, plan_delete_vip)
+        self.test_failover_button = tool_button(
+            _("Test failover…"), "heart-pulse", partial(section.propose_plan, plan_failover_test, name)
+        )
+        self.edit_button = tool_button(_("Edit…"), "pencil", partial(section.open_dialog, VirtualIpDialog, name))
+        self.delete = tool_button(
+            _("Delete…"), "trash-2", partial(section.propose_plan, plan_delete_vip, name), "danger-quiet"
+        )
+        menu_only = (self.test_failover_button, self.edit_button, self.delete)
+        actions = ActionsButton(lambda: [menu_only])
         heading = col(None, self._title, self._subtitle, None, gap=2)
-        actions = row(self.test_failover_button, self.edit_button, self.delete, gap=0)
         parts = (Icon("globe", "accent_text"), heading, 16, (box(self._routers), 1), self.move_button, actions)
         super().__init__(row(*parts, gap=12, margins=(14, 8, 12, 8)))
+        self.setFocusProxy(actions)
+        for item in menu_only:
+            item.setParent(self)
+            item.hide()
 
     def show_address(self, vip: VirtualIp, disabled_reason: str) -> None:
         """Show a new state. `disabled_reason` says why it is stale and cannot be changed, and is normally ""."""

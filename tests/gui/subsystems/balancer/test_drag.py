@@ -15,6 +15,7 @@ from nasclustergui.core.errors import ServiceDown
 from nasclustergui.subsystems.balancer.model import Balancer
 from nasclustergui.subsystems.balancer.page.page import BalancerPage
 from nasclustergui.subsystems.balancer.page.table import NODE_MIME_TYPE
+from nasclustergui.ui.pages.menus import build_row_menu
 from nasclustergui.ui.widgets.drag_and_drop import drag_data
 from tests.gui.drags import MOVE, drag_over, drop, move_pressed, xdotool_drag_arguments
 from tests.support import balancer_scenes as scenes
@@ -58,6 +59,7 @@ def test_rejected_drop_shows_reason_while_dragging(page: BalancerPage, balancer:
     hosts = tuple(replace(host, text=scenes.FILE + b"\nlisten empty\n    bind :81\n") for host in state.hosts)
     page.set_state(replace(state, hosts=hosts, balancers=(*state.balancers, Balancer("empty"))))
     tree = page.body.tree
+    tree.scrollTo(tree.rows.find(balancer))
     data = drag_data(NODE_MIME_TYPE, node)
     before = tree.grab().toImage()
     assert not drag_over(tree.viewport(), data, centre(page, balancer))
@@ -75,8 +77,8 @@ def test_add_button_offers_only_missing_nodes(page: BalancerPage, qtbot: QtBot) 
     with qtbot.waitSignal(page.plan_proposed) as proposed:
         menu.actions()[3].trigger()
     assert (proposed.args or [None])[0].title == "Add node4 to smb"
-    of_row = page.body.row_menu(page.body.buttons.present_buttons())
-    assert of_row.actions()[0].menu() is menu
+    of_row = build_row_menu(page.body.tree, page.body.menu_groups())
+    assert menu in [action.menu() for action in of_row.actions()]
 
 
 def test_pressing_and_moving_node_starts_drag(page: BalancerPage, monkeypatch: pytest.MonkeyPatch) -> None:

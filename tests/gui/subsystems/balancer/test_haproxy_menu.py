@@ -111,7 +111,7 @@ def test_config_editor_preserves_encoding_and_line_endings(page: BalancerPage) -
 
 
 def test_form_warns_of_expired_certificate(page: BalancerPage, qtbot: QtBot) -> None:
-    page.body.select_row("web-ui")
+    page.select_row("web-ui")
     page.body.edit_button.click()
     dialog = page.body.dialog
     dialog.text_edits["certificate"].setText("/etc/ssl/old.pem")

@@ -19,6 +19,7 @@ from nasclustergui.subsystems.balancer.model import BackendServer, Balancer, Bal
 from nasclustergui.subsystems.balancer.page.page import BalancerPage
 from nasclustergui.subsystems.balancer.page.rows import balancer_badge, server_badge
 from nasclustergui.subsystems.balancer.profile_form import BalancerProfileForm
+from nasclustergui.subsystems.balancer.search import search_items
 from nasclustergui.ui.tables.tree import Tree
 from tests.support import balancer_scenes as scenes
 
@@ -48,15 +49,21 @@ def proposed(page: BalancerPage) -> list[Plan]:
 # ---- Rows
 
 
+def test_servers_are_visible_at_first(page: BalancerPage) -> None:
+    tree = page.body.tree
+    assert all(tree.isExpanded(tree.rows.find(balancer.name)) for balancer in scenes.busy().balancers)
+
+
 def test_collapsed_server_rows_update_when_expanded(page: BalancerPage) -> None:
     tree = page.body.tree
     state = scenes.busy()
     first, *rest = scenes.api().servers
     newer = replace(scenes.api(), servers=(replace(first, sessions=7), *rest))
+    tree.expand_key("api", False)
     tree.rows.sort_by(4, True)
     page.set_state(replace(state, balancers=(scenes.web(), newer, *state.balancers[2:])))
     assert sessions(tree, "api/node1") == "41"
-    assert page.body.select_row("api/node1")
+    assert page.select_row("api/node1")
     assert (tree.current_key(), sessions(tree, "api/node1")) == ("api/node1", "7")
 
 
@@ -65,7 +72,7 @@ def test_filter_searches_current_data(page: BalancerPage) -> None:
     first, *rest = scenes.api().servers
     newer = replace(scenes.api(), servers=(replace(first, address="10.20.0.77:80"), *rest))
     page.set_state(replace(state, balancers=(scenes.web(), newer, *state.balancers[2:])))
-    page.body.filter.setText("0.77")
+    page.page_layout.tabs.filter.setText("0.77")
     assert page.body.tree.rows.find("api/node1").isValid()
 
 
@@ -89,7 +96,7 @@ def test_status_filter_shows_only_matching_servers(page: BalancerPage) -> None:
     page.body.status_filter.setCurrentIndex(page.body.status_filter.findData("drain"))
     rows = page.body.tree.rows
     assert [rows.key(rows.index(n, 0)) for n in range(rows.rowCount())] == ["smb"]
-    assert page.body.select_row("web-ui/node1")  # selecting a row clears the filter
+    assert page.select_row("web-ui/node1")  # selecting a row clears the filter
     assert rows.rowCount() == 5
 
 
@@ -105,7 +112,8 @@ def test_duplicate_names_in_broken_file_are_tolerated(page: BalancerPage) -> Non
 def test_buttons_match_selected_row(page: BalancerPage) -> None:
     body = page.body
     body.tree.select_key("smb")
-    assert body.drain_button.isHidden()
+    assert body.drain_button.isVisible()
+    assert (body.drain_button.isEnabled(), body.drain_button.toolTip()) == (False, "Select a server.")
     assert body.delete.text() == "Delete…"
     body.tree.select_key("smb/node6")
     assert not body.drain_button.isEnabled()
@@ -130,11 +138,11 @@ def test_each_button_proposes_its_plan(page: BalancerPage, proposed: list[Plan])
     ]
 
 
-def test_delete_key_deletes_and_enter_edits(page: BalancerPage, proposed: list[Plan], qtbot: QtBot) -> None:
+def test_delete_key_deletes_and_alt_enter_edits(page: BalancerPage, proposed: list[Plan], qtbot: QtBot) -> None:
     page.body.tree.select_key("smb")
     qtbot.keyClick(page.body.tree, Qt.Key.Key_Delete)
     assert [plan.title for plan in proposed] == ["Delete load balancer smb"]
-    qtbot.keyClick(page.body.tree, Qt.Key.Key_Return)
+    qtbot.keyClick(page.body.tree, Qt.Key.Key_Return, Qt.KeyboardModifier.AltModifier)
     assert page.body.dialog.title_label.text() == "Edit load balancer smb"
 
 
@@ -282,6 +290,57 @@ def test_problem_actions_select_their_subject(page: BalancerPage) -> None:
     assert page.run_action("balancer.address:VI_51")
     assert not page.run_action("balancer.show:gone")
     assert not page.run_action("gluster.show:smb")
+
+
+def test_every_search_item_is_handled(page: BalancerPage) -> None:
+    for item in search_items(scenes.busy()):
+        assert page.run_action(item.command), item
+        if page.body.dialog is not None:
+            page.body.dialog.reject()
+
+
+def test_search_action_opens_plan_for_its_own_subject(page: BalancerPage, proposed: list[Plan]) -> None:
+    assert page.run_action("balancer.open:smb")
+    assert page.run_action("balancer.drain:web-ui/node1")
+    assert not page.run_action("balancer.drain:web-ui/gone")
+    assert page.run_action("balancer.move-vip:10.20.0.100")
+    assert page.run_action("balancer.open-vip:10.20.0.100")
+    assert not page.run_action("balancer.open-vip:10.9.9.9")
+    assert [plan.title for plan in proposed] == ["Drain node1 in web-ui", "Move VI_51 to node1"]
+
+
+# ---- Detail page
+
+
+def test_enter_opens_detail_page_and_back_returns(page: BalancerPage, proposed: list[Plan], qtbot: QtBot) -> None:
+    page.body.tree.select_key("smb/node1")
+    qtbot.keyClick(page.body.tree, Qt.Key.Key_Return)
+    detail = page.detail
+    assert detail is not None
+    assert (detail.isVisible(), detail.name, detail.tabs.current_id) == (True, "smb", "summary")
+    assert detail.settings_card.shown()["Mode"] == "tcp"
+    assert next(iter(detail.servers_card.shown().items()))[0] == "node6"  # the worst comes first
+    detail.tabs.show_tab("configuration")
+    assert " smb" in detail.configuration.toPlainText().splitlines()[0]
+    assert "web-ui" not in detail.configuration.toPlainText()
+    detail.tabs.show_tab("servers")
+    assert detail.servers.tree.rows.rowCount() == 1
+    detail.servers.tree.select_key("smb/node6")
+    detail.servers.ready_button.click()
+    assert [plan.title for plan in proposed] == ["Enable node6 in smb"]
+    detail.back_button.click()
+    assert (page.body.isVisible(), page.body.tree.current_key()) == (True, "smb/node1")
+    assert page.vip_cards["VI_51"].isVisible()
+
+
+def test_detail_page_turns_stale_and_closes_with_its_balancer(page: BalancerPage) -> None:
+    assert not page.run_action("balancer.open:gone")
+    assert page.run_action("balancer.open:smb")
+    page.set_state(scenes.busy(), DOWN)
+    assert page.detail is not None
+    assert not page.detail.edit_button.isEnabled()
+    page.set_state(replace(scenes.busy(), balancers=(scenes.web(),)))
+    assert page.page_layout.detail is None
 
 
 def test_profile_form_edits_haproxy_nodes(qtbot: QtBot) -> None:

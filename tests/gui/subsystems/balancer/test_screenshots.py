@@ -46,16 +46,15 @@ def test_statistics(qtbot: QtBot, output: Path, monkeypatch: pytest.MonkeyPatch)
         requests = 0 if n == 200 else requests + round(120 + 40 * math.sin(n / 20) + 25 * math.sin(n * 1.7))
         state = scenes.with_traffic(requests, n // 40)
         page.set_state(state, ServiceDown("nobody answers") if 100 < n < 110 else None)
-    page.statistics.button.click()
     window = show_with_header(page, "Load balancer", qtbot, LARGE)
     for name in ("light", "dark"):
         theme.apply_theme(name)
         save_screenshot(window, output / f"balancer-statistics-{name}.png")
     theme.apply_theme("light")
     window.resize(SMALL)
-    page.statistics.scope_tabs.setCurrentIndex(1)
+    page.traffic.total_button.click()
     save_screenshot(window, output / "balancer-statistics-1280.png")
-    assert page.statistics.isVisible()
+    assert page.traffic.isVisible()
 
 
 def test_large_text_and_german_numbers(qtbot: QtBot, output: Path, monkeypatch: pytest.MonkeyPatch) -> None:

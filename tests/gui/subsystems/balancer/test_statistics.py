@@ -5,16 +5,18 @@ from __future__ import annotations
 import math
 from collections.abc import Iterable
 from dataclasses import replace
+from unittest.mock import Mock
 
 from pytestqt.qtbot import QtBot
 
 from nasclustergui.core.errors import ServiceDown
 from nasclustergui.core.history import MetricHistory
+from nasclustergui.core.job import Job
 from nasclustergui.core.series import Series
 from nasclustergui.core.units import NBSP
 from nasclustergui.subsystems.balancer.model import BalancerState
 from nasclustergui.subsystems.balancer.page.page import BalancerPage
-from nasclustergui.subsystems.balancer.page.statistics import COUNTERS, GAUGES, record_traffic
+from nasclustergui.subsystems.balancer.page.statistics import COUNTERS, GAUGES, load_recorded_traffic, record_traffic
 from tests.support import balancer_scenes as scenes
 
 
@@ -41,6 +43,7 @@ def test_counters_are_charted_per_second() -> None:
         "bytes_in": 13_500,
         "bytes_out": 780_000,
         "sessions": 1214,
+        "rate": scenes.web().rate,
         "response": 14,
     }
     record_traffic(history, 1004.0, scenes.with_traffic(150, errors=3))
@@ -79,27 +82,44 @@ def test_pane_follows_table_selection(qtbot: QtBot) -> None:
     page.resize(1200, 800)
     page.set_state(scenes.with_traffic(100))
     page.show()
-    pane = page.statistics
-    assert pane.isHidden()
-    pane.button.click()
-    shown = {chart.title: chart.value_text for chart in pane.charts}
+    pane = page.traffic
+    charts = pane.statistics.charts
+    shown = {chart.title: chart.value_text for chart in charts}
     assert (shown["Sessions"], shown["Response time"]) == ("1,214", f"14{NBSP}ms")
     page.body.tree.select_key("web-ui/node2")
-    assert [chart.value_text for chart in pane.charts][2] == "42"
-    assert pane.scope_tabs.tabText(0) == "web-ui/node2"
-    pane.scope_tabs.setCurrentIndex(1)
-    assert [chart.value_text for chart in pane.charts][2] == "1,368"
+    assert [chart.value_text for chart in charts][1] == "42"
+    assert pane.title.text() == "Traffic of web-ui/node2"
+    pane.total_button.click()
+    assert [chart.value_text for chart in charts][1] == "1,368"
     page.set_state(scenes.with_traffic(200), ServiceDown("nobody answers"))
-    assert [chart.value_text for chart in pane.charts][2].startswith("Last seen")
-    pane.button.click()
-    assert pane.isHidden()
+    assert [chart.value_text for chart in charts][1].startswith("Last seen")
 
 
-def test_pane_shows_load_of_each_haproxy_node(qtbot: QtBot) -> None:
+def test_sparkline_values_follow_their_object_and_keep_gaps() -> None:
+    state = scenes.with_traffic(100)
+    web, *others = state.balancers
+    reordered = replace(state, balancers=(*others, replace(web, rate=7)))
+    recent_rates = record_history([state, state, None, reordered]).recent_values("rate", 3)
+    first, gap, last = recent_rates("web-ui")
+    assert (first, math.isnan(gap), last) == (web.rate, True, 7)
+    assert recent_rates("gone") == ()
+
+
+def test_recording_fills_history_up_to_playback_position() -> None:
+    past = [(1000.0, scenes.with_traffic(100)), (1002.0, scenes.with_traffic(130))]
+    history = load_recorded_traffic(Mock(**{"state_recorder.past_states.return_value": past}), Job("read"))
+    assert history is not None
+    assert values(history.series("web-ui")["requests"]) == [15]
+    assert load_recorded_traffic(Mock(state_recorder=None), Job("read")) is None
+
+
+def test_detail_page_shows_load_of_each_haproxy_node(qtbot: QtBot) -> None:
     page = BalancerPage(scenes.PROFILE)
     qtbot.addWidget(page)
     page.set_state(scenes.with_traffic(100))
-    assert page.statistics.hosts_card.shown()["node2"].splitlines() == [
+    page.open_balancer("web-ui")
+    assert page.detail is not None
+    assert page.detail.hosts_card.shown()["node2"].splitlines() == [
         "214 of 2,000 connections",
         "12 connections/s, 38 requests/s",
         f"2.6.12, 97{NBSP}% idle, uptime 1{NBSP}h",

@@ -115,7 +115,7 @@ def test_old_recording_shows_only_charts(page: MonitoringPage) -> None:
 
 
 def test_empty_tables_say_why(page: MonitoringPage, qtbot: QtBot) -> None:
-    page.set_state(replace(no_monitoring(), rules=(), targets=()))
+    page.set_state(replace(no_monitoring(), rules=(), silences=()))
     assert {table.stack.showing() for table in (page.targets, page.rules, page.silences)} == {"empty"}
     _icon, _title, text, (setup_button,) = page.targets.empty_state()
     assert text.endswith("Prometheus is not running on any node.")

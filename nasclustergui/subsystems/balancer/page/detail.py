@@ -1,0 +1,176 @@
+"""The detail page of a load balancer: its summary, its servers and its part of the configuration."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import partial
+
+from nasclustergui.core.errors import NasError
+from nasclustergui.core.history import MetricHistory
+from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.profile import Profile
+from nasclustergui.core.units import count, duration, percent, size
+from nasclustergui.subsystems.balancer import plans
+from nasclustergui.subsystems.balancer.dialogs.balancer import BalancerDialog
+from nasclustergui.subsystems.balancer.dialogs.configuration import HaproxyConfigDialog
+from nasclustergui.subsystems.balancer.document import HaproxyConfig
+from nasclustergui.subsystems.balancer.manager import BalancerManager
+from nasclustergui.subsystems.balancer.model import Balancer, BalancerState, HaproxyNode
+from nasclustergui.subsystems.balancer.page.rows import balancer_badge, server_badge
+from nasclustergui.subsystems.balancer.page.statistics import traffic_charts
+from nasclustergui.subsystems.balancer.page.table import BalancersSection
+from nasclustergui.ui.jobs.background_reader import BackgroundReader
+from nasclustergui.ui.pages.detail_page import DetailPage
+from nasclustergui.ui.pages.menus import MenuEntry, MenuGroups
+from nasclustergui.ui.pages.section import tool_button
+from nasclustergui.ui.pages.summary import Summary, SummaryCard
+from nasclustergui.ui.pages.tabs import Tab
+from nasclustergui.ui.theme.states import SEVERITY, DisplayState
+from nasclustergui.ui.widgets.facts import Fact
+from nasclustergui.ui.widgets.parts import OutputView
+
+_MAX_LISTED_SERVERS = 6  # in the summary
+
+
+class BalancerDetail(DetailPage):
+    """Shows the load balancer named by `show_balancer`, and is updated through `set_state`.
+
+    Attributes:
+        name: The name of the load balancer.
+        servers: The Servers tab. It also proposes the page's plans and opens its dialogs.
+    """
+
+    def __init__(self, profile: Profile, reader: BackgroundReader[BalancerManager], history: MetricHistory) -> None:
+        self.name = ""
+        self.servers = BalancersSection(profile, reader, history)
+        self.statistics = traffic_charts(history, with_data_rate=True)
+        self.settings_card = SummaryCard(_("Load balancer"))
+        self.servers_card = SummaryCard(_("Servers"))
+        self.traffic_card = SummaryCard(_("Since HAProxy started"))
+        self.hosts_card = SummaryCard(_("HAProxy nodes"))
+        self.configuration = OutputView(_("Configuration"))
+        self.edit_button = tool_button(
+            _("Edit…"), "pencil", lambda: self.servers.open_dialog(BalancerDialog, self.name, reader)
+        )
+        cards = [self.settings_card, self.servers_card, self.traffic_card, self.hosts_card]
+        tabs = [
+            Tab("servers", _("Servers"), self.servers),
+            Tab("configuration", _("Configuration"), self.configuration),
+        ]
+        summary = Summary(cards, below=[self.statistics])
+        super().__init__(_("Load balancers"), summary, tabs, buttons=[self.edit_button], menu=self._menu_groups)
+        self.tabs.tab_changed.connect(lambda _tab_id: self._show_configuration())
+
+    def show_balancer(self, name: str) -> None:
+        """Switch to a load balancer. Call `set_state` next."""
+        self.name = name
+        self.servers.restrict_to(name)
+        self.statistics.show_object(name, name)
+
+    def set_state(self, state: BalancerState, error: NasError | None) -> None:
+        """Show a state that contains the load balancer, and any error that prevents a newer one."""
+        balancer = state.balancer(self.name)
+        assert balancer is not None
+        stale = error is not None
+        badge = balancer_badge(balancer)
+        self.set_title(self.name, DisplayState.STALE if stale else badge.state, badge.label, balancer.address)
+        self.servers.set_state(state, error)
+        self.edit_button.set_enabled(not self.servers.disabled_reason, self.servers.disabled_reason)
+        self.settings_card.show_facts(list(_settings_facts(state, balancer)), stale)
+        self.servers_card.show_facts(_server_facts(balancer), stale)
+        self.traffic_card.show_facts(_traffic_facts(balancer), stale)
+        self.hosts_card.show_facts([_host_fact(host) for host in state.hosts], stale)
+        self.statistics.refresh()
+        self._show_configuration()
+
+    def _show_configuration(self) -> None:
+        state = self.servers.state
+        balancer = state.balancer(self.name)
+        if balancer is not None and self.tabs.current_id == "configuration":
+            self.configuration.set_text(_configuration_text(state, balancer))
+
+    def _menu_groups(self) -> MenuGroups:
+        section = self.servers
+        reason = section.disabled_reason
+        edit_file = partial(section.open_dialog, HaproxyConfigDialog, section.reader)
+        delete = partial(section.propose_plan, plans.plan_delete, self.name)
+        return [
+            [self.edit_button, MenuEntry("file-text", _("Edit configuration…"), edit_file, reason)],
+            [MenuEntry("trash-2", _("Delete…"), delete, reason, destructive=True)],
+        ]
+
+
+def _settings_facts(state: BalancerState, balancer: Balancer) -> Iterator[Fact]:
+    yield Fact(_("Address"), "\n".join(balancer.binds))
+    if balancer.path:
+        yield Fact(_("Path"), balancer.path)
+    bound_ips = {bind.rpartition(":")[0] for bind in balancer.binds}
+    for vip in state.virtual_ips:
+        if bound_ips & {*vip.ips, "", "*", "0.0.0.0"}:
+            holders = ", ".join(router.node for router in vip.routers if router.holds_address)
+            text = _("{address} on {nodes}") if holders else _("{address}, not active")
+            text = text.format(address=", ".join(vip.ips), nodes=holders)
+            yield Fact(_("Virtual IP"), text, "" if holders else DisplayState.CRITICAL)
+    if balancer.frontend != balancer.name:
+        yield Fact(_("Frontend"), balancer.frontend)
+    yield Fact(_("Mode"), balancer.mode)
+    yield Fact(_("Algorithm"), balancer.balance or _("HAProxy's default"))
+
+
+def _server_facts(balancer: Balancer) -> list[Fact]:
+    """Return the status of the servers, worst first."""
+    badges = [(server.name, server_badge(server)) for server in balancer.servers]
+    badges.sort(key=lambda entry: SEVERITY[entry[1].state])
+    facts = [
+        Fact(name, " · ".join(filter(None, (badge.label, badge.detail))), badge.state)
+        for name, badge in badges[:_MAX_LISTED_SERVERS]
+    ]
+    if others := [name for name, _badge in badges[_MAX_LISTED_SERVERS:]]:
+        facts.append(Fact(_("Others"), summarize_names(others)))
+    return facts or [Fact(_("Status"), _("No servers"), DisplayState.WARNING)]
+
+
+def _traffic_facts(balancer: Balancer) -> list[Fact]:
+    data = _("in {received}, out {sent}").format(received=size(balancer.bytes_in), sent=size(balancer.bytes_out))
+    facts = [
+        Fact(_("Requests") if balancer.mode == "http" else _("Sessions"), count(balancer.requests)),
+        Fact(_("Errors"), count(balancer.errors + balancer.failed), tip=_("Failed connections and 5xx responses")),
+        Fact(_("Data"), data),
+        Fact(_("Longest queue"), count(balancer.queue_peak)),
+        Fact(_("Downtime"), duration(balancer.downtime)),
+    ]
+    return facts if balancer.is_loaded else [Fact(fact.name, "") for fact in facts]
+
+
+def _host_fact(host: HaproxyNode) -> Fact:
+    if host.error:
+        return Fact(host.node, _("Not read"), DisplayState.WARNING, tip=host.error)
+    if not host.running:
+        return Fact(host.node, _("Stopped"), DisplayState.CRITICAL)
+    if (load := host.load) is None:
+        return Fact(host.node, _("Running"))
+    connections = _("{connections} of {maxconn} connections").format(
+        connections=count(load.connections), maxconn=count(load.maxconn)
+    )
+    rates = _("{connection_rate} connections/s, {request_rate} requests/s").format(
+        connection_rate=count(load.connection_rate), request_rate=count(load.request_rate)
+    )
+    process = _("{version}, {idle} idle, uptime {time}").format(
+        version=host.version, idle=percent(load.idle), time=duration(host.uptime)
+    )
+    return Fact(host.node, f"{connections}\n{rates}\n{process}")
+
+
+def _configuration_text(state: BalancerState, balancer: Balancer) -> str:
+    """Return the load balancer's sections of haproxy.cfg on the first usable node."""
+    host = next(iter(state.usable_hosts), None)
+    try:
+        config = HaproxyConfig(host.text if host else b"")
+        sections = [
+            "".join(line.text for line in config.lines[section.header.line_index : section.end]).rstrip()
+            for section in config.sections_of("frontend", "listen", "backend")
+            if section.name in (balancer.name, balancer.frontend)
+        ]
+    except NasError as error:
+        return error.with_hint
+    return "\n\n".join(sections) or _("No configuration file that could be read contains this load balancer.")
