@@ -56,8 +56,10 @@ class TourGuide:
 
     def set_jobs_visible(self, visible: bool) -> None:
         """Show or hide the jobs dock."""
-        if self.app.workspace.dock.isVisible() != visible:
-            self.app.workspace.toggle_jobs()
+        if visible:
+            self.app.workspace.dock.show_on_request()
+        else:
+            self.app.workspace.dock.hide()
 
     def close_toasts(self) -> None:
         """Close all toasts."""

@@ -1,12 +1,12 @@
-"""Toasts that report the result of an action at the bottom right. They disappear after 6 seconds; failures stay."""
+"""Toasts that report the result of an action. They disappear after 6 seconds; failures stay."""
 
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 
-from PySide6.QtCore import QEvent, QMargins, QObject, QPoint, QRect, QSize, Signal
+from PySide6.QtCore import QEvent, QMargins, QObject, QPoint, QRect, QSize, Qt, Signal
 from PySide6.QtGui import QEnterEvent
-from PySide6.QtWidgets import QAbstractItemView, QWidget
+from PySide6.QtWidgets import QAbstractItemView, QLabel, QWidget
 
 from nasclustergui.core.i18n import _
 from nasclustergui.ui.accessibility import announce
@@ -25,6 +25,7 @@ MAX_TOASTS = 3
 _MARGIN = 24
 _GAP = 8
 _MAX_WIDTH = 560
+_HEADER_BOTTOM = 120  # The page header lies above this, also with a menu bar and a playback bar
 ToastAction = tuple[str, Callable[[], object]]
 _GEOMETRY_EVENTS = frozenset({QEvent.Type.Resize, QEvent.Type.Move, QEvent.Type.Show, QEvent.Type.Hide})
 
@@ -90,8 +91,8 @@ class Toast(Panel):
 class ToastManager(QObject):
     """Shows up to three toasts over a window, leaving `bottom_margin` pixels free for the status bar.
 
-    Toasts never cover a button, field or banner. Of the places along the bottom, they take the one that hides the least
-    content, preferring the right.
+    Toasts never cover a button, field or banner. Of the places along the bottom and in the page header, they take the
+    one that hides the least content, preferring the bottom right.
     """
 
     def __init__(self, window: QWidget, bottom_margin: int = 28) -> None:
@@ -208,6 +209,9 @@ def _visible_content(parent: QWidget, origin: QPoint, visible: QRect, excluded: 
         if isinstance(child, QAbstractItemView):
             rect.setHeight(child.viewport().y() + _filled_height(child))
             yield rect & visible
+        elif isinstance(child, QLabel) and not child.wordWrap() and child.alignment() & Qt.AlignmentFlag.AlignLeft:
+            rect.setWidth(min(rect.width(), child.sizeHint().width()))
+            yield rect & visible
         elif child.findChild(QWidget) is None:
             yield rect & visible
         else:
@@ -221,9 +225,9 @@ def _filled_height(view: QAbstractItemView) -> int:
 
 
 def find_free_position(size: QSize, area: QRect, occupied: Sequence[QRect], content: Sequence[QRect] = ()) -> QPoint:
-    """Return the top left corner of a low place in `area` that is not occupied and hides as little content as possible.
+    """Return the top left corner of the free place in `area` that hides the least content.
 
-    Right is preferred to left and middle. If no place is free, the bottom right corner is used.
+    The bottom is preferred to the top, and right to left and middle. If no place is free, the bottom right corner is used.
     """
 
     def hidden_area(spot: QPoint) -> int:
@@ -233,6 +237,8 @@ def find_free_position(size: QSize, area: QRect, occupied: Sequence[QRect], cont
     right = area.right() + 1 - size.width()
     columns = (right, area.left(), (area.left() + right) // 2)
     spots = [spot for x in columns if (spot := _lowest_free_position(size, x, area, occupied)) is not None]
+    top_spots = (QPoint(x, y) for y in range(area.top(), theme.px(_HEADER_BOTTOM), _GAP) for x in reversed(columns))
+    spots += [spot for spot in top_spots if not any(rect.intersects(QRect(spot, size)) for rect in occupied)]
     return min(spots, key=hidden_area, default=QPoint(right, area.bottom() + 1 - size.height()))
 
 

@@ -11,7 +11,7 @@ from shiboken6 import isValid
 
 from nasclustergui.core.errors import NasError
 from nasclustergui.ui.dialogs.errors import show_error
-from nasclustergui.window.help.topics import module_topic, screen_topic
+from nasclustergui.window.help.topics import class_topic, screen_topic
 from nasclustergui.window.main_window import MainWindow
 
 if TYPE_CHECKING:
@@ -46,7 +46,7 @@ class HelpLauncher(QObject):
     def show_context_help(self) -> None:
         """Show the topic of the active dialog, or else that of the current page."""
         active = QApplication.activeWindow()
-        dialog_topic = module_topic(active) if isinstance(active, QDialog) else ""
+        dialog_topic = class_topic(type(active)) if isinstance(active, QDialog) else ""
         self.show_topic(dialog_topic or screen_topic(self._window.stack.currentWidget()))
 
     def show_topic(self, topic: str) -> None:

@@ -73,9 +73,9 @@ TAB_TOPICS = {
 }
 
 
-def module_topic(widget: QWidget) -> str:
-    """Return the topic of the module that defines the widget's class, or ""."""
-    module = type(widget).__module__.removeprefix("nasclustergui.")
+def class_topic(widget_class: type[QWidget]) -> str:
+    """Return the topic of the module that defines the class, or ""."""
+    module = widget_class.__module__.removeprefix("nasclustergui.")
     while module and module not in MODULE_TOPICS:
         module = module.rpartition(".")[0]
     return MODULE_TOPICS.get(module, "")
@@ -87,6 +87,6 @@ def screen_topic(screen: QWidget | None) -> str:
         return HOME_TOPIC
     if isinstance(screen, Page) and hasattr(screen, "page_layout"):
         tabs = screen.page_layout.visible_tabs()
-        if topic := TAB_TOPICS.get((screen.page_id, tabs.current_id)) or module_topic(tabs.current_content()):
+        if topic := TAB_TOPICS.get((screen.page_id, tabs.current_id)) or class_topic(type(tabs.current_content())):
             return topic
-    return module_topic(screen) or HOME_TOPIC
+    return class_topic(type(screen)) or HOME_TOPIC

@@ -1,6 +1,8 @@
 """F1 and the manual's viewer."""
 
+import pkgutil
 from collections.abc import Iterator
+from importlib import import_module
 from importlib.util import find_spec
 
 import pytest
@@ -9,14 +11,16 @@ from PySide6.QtGui import QTextDocument
 from PySide6.QtWidgets import QApplication, QDialog
 from pytestqt.qtbot import QtBot
 
+import nasclustergui
 from nasclustergui.core.i18n import set_language
 from nasclustergui.core.manual import HOME_TOPIC, find_topic, manual_pages
 from nasclustergui.ui.pages.tabs import TabView
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.window.cluster_opener import ClusterOpener
 from nasclustergui.window.help.page_view import text_blocks
-from nasclustergui.window.help.topics import MODULE_TOPICS, TAB_TOPICS, screen_topic
+from nasclustergui.window.help.topics import MODULE_TOPICS, TAB_TOPICS, class_topic, screen_topic
 from nasclustergui.window.help.viewer import ManualViewer
+from tests.gui.all_dialogs import dialog_classes
 from tests.gui.ui.plans.test_plan_dialog import PLAN
 from tests.gui.whole_window import open_window, settle
 
@@ -59,6 +63,14 @@ def test_every_page_and_tab_has_a_topic(opener: ClusterOpener) -> None:
             topics[name, tabs.current_id] = screen_topic(page)
     settle(opener.jobs)
     assert [place for place, topic in topics.items() if topic == HOME_TOPIC or not find_topic(topic, "en")] == []
+
+
+def test_every_dialog_has_a_topic() -> None:
+    """The toolkit's general dialogs have none of their own; F1 opens that of the page behind them."""
+    for module in pkgutil.walk_packages(nasclustergui.__path__, "nasclustergui."):
+        import_module(module.name)
+    dialogs = [kind for kind in dialog_classes() if not kind.__module__.startswith("nasclustergui.ui.")]
+    assert [kind.__name__ for kind in dialogs if not class_topic(kind)] == []
 
 
 def press_f1(qtbot: QtBot, opener: ClusterOpener, window: QDialog) -> ManualViewer:

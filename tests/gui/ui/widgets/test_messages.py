@@ -13,6 +13,7 @@ from nasclustergui.ui.dialogs.errors import ErrorDialog, describe_error, error_r
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets import banner
 from nasclustergui.ui.widgets.fields import Field, SearchField, TextArea
+from nasclustergui.ui.widgets.layout import col
 from nasclustergui.ui.widgets.parts import (
     Banner,
     Button,
@@ -91,6 +92,17 @@ def test_toasts_do_not_cover_jobs_dock(window: QWidget) -> None:
     dock.hide()
     assert toast.geometry().bottom() == low
     toasts.stay_above(None)
+
+
+def test_toast_takes_the_empty_header_of_a_full_page(qtbot: QtBot) -> None:
+    window = QWidget()
+    qtbot.addWidget(window)
+    chart = QWidget()
+    window.setLayout(col(100, (chart, 1)))
+    window.resize(900, 600)
+    window.show()
+    toast = ToastManager(window).show("ok", "Volume projects was created in 3.1 s")
+    assert not toast.geometry().intersects(chart.geometry())
 
 
 def test_at_most_three_toasts_and_failures_close_last(window: QWidget) -> None:
