@@ -227,7 +227,8 @@ def _filled_height(view: QAbstractItemView) -> int:
 def find_free_position(size: QSize, area: QRect, occupied: Sequence[QRect], content: Sequence[QRect] = ()) -> QPoint:
     """Return the top left corner of the free place in `area` that hides the least content.
 
-    The bottom is preferred to the top, and right to left and middle. If no place is free, the bottom right corner is used.
+    The bottom is preferred to the top, and right to left and middle.
+    If no place is free, the bottom right corner is used.
     """
 
     def hidden_area(spot: QPoint) -> int:
