@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable
-from enum import Enum
+from enum import IntEnum
 from typing import NamedTuple
 
 from nasclustergui.core.job import Job
 
 
-class SearchKind(Enum):
+class SearchKind(IntEnum):
     """What choosing a result does. Among equally good matches, the kinds are listed in this order.
 
     Attributes:

@@ -13,3 +13,13 @@ def announce(widget: QWidget, text: str = "") -> None:
 
     if QAccessible.isActive():
         QAccessible.updateAccessibility(QAccessibleEvent(widget, QAccessible.Event.Alert))
+
+
+def announce_row(view: QWidget, row: int) -> None:
+    """Announce the selected row of a list whose selection is moved while the focus stays in a text field."""
+    from PySide6.QtGui import QAccessible, QAccessibleEvent
+
+    if QAccessible.isActive():
+        event = QAccessibleEvent(view, QAccessible.Event.Focus)
+        event.setChild(row)
+        QAccessible.updateAccessibility(event)

@@ -40,6 +40,7 @@ from nasclustergui.window.main_window import MainWindow
 from nasclustergui.window.menu_bar import MenuBar
 from nasclustergui.window.other_windows import open_cluster_window, open_history_window
 from nasclustergui.window.player import OpenRecording, RecordingPlayer, load_recording
+from nasclustergui.window.search import SearchController
 from nasclustergui.window.table_storage import FileTableStorage
 from nasclustergui.window.welcome import WelcomePage
 from nasclustergui.window.workspace import Workspace
@@ -99,6 +100,7 @@ class ClusterOpener(QObject):
         frame.close_cluster_requested.connect(partial(self._leave_cluster, self._return_to_start_page))
         frame.quit_requested.connect(partial(self._leave_cluster, frame.close))
         self.menu_bar = MenuBar(frame)
+        self.search = SearchController(frame, list(self.menu_bar.command_actions), lambda: self.workspace, self.jobs)
 
     def _apply_settings(self) -> None:
         self.health_monitor.is_enabled = self.app_features.settings.check_clusters and not self.launch_options.smoke

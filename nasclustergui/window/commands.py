@@ -55,6 +55,11 @@ class WindowCommand:
     def title(self) -> str:
         return _(self.english_title)
 
+    @property
+    def is_searchable(self) -> bool:
+        """Whether the search offers it. Commands that act on the focused widget would act on the search field."""
+        return not self.is_widget_key and SEARCH_SHORTCUT not in self.shortcuts
+
     def unavailable_reason(self, window: MainWindow) -> str:
         """Return a sentence on why the command cannot be used now, or ""."""
         if self.needs is Needs.NOTHING:

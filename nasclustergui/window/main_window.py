@@ -65,6 +65,7 @@ class MainWindow(QWidget):
     Signals:
         page_changed: Carries the ID of the page now shown.
         navigation_changed: Another cluster was opened, or the sidebar lists other pages.
+        cluster_closed: The pages were removed.
         painted: Emitted once, when the window first becomes visible.
         closing: The user closed the window.
         action_requested: Carries an action ID for the open cluster, such as "nodes.add".
@@ -74,6 +75,7 @@ class MainWindow(QWidget):
 
     page_changed = Signal(str)
     navigation_changed = Signal()
+    cluster_closed = Signal()
     painted = Signal()
     closing = Signal()
     about_requested = Signal()
@@ -243,6 +245,7 @@ class MainWindow(QWidget):
         self.pages.clear()
         self._headers.clear()
         self._badges.clear()
+        self.cluster_closed.emit()
 
     def set_menu_bar(self, menu_bar: QWidget) -> None:
         self._layout.setMenuBar(menu_bar)

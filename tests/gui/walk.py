@@ -10,6 +10,7 @@ from PySide6.QtCore import Qt
 from PySide6.QtWidgets import QAbstractButton, QApplication, QDialog, QMenu, QTabBar, QWidget
 from shiboken6 import isValid
 
+from nasclustergui.ui.search.palette import SearchPalette
 from nasclustergui.ui.widgets.parts import Tree
 from nasclustergui.window.main_window import MainWindow
 
@@ -130,6 +131,9 @@ class Walk:
         if isinstance(popup := QApplication.activePopupWidget(), QMenu):
             popup.close()
             self._trigger_all(popup, path)
+        for palette in visible_widgets(self.frame, SearchPalette):
+            self.inspect(self.frame, path)
+            palette.dismiss()
         while dialogs := [w for w in QApplication.topLevelWidgets() if self._is_opened(w)]:
             for dialog in dialogs:
                 self.dialogs.add(type(dialog))

@@ -1,0 +1,91 @@
+"""Collect the search items of a cluster from its nodes and subsystems."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from functools import partial
+from itertools import islice
+from typing import Any
+
+from nasclustergui.cluster.nodes.actions import node_actions
+from nasclustergui.cluster.search.index import SearchIndex
+from nasclustergui.core.bugs import as_nas_error, log_bug
+from nasclustergui.core.errors import Cancelled
+from nasclustergui.core.i18n import _
+from nasclustergui.core.job import Job
+from nasclustergui.core.pacing import Pacer
+from nasclustergui.core.search import SearchItem, SearchKind, SearchSource
+from nasclustergui.core.units import count
+from nasclustergui.session.state import ClusterState
+from nasclustergui.subsystem import Manager, Subsystem
+
+MAX_ITEMS_PER_SOURCE = 150_000
+# The words of a node action's ID find it too.
+_NODE_ACTION_KEYWORDS = {
+    "terminal.open": "shell ssh console",
+    "node.reboot": "restart",
+    "node.maintain": "maintenance upgrade update rolling",
+    "node.remove": "delete from cluster",
+    "monitoring.node": "silence mute",
+    "discovery.review": "unchecked services",
+}
+
+
+def state_sources(state: ClusterState) -> Iterator[SearchSource]:
+    """Yield the sources whose items come from the state, without I/O."""
+    yield SearchSource(_("Nodes"), lambda _job: node_items(state))
+    for subsystem, subsystem_state in state.subsystem_states:
+        yield SearchSource(subsystem.name, partial(_subsystem_items, subsystem, subsystem_state))
+
+
+def _subsystem_items(subsystem: Subsystem[Any, Any], state: object, _job: Job) -> Iterator[SearchItem]:
+    yield from subsystem.search_items(state)
+
+
+def query_sources(state: ClusterState, managers: Mapping[str, Manager[Any]]) -> list[SearchSource]:
+    """Return the sources that query the cluster."""
+    return [
+        source
+        for subsystem, subsystem_state in state.subsystem_states
+        if subsystem.id in managers
+        for source in subsystem.search_sources(subsystem_state, managers[subsystem.id])
+    ]
+
+
+def node_items(state: ClusterState) -> Iterator[SearchItem]:
+    """Yield the nodes, followed by the actions on each of them."""
+    for node in state.nodes.nodes:
+        keywords = f"node host {node.host} {node.rack}"
+        yield SearchItem(node.name, f"node.open:{node.name}", icon="server", category=_("Node"), keywords=keywords)
+    actions = node_actions()
+    for node in state.nodes.nodes:
+        for action in actions:
+            yield SearchItem(
+                title=action.title,
+                command=f"{action.id}:{node.name}",
+                kind=SearchKind.ACTION,
+                icon=action.icon,
+                subject=node.name,
+                keywords=f"{action.id} {_NODE_ACTION_KEYWORDS.get(action.id, '')}",
+                unavailable_reason=action.unavailable_reason(state, node),
+                destructive=action.destructive,
+            )
+
+
+def index_source(index: SearchIndex, source: SearchSource, job: Job) -> str:
+    """Add the source's items to the index. Return a sentence on what is missing, or "". Raises only Cancelled."""
+    try:
+        items = iter(source.load(job))
+        index.add(islice(items, MAX_ITEMS_PER_SOURCE), Pacer(job))
+        is_cut = next(items, None) is not None
+    except Cancelled:
+        raise
+    except Exception as error:  # One failing source must not take the others with it.
+        log_bug(error)
+        return _("{source} could not be searched completely: {reason}").format(
+            source=source.title, reason=as_nas_error(error)
+        )
+    if is_cut:
+        text = _("{source}: only the first {limit} are searched.")
+        return text.format(source=source.title, limit=count(MAX_ITEMS_PER_SOURCE))
+    return ""
