@@ -10,6 +10,7 @@ from typing import Any, NamedTuple
 
 from nasclustergui.cluster.drift import node_settings
 from nasclustergui.cluster.drift.node_settings import not_compared_drift
+from nasclustergui.cluster.drift.recording import record_drift, replay_drift
 from nasclustergui.cluster.reboot.drift import unit_drifts
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.drift import Drift, Ignored
@@ -58,8 +59,24 @@ class DriftReport(NamedTuple):
 def read_drift(session: Session, state: ClusterState, job: Job) -> DriftReport:
     """Compare everything with the desired state, using the latest cluster `state`.
 
-    Anything that cannot be compared is reported as drift of unknown severity.
+    Anything that cannot be compared is reported as drift of unknown severity. During playback, a recent recorded
+    comparison takes precedence.
     """
+    report = _compare(session, state, job)
+    if session.recorder is not None:
+        record_drift(session.recorder, report.drifts)
+    if session.playback is None or (recorded := replay_drift(session.playback)) is None:
+        return report
+    compared = {drift.key: drift for drift in report.drifts}
+    drifts = (_with_plans_of(drift, compared.get(drift.key, drift)) for drift in recorded.drifts)
+    return report._replace(drifts=tuple(drifts), read_at=recorded.compared_at)
+
+
+def _with_plans_of(drift: Drift, other: Drift) -> Drift:
+    return drift._replace(enforce=other.enforce, adopt=other.adopt)
+
+
+def _compare(session: Session, state: ClusterState, job: Job) -> DriftReport:
     tasks: dict[str, Callable[[Job], Any]] = {
         item.name: partial(_subsystem_drift, session, state, item) for item in configured_subsystems(session.profile)
     }

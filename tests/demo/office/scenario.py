@@ -6,6 +6,8 @@ import time
 import traceback
 from collections.abc import Callable
 
+from nasclustergui.cluster.drift.report import read_drift
+from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.docker.subsystem import DOCKER
 from nasclustergui.subsystems.gluster.model import TaskState, Volume
@@ -61,6 +63,7 @@ class DemoScenario:
         try:
             chapter()
             run_queries(self.app.session)
+            read_drift(self.app.session, self.app.controller.state, Job("compare"))
         except Exception:
             traceback.print_exc()
             self.failed.append(name)

@@ -7,17 +7,17 @@ the stored name of every field and the value of every enum member in recordings 
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import closing
 from enum import Enum
 from pathlib import Path
-from typing import Any, get_args
+from typing import Any, get_args, get_origin
 
 import pytest
 
 from nasclustergui.core import errors
 from nasclustergui.core.codec import from_plain, to_plain, type_hints
-from nasclustergui.core.drift import Ignored
+from nasclustergui.core.drift import Drift, Ignored
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan_json import from_json, plan_data
 from nasclustergui.core.settings import Settings
@@ -58,6 +58,7 @@ STORED_TYPES = {
     "acknowledgement": Acknowledgement,
     "alert_rule": AlertRule,
     "dismissed_service": Dismissal,
+    "drift": Drift,
     "ignored_drift": Ignored,
     "receivers": Receivers,
     "scaling_policy": ScalingPolicy,
@@ -73,7 +74,7 @@ def stored_names(kind: Any, path: str) -> Iterator[str]:
         for stored, name in fields.items():
             yield f"{path}.{stored}"
             yield from stored_names(type_hints(kind)[name], f"{path}.{stored}")
-    else:
+    elif get_origin(kind) is not Callable:  # Functions are never stored.
         for argument in get_args(kind):
             yield from stored_names(argument, path)
 

@@ -4,7 +4,9 @@ from __future__ import annotations
 
 import subprocess
 from collections.abc import Iterable, Iterator
+from contextlib import closing
 from dataclasses import replace
+from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
@@ -26,7 +28,12 @@ from nasclustergui.core.drift import Drift
 from nasclustergui.core.errors import InvalidInput, NotFound, Unreachable
 from nasclustergui.core.events import Severity
 from nasclustergui.core.job import Job
+from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import NodeProfile, Profile
+from nasclustergui.recording.file import RecordingFile
+from nasclustergui.recording.metadata import recording_metadata
+from nasclustergui.recording.playback import Playback
+from nasclustergui.recording.recorder import Recorder
 from nasclustergui.remote.etcd.types import KeyValue
 from nasclustergui.session.shared_settings import FilesDriver
 from nasclustergui.session.state import ClusterState
@@ -224,7 +231,7 @@ def cluster(monkeypatch: pytest.MonkeyPatch) -> Cluster:
     toy = FakeSubsystem()
     monkeypatch.setattr(looking, "configured_subsystems", lambda _profile: (toy,))
     monkeypatch.setattr(node_settings, "read_node_drift", lambda _session, _job: ())
-    return SimpleNamespace(profile=profile, playback=None, manager=lambda _subsystem: None), toy
+    return SimpleNamespace(profile=profile, playback=None, recorder=None, manager=lambda _subsystem: None), toy
 
 
 def test_ignored_drift_is_reported_again_when_it_changes(cluster: Cluster) -> None:
@@ -249,6 +256,29 @@ def test_ignored_drift_is_reported_again_when_it_changes(cluster: Cluster) -> No
     FilesDriver().run("", plan_unignore(ignored, one.key, "lab").steps[0].command, JOB)
     toy.found = (one,)
     assert keys(read_drift(session, state, JOB).details) == [one.key]
+
+
+def test_recent_comparison_is_played_back_with_its_plans_and_without_secrets(cluster: Cluster, tmp_path: Path) -> None:
+    session, toy = cluster
+    state = ClusterState(session.profile)
+    bell = Drift(
+        "toy/bell", "Bell", "node1", "loud", running_value="silent", enforce=lambda name: Plan("Ring", name, ())
+    )
+    toy.found = (bell, Drift("toy/login", "db_password", "node1", "hunter2"))
+    file = RecordingFile.create(tmp_path / "a.nasrec", recording_metadata(session.profile))
+    with closing(Recorder(lambda _now: file)) as session.recorder:
+        read_drift(session, state, JOB)
+    session.recorder = None
+    toy.found = (bell, Unreachable("node1"))
+    with closing(Playback([file.path])) as session.playback:
+        session.playback.clock.last += 3600
+        session.playback.clock.set(session.playback.clock.first + 60)
+        report = read_drift(session, state, JOB)
+        assert keys(report.drifts) == ["toy/bell", "toy/login"]
+        assert report.get("toy/bell").enforce is bell.enforce
+        assert report.get("toy/login").desired_value == "***"
+        session.playback.clock.set(session.playback.clock.last)
+        assert keys(read_drift(session, state, JOB).drifts) == ["toy/bell", "unread/toy"]
 
 
 def test_failed_comparison_is_reported_as_unknown(cluster: Cluster) -> None:

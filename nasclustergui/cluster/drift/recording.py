@@ -1,0 +1,55 @@
+"""Record the result of a drift comparison, and play it back.
+
+Part of a comparison cannot be repeated from a recording, because it uses HTTP requests or checksums of files whose
+node names may have been replaced.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable
+from typing import NamedTuple
+
+from nasclustergui.core.clock import note_response_time
+from nasclustergui.core.codec import from_plain
+from nasclustergui.core.drift import Drift
+from nasclustergui.core.masking import HIDDEN, is_secret_name
+from nasclustergui.recording.answers import dump_masked
+from nasclustergui.recording.file import parsing_recording
+from nasclustergui.recording.playback import Playback
+from nasclustergui.recording.recorder import Recorder
+
+SOURCE = "configuration drift"
+REQUEST = "report"
+MAX_AGE = 300.0  # Seconds for which a recorded result is preferred to a comparison of the recorded states
+
+
+class RecordedDrift(NamedTuple):
+    """The result of a recorded comparison, and its Unix time."""
+
+    drifts: tuple[Drift, ...]
+    compared_at: float
+
+
+def record_drift(recorder: Recorder, drifts: Iterable[Drift]) -> None:
+    storable = tuple(map(_without_plans_and_secrets, drifts))
+    recorder.record_answer(SOURCE, REQUEST, hash(storable), lambda: dump_masked(storable))
+
+
+def replay_drift(playback: Playback) -> RecordedDrift | None:
+    """Return the comparison that was made shortly before the playback position, or None if there was none."""
+    answer = playback.answer(SOURCE, REQUEST)
+    if answer is None or playback.clock.now() - answer.until > MAX_AGE:
+        return None
+    note_response_time(answer.until)
+    with parsing_recording():
+        drifts = (from_plain(Drift, entry | {"enforce": None, "adopt": None}) for entry in json.loads(answer.body))
+        return RecordedDrift(tuple(drifts), answer.until)
+
+
+def _without_plans_and_secrets(drift: Drift) -> Drift:
+    drift = drift._replace(enforce=None, adopt=None)
+    if is_secret_name(drift.setting):
+        ignored = drift.ignored and drift.ignored._replace(values=())
+        return drift._replace(desired_value=HIDDEN, file_value=HIDDEN, running_value=HIDDEN, ignored=ignored)
+    return drift
