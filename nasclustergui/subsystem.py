@@ -28,7 +28,7 @@ from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import Reader
 from nasclustergui.core.search import SearchItem, SearchSource
-from nasclustergui.core.topology import Edge
+from nasclustergui.core.topology import Edge, TopologyRow
 from nasclustergui.machines.model import NodeState
 
 if TYPE_CHECKING:
@@ -269,9 +269,10 @@ class LifecycleSteps(NamedTuple):
 
 
 class OverviewTile(NamedTuple):
-    """A tile on the Overview page.
+    """A total in the header of the Overview page.
 
-    It shows a value with its unit, a footer with a severity, and an optional level from 0 to 1.
+    It shows the title and the value with its unit. The state replaces the icon unless it is "ok", and the footer is in
+    the tooltip. The level, from 0 to 1, is not displayed; see `Capacity`.
     """
 
     icon: str
@@ -282,6 +283,30 @@ class OverviewTile(NamedTuple):
     state: str = ""
     level: float | None = None
     stale: bool = False
+
+
+class Capacity(NamedTuple):
+    """The space of a volume or pool, for the Overview page.
+
+    Attributes:
+        used: In bytes, like `total`; None if unknown.
+        action: The action ID that opens it.
+        usage_chart: The ID of a `Chart` that has the used percentage under `name`. Its history gives the forecast.
+        warning: A shortage that the totals do not show.
+        stale: Whether the sizes come from an earlier reading.
+    """
+
+    name: str
+    used: int | None
+    total: int | None
+    action: str = ""
+    usage_chart: str = ""
+    warning: str = ""
+    stale: bool = False
+
+    @property
+    def used_fraction(self) -> float | None:
+        return self.used / self.total if self.used is not None and self.total else None
 
 
 class Chart(NamedTuple):
@@ -416,8 +441,19 @@ class NodeHooks(Generic[S]):
         """Return the role of each node."""
         return {}
 
+    def topology_rows(self, state: S, scenario: FailureScenario) -> Iterable[TopologyRow]:
+        """Return a row for each thing that spans nodes, such as a replica set.
+
+        The scenario is empty unless a failure is simulated; each row's state is then what it would be after that
+        failure. The caller marks the members on failed nodes, and everything from a stale reading.
+        """
+        return ()
+
     def topology_edges(self, state: S) -> Iterable[Edge]:
-        """Return the links between nodes for the topology. Links to nodes outside the profile are ignored."""
+        """Return links between nodes, as a simpler alternative to `topology_rows`.
+
+        Each group of linked nodes becomes a row. Links to nodes outside the profile are ignored.
+        """
         return ()
 
 
@@ -469,10 +505,14 @@ class OverviewHooks(Generic[S]):
     name: str
 
     def overview_tiles(self, state: S | None, error: NasError | None) -> tuple[OverviewTile, ...]:
-        """Return the tiles for the Overview page.
+        """Return the totals for the header of the Overview page.
 
         The state is None before the first reading; `error` is why the last refresh failed.
         """
+        return ()
+
+    def capacities(self, state: S) -> Iterable[Capacity]:
+        """Return the used and total space of each volume or pool."""
         return ()
 
     def charts(self) -> Mapping[str, tuple[Chart, ...]]:

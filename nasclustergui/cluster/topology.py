@@ -1,67 +1,148 @@
-"""The cluster as a graph: nodes grouped by rack, their connections, and the result of a simulated failure."""
+"""Build the topology from the nodes and the subsystems' rows, as it is or after a simulated failure."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+import math
+from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
+from typing import Any
 
 from nasclustergui.cluster.impact.simulation import FailureSimulation
 from nasclustergui.cluster.node_status import NodeStatusLabel, node_status_label
-from nasclustergui.core.i18n import _
-from nasclustergui.core.impact import Harm
-from nasclustergui.core.topology import Edge, EdgeKind, Topology, TopologyNode
+from nasclustergui.core.i18n import _, pgettext
+from nasclustergui.core.impact import FailureScenario, Harm
+from nasclustergui.core.topology import (
+    STATES_BY_URGENCY,
+    Edge,
+    EdgeKind,
+    Layer,
+    Topology,
+    TopologyMember,
+    TopologyNode,
+    TopologyRow,
+)
 from nasclustergui.machines.model import NodeState
+from nasclustergui.registry import subsystem_entries
 from nasclustergui.session.state import ClusterState
+from nasclustergui.subsystem import Subsystem
+
+_EDGE_LAYERS = {
+    EdgeKind.BALANCES: Layer.CLIENT_ACCESS,
+    EdgeKind.REPLICATES: Layer.STORAGE,
+    EdgeKind.MISSING: Layer.STORAGE,
+    EdgeKind.QUORUM: Layer.COORDINATION,
+}
 
 
 def build_topology(state: ClusterState, simulation: FailureSimulation | None = None) -> Topology:
-    """Build the graph from scratch; the widget works out what changed.
-
-    If a failure simulation is given, show the cluster as it would be after that failure.
-    """
+    """Return the topology. With a failure simulation, show the cluster as it would be after that failure."""
+    scenario = FailureScenario()
+    if simulation is not None:
+        scenario = FailureScenario(simulation.nodes, simulation.disks, state.offline_nodes - simulation.nodes)
     names = {node.name for node in state.nodes.nodes}
-    edges = (
-        edge
-        for subsystem, subsystem_state in state.subsystem_states
-        for edge in subsystem.topology_edges(subsystem_state)
-    )
-    valid_edges = dict.fromkeys(edge for edge in edges if {edge.a, edge.b} <= names)
-    remaining = valid_edges if simulation is None else dict.fromkeys(_remaining_edges(valid_edges, simulation.nodes))
-    return Topology(tuple(_topology_node(state, node, simulation) for node in state.nodes.nodes), tuple(remaining))
+    edges: list[Edge] = []
+    rows: list[TopologyRow] = []
+    for subsystem, subsystem_state in state.subsystem_states:
+        own_rows = list(subsystem.topology_rows(subsystem_state, scenario))
+        if not own_rows:
+            own_edges = [edge for edge in subsystem.topology_edges(subsystem_state) if {edge.a, edge.b} <= names]
+            own_rows = list(_rows_from_edges(state, subsystem, own_edges))
+            edges += own_edges
+        rows += [row.as_stale() for row in own_rows] if subsystem.id in state.errors else own_rows
+    if lost := scenario.nodes | state.offline_nodes:
+        rows = [
+            _with_lost_nodes(row, scenario.nodes, state.offline_nodes)
+            if any(member.node in lost for member in row.members)
+            else row
+            for row in rows
+        ]
+    nodes = [_topology_node(state, node, simulation) for node in state.nodes.nodes]
+    outside = {member.node for row in rows for member in row.members} - names
+    nodes += [
+        TopologyNode(host, host, state="unknown", status_text=_("Not monitored"), in_profile=False)
+        for host in sorted(outside)
+    ]
+    return Topology(tuple(nodes), tuple(dict.fromkeys(edges)), tuple(rows))
 
 
-def _remaining_edges(edges: dict[Edge, None], failed: frozenset[str]) -> Iterator[Edge]:
-    """Yield the edges that remain. Replica edges of failed nodes become missing; their other edges are dropped."""
+def _with_lost_nodes(row: TopologyRow, failed: Collection[str], unreachable: Collection[str]) -> TopologyRow:
+    """Mark the members on nodes that fail in the simulation, and those on nodes that are unreachable now.
+
+    A service may take a while to notice that a node is gone, so its last report is not trusted for such a node.
+    """
+    if row.state == "stopped":
+        return row
+    members = []
+    for member in row.members:
+        if member.node in failed:
+            members.append(member._replace(state="critical", label=pgettext("member", "failed")))
+        else:
+            members.append(member.as_stale() if member.node in unreachable else member)
+    row = replace(row, members=tuple(members))
+    if row.state in ("ok", "info") and any(member.node in failed for member in members):
+        return replace(row, state="warn", status_text=_("Affected"))
+    return row.with_stale_status()
+
+
+def _rows_from_edges(
+    state: ClusterState, subsystem: Subsystem[Any, Any], edges: Sequence[Edge]
+) -> Iterator[TopologyRow]:
+    """Yield a row for each group of linked nodes. Edges have no status, so it comes from the node components."""
+    if not edges:
+        return
+    entry = next(entry for entry, candidate in subsystem_entries() if candidate is subsystem)
+    components = [
+        TopologyMember(component.node, component.row[0], component.row[1], detail=component.name)
+        for component in subsystem.node_components(state.of(subsystem), state.profile)
+        if component.name
+    ]
+    components.sort(key=lambda member: STATES_BY_URGENCY.index(member.state), reverse=True)
+    worst_by_node = {member.node: member for member in components}
+    for layer in Layer:
+        layer_edges = [edge for edge in edges if _EDGE_LAYERS[edge.kind] is layer]
+        for nodes in _linked_groups(layer_edges):
+            is_degraded = any(edge.kind is EdgeKind.MISSING and edge.a in nodes for edge in layer_edges)
+            yield TopologyRow(
+                key=f"{subsystem.id}/{layer}/{nodes[0]}",
+                layer=layer,
+                name=subsystem.name,
+                members=tuple(
+                    worst_by_node.get(node) or TopologyMember(node, "info", _("member"), icon="circle-dot")
+                    for node in nodes
+                ),
+                icon=entry.icon or "layers",
+                state="warn" if is_degraded else "info",
+                status_text=_("Degraded") if is_degraded else "",
+                action=f"page:{entry.id}" if entry.page else "",
+            )
+
+
+def _linked_groups(edges: Sequence[Edge]) -> list[list[str]]:
+    """Return the connected components of a graph, sorted by name."""
+    groups: list[set[str]] = []
     for edge in edges:
-        if not {edge.a, edge.b} & failed:
-            yield edge
-        elif edge.kind in (EdgeKind.SHARES, EdgeKind.MISSING):
-            yield replace(edge, kind=EdgeKind.MISSING)
+        ends = {edge.a, edge.b}
+        merged = ends.union(*(group for group in groups if group & ends))
+        groups = [*(group for group in groups if not group & ends), merged]
+    return sorted(sorted(group) for group in groups)
 
 
 def _topology_node(state: ClusterState, node: NodeState, simulation: FailureSimulation | None) -> TopologyNode:
-    status = (
-        _simulated_status(node, simulation, node_status_label(state, node))
-        if simulation is not None
-        else node_status_label(state, node)
-    )
-    cpu = node.sample.cpu_percent if node.online and node.sample else None
-    cpu = cpu if cpu is not None and cpu == cpu else None  # the first sample has no rate (NaN)
-    name = node.name
-    role = state.role(node.name)
-    is_leader = state.leader == node.name
-    has_virtual_ip = any(component.virtual_ip for component in state.components_on(name))
+    status = node_status_label(state, node)
+    if simulation is not None:
+        status = _simulated_status(node, simulation, status)
+    cpu = node.sample.cpu_percent if node.online and node.sample else math.nan  # also NaN in the first sample
     return TopologyNode(
-        key=name,
-        name=name,
+        key=node.name,
+        name=node.name,
         address=node.host,
-        role=role,
+        role=state.role(node.name),
         group=node.rack,
         state=status.state,
-        word=status.label,
-        cpu_percent=cpu,
-        leader=is_leader,
-        virtual_ip=has_virtual_ip,
+        status_text=status.label,
+        cpu_percent=None if math.isnan(cpu) else cpu,
+        leader=state.leader == node.name,
+        virtual_ip=any(component.virtual_ip for component in state.components_on(node.name)),
     )
 
 

@@ -129,7 +129,7 @@ def tolerance_text(broken: Collection[frozenset[str]], nodes: int) -> str:
             "Does not tolerate the failure of any of {nodes}",
             len(single_points),
         )
-        return text.format(nodes=summarize_names(single_points, 3))
+        return text.format(nodes=summarize_names(map(_display_name, single_points), 3))
     if nodes < 3:
         return _("Tolerates 1 node failure")
     if not broken:
@@ -141,7 +141,11 @@ def tolerance_text(broken: Collection[frozenset[str]], nodes: int) -> str:
 
 def format_node_sets(*sets: Collection[str]) -> str:
     """Format sets of nodes as "node1 + node3, node2 + node4"."""
-    return summarize_names(" + ".join(sorted(nodes)) for nodes in sets)
+    return summarize_names(" + ".join(map(_display_name, sorted(nodes))) for nodes in sets)
+
+
+def _display_name(node: str) -> str:
+    return node or _("a node outside the profile")
 
 
 if not TYPE_CHECKING:

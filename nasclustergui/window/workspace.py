@@ -78,7 +78,7 @@ class Workspace(QObject):
         self.lock_watcher = ClusterLockWatcher(
             session.guard, frame.status_bar, self, bool(session.profile.recording_notice)
         )
-        self.overview = OverviewPage(jobs)
+        self.overview = OverviewPage(jobs, self.controller.series_store, session)
         self.nodes = NodesPage(self.controller.series_store)
         self.machine_monitor = MachineMonitor(session.machines.details, jobs, self)
         self.nodes.use_session(session, jobs, self.machine_monitor)
@@ -132,7 +132,7 @@ class Workspace(QObject):
         frame = self.main_window
         controller = self.controller
         controller.changed.connect(self.refresh)
-        controller.sampled.connect(self._show_samples)
+        controller.sampled.connect(self._show_nodes)
         controller.ticked.connect(self._on_tick)
         self.event_history.changed.connect(self._show_timeline)
         controller.event_log.on_added = self.event_history.writer.add
@@ -143,7 +143,6 @@ class Workspace(QObject):
         frame.jobs_requested.connect(self.toggle_jobs)
         frame.refresh_requested.connect(self.read_now)
         self.nodes.reconnect_requested.connect(self._reconnect)
-        self.overview.node_opened.connect(lambda name: self.run_action(f"nodes.show:{name}"))
         self.dock.hide_button.clicked.connect(self.toggle_jobs)
         self.machine_monitor.changed.connect(lambda: controller.set_machines(self.machine_monitor.readings()))
         self.lock_watcher.changed.connect(self._on_lock)
@@ -230,10 +229,6 @@ class Workspace(QObject):
         hidden = (name for name in self._unused_services if name in state.states or name not in state.errors)
         self.main_window.set_unused_pages([self.services[name].page_id for name in hidden])
 
-    def _show_samples(self) -> None:
-        self.overview.set_samples(self.controller.state)
-        self._show_nodes()
-
     def _show_nodes(self) -> None:
         """Pass the nodes' state to the Nodes page and the subsystems' pages."""
         state = self.controller.state
@@ -258,6 +253,7 @@ class Workspace(QObject):
         self.overview.set_events(self.event_history.recent_incidents)
 
     def _on_tick(self) -> None:
+        self.overview.refresh_charts()
         self.nodes.refresh_charts()
         self._show_freshness(self.controller.state)
 

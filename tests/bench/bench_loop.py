@@ -1,7 +1,7 @@
 """GUI responsiveness: event loop latency of the same window, alternately idle and under full load.
 
 Full load is 200 nodes sampled once a second in a worker thread (realistic replies through the real parser), 1,000
-changed cells per second in a 200-row table, a 200-node topology and 50 live charts.
+changed cells per second in a 200-row table, a topology of 200 nodes and 500 volumes, and 50 live charts.
 """
 
 from __future__ import annotations
@@ -9,7 +9,6 @@ from __future__ import annotations
 import random
 import time
 from collections.abc import Iterator
-from itertools import pairwise
 
 from PySide6.QtCore import QTimer
 from PySide6.QtWidgets import QGridLayout, QScrollArea, QSplitter, QWidget
@@ -17,7 +16,7 @@ from PySide6.QtWidgets import QGridLayout, QScrollArea, QSplitter, QWidget
 from nasclustergui.core.job import Job
 from nasclustergui.core.metrics import Sample
 from nasclustergui.core.series import SeriesStore
-from nasclustergui.core.topology import Edge, EdgeKind, Topology, TopologyNode
+from nasclustergui.core.topology import Layer, Topology, TopologyMember, TopologyNode, TopologyRow
 from nasclustergui.core.units import decimal, percent, rate
 from nasclustergui.remote.procfs import ProcReading, parse_reading, to_sample
 from nasclustergui.ui.charts.axis import PERCENT
@@ -31,6 +30,7 @@ from nasclustergui.ui.topology.view import TopologyView
 from tests.bench.measure import Figure, Lateness, application, lateness
 
 NODES = 200
+VOLUMES = 500
 CHARTS = 50
 COLUMNS = 10
 EVERY_MS = 1000
@@ -110,8 +110,15 @@ class Window(QSplitter):
         self.charts = [
             StripChart(name, [ChartLine(self.book.series(name, "cpu_percent"))], PERCENT) for name in NAMES[:CHARTS]
         ]
-        self._edges: tuple[Edge, ...] = tuple(
-            Edge(*pair, EdgeKind.SHARES) for i in range(0, NODES - 2, 3) for pair in pairwise(NAMES[i : i + 3])
+        self._volume_rows = tuple(
+            TopologyRow(
+                key=f"volume{i}",
+                layer=Layer.STORAGE,
+                name=f"volume{i}",
+                members=tuple(TopologyMember(NAMES[(3 * i + n) % NODES]) for n in range(3)),
+                state="busy" if i % 25 == 0 else "ok",
+            )
+            for i in range(VOLUMES)
         )
         for widget in (self.table, self.graph, self._chart_wall()):
             self.addWidget(widget)
@@ -176,7 +183,7 @@ class Window(QSplitter):
     def _topology(self) -> Topology:
         nodes = []
         for i, name in enumerate(NAMES):
-            state, word = STATES[(i + self.polls * (i % 20 == 0)) % len(STATES)]  # ten nodes change every second
+            state, status_text = STATES[(i + self.polls * (i % 20 == 0)) % len(STATES)]  # ten nodes change every second
             sample = self.samples[name]
             nodes.append(
                 TopologyNode(
@@ -186,11 +193,11 @@ class Window(QSplitter):
                     role="worker",
                     group=f"Rack {i % 10}",
                     state=state,
-                    word=word,
+                    status_text=status_text,
                     cpu_percent=sample.cpu_percent,
                 )
             )
-        return Topology(tuple(nodes), self._edges)
+        return Topology(tuple(nodes), rows=self._volume_rows)
 
 
 def worst(turns: list[Lateness]) -> Lateness:

@@ -84,6 +84,9 @@ def test_nodes_and_topology_show_it() -> None:
     assert first.cells[3].text == "Bell rings"
     assert [child.cells[0].text for child in first.children] == ["bell"]
     assert [(edge.a, edge.b) for edge in build_topology(state).edges] == [("node1", "node2")]
+    (row,) = build_topology(state).rows
+    assert (row.name, row.action) == ("Bells", "page:toy")
+    assert [(member.node, member.label) for member in row.members] == [("node1", "Rings"), ("node2", "Silent")]
 
 
 def test_its_plan_runs_and_its_command_is_available(

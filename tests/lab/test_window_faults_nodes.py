@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from nasclustergui.cluster.overview.page import overview_tiles
+from nasclustergui.cluster.overview.totals import overview_tiles
 from tests.lab.cluster import Lab
 from tests.lab.monitored_app import MonitoredApp, make_volumes
 from tests.lab.netns import on_hub

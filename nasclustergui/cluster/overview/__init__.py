@@ -1,1 +1,1 @@
-"""The Overview page: overall status, tiles, topology and events."""
+"""The Overview page: overall status, totals, topology, capacity, throughput and events."""

@@ -11,7 +11,6 @@ from nasclustergui.core.events import Action, Event, Problem
 from nasclustergui.core.i18n import _, ngettext, pgettext
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.topology import Edge, EdgeKind
 from nasclustergui.core.units import DASH, count
 from nasclustergui.subsystem import Chart, Cluster, NodeComponent, OverviewTile, Subsystem, lazy_hook
 from nasclustergui.subsystems.balancer import events, health
@@ -28,6 +27,7 @@ class BalancerSubsystem(Subsystem[BalancerState, "BalancerManager"]):
     impact = staticmethod(impact)
     critical_node_sets = staticmethod(breaking)
     search_items = lazy_hook("search")
+    topology_rows = lazy_hook("topology")
     drifts = lazy_hook("drift")
     check_reboot = lazy_hook("reboot")
     pending_recovery = lazy_hook("reboot")
@@ -76,15 +76,6 @@ class BalancerSubsystem(Subsystem[BalancerState, "BalancerManager"]):
                 ip = ", ".join(address.addresses)
                 row = ("ok", _("Active here"), "")
                 yield NodeComponent(node, name=ip, icon="globe", key=f"vip/{address.name}", row=row, virtual_ip=True)
-
-    def topology_edges(self, state: BalancerState) -> Iterator[Edge]:
-        """Yield edges from the HAProxy nodes that receive clients (the virtual IP holders, if any) to the backend
-        nodes.
-        """
-        nodes = {server.node for balancer in state.balancers for server in balancer.serving_servers if server.node}
-        holder_nodes = {node for address in state.virtual_ips for node in health.holders(address)}
-        hosts = [host.node for host in state.hosts if host.running and (host.node in holder_nodes or not holder_nodes)]
-        return (Edge(host, node, EdgeKind.BALANCES) for host in hosts for node in sorted(nodes - {host}))
 
     def charts(self) -> Mapping[str, tuple[Chart, ...]]:
         def errors(state: BalancerState) -> dict[str, float]:

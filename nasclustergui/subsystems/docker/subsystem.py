@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterator, Mapping, Sequence
-from itertools import pairwise
 from math import nan
 from typing import TYPE_CHECKING
 
@@ -11,7 +10,6 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.events import Action, Event, Problem
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.topology import Edge, EdgeKind
 from nasclustergui.core.units import count, short_time
 from nasclustergui.machines.model import NodeState
 from nasclustergui.subsystem import Chart, Cluster, NodeComponent, OverviewTile, Subsystem, lazy_hook
@@ -32,6 +30,7 @@ class DockerSubsystem(Subsystem[DockerState, "DockerManager"]):
     name = "Docker"
     impact = staticmethod(impact)
     critical_node_sets = staticmethod(breaking)
+    topology_rows = lazy_hook("topology")
     lifecycle_steps = lazy_hook("lifecycle")
     status_json = lazy_hook("status_text")
     print_status = lazy_hook("status_text")
@@ -131,11 +130,6 @@ class DockerSubsystem(Subsystem[DockerState, "DockerManager"]):
         return frozenset(
             item.node for item in state.members if state.queried_manager and item.node and health.is_reachable(item)
         )
-
-    def topology_edges(self, state: DockerState) -> Iterator[Edge]:
-        """Yield the quorum edges between the managers."""
-        managers = [item.node for item in state.members if item.manager and item.node]
-        return (Edge(a, b, EdgeKind.QUORUM) for a, b in pairwise(managers))
 
     def charts(self) -> Mapping[str, tuple[Chart, ...]]:
         def tasks(state: DockerState) -> dict[str, float]:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Mapping
-from itertools import pairwise
 from math import nan
 from typing import Any
 
@@ -13,7 +12,6 @@ from nasclustergui.core.i18n import _, ngettext, pgettext
 from nasclustergui.core.impact import Effect
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import NodeRole, Profile
-from nasclustergui.core.topology import Edge, EdgeKind
 from nasclustergui.core.units import DASH, short_time
 from nasclustergui.execution.guard import Guard, NoGuard
 from nasclustergui.machines.model import NodeState
@@ -27,6 +25,7 @@ from nasclustergui.subsystem import (
     OverviewTile,
     Role,
     Subsystem,
+    lazy_hook,
 )
 from nasclustergui.subsystems.etcd import health
 from nasclustergui.subsystems.etcd.events import events_between
@@ -41,6 +40,7 @@ class Etcd(Subsystem[EtcdState, EtcdService]):
     id = name = "etcd"
     impact = staticmethod(impact)
     critical_node_sets = staticmethod(critical_node_sets)
+    topology_rows = lazy_hook("topology")
 
     def connect(self, cluster: Cluster) -> EtcdService:
         return EtcdService(cluster)
@@ -113,13 +113,6 @@ class Etcd(Subsystem[EtcdState, EtcdService]):
 
     def responding_nodes(self, state: EtcdState) -> frozenset[str]:
         return frozenset(member.node for member in state.members if member.healthy and member.node)
-
-    def topology_edges(self, state: EtcdState) -> Iterator[Edge]:
-        """Yield the topology edges that connect the members."""
-        members = {member.node for member in state.members}
-        return (
-            Edge(a, b, EdgeKind.QUORUM) for a, b in pairwise(name for name in state.expected_nodes if name in members)
-        )
 
     def overview_tiles(self, state: EtcdState | None, error: NasError | None) -> tuple[OverviewTile, ...]:
         return (_leader_tile(state, stale=error is not None),)
@@ -222,10 +215,7 @@ def _leader_tile(state: EtcdState | None, *, stale: bool) -> OverviewTile:
     if state.leader is None:
         footer = _("only root may see the members") if state.members_hidden and not stale else footer
         return tile._replace(value=_("hidden"), unit=_("from this user"), footer=footer, state=status, stale=stale)
-    term = _("etcd term {n}").format(n=state.leader.raft_term) if state.leader.raft_term is not None else ""
-    return tile._replace(
-        value=state.leader.node or state.leader.name, unit=term, footer=footer, state=status, stale=stale
-    )
+    return tile._replace(value=state.leader.node or state.leader.name, footer=footer, state=status, stale=stale)
 
 
 SUBSYSTEM = ETCD = Etcd()

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
-from itertools import combinations
 from math import nan
 from typing import TYPE_CHECKING
 
@@ -14,14 +13,13 @@ from nasclustergui.core.impact import Effect
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.topology import Edge, EdgeKind
 from nasclustergui.core.units import short_time
 from nasclustergui.machines.model import NodeState
 from nasclustergui.subsystem import Chart, Cluster, NodeComponent, OverviewTile, Subsystem, lazy_hook
 from nasclustergui.subsystems.gluster import health
 from nasclustergui.subsystems.gluster.events import events_between
 from nasclustergui.subsystems.gluster.impact import failure_effects
-from nasclustergui.subsystems.gluster.model import Brick, GlusterState, VolumeStatus, VolumeType
+from nasclustergui.subsystems.gluster.model import GlusterState, VolumeStatus
 from nasclustergui.subsystems.gluster.node_components import (
     describe_file_impact,
     is_still_serving,
@@ -45,6 +43,8 @@ class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
     name = "GlusterFS"
     impact = staticmethod(failure_effects)
     critical_node_sets = staticmethod(breaking_combinations)
+    topology_rows = lazy_hook("topology")
+    capacities = lazy_hook("topology")
     status_json = lazy_hook("status_text")
     print_status = lazy_hook("status_text")
     drifts = lazy_hook("drift")
@@ -122,24 +122,6 @@ class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
 
     def online_nodes(self, state: GlusterState) -> frozenset[str]:
         return frozenset(peer.node for peer in state.peers if peer.connected)
-
-    def topology_edges(self, state: GlusterState) -> Iterator[Edge]:
-        """Yield an edge for each pair of nodes that share a set.
-
-        An offline brick marks the edge as a missing replica.
-        """
-        kinds: dict[tuple[str, str], EdgeKind] = {}
-        for volume in state.volumes:
-            if volume.type is VolumeType.DISTRIBUTE or volume.status is not VolumeStatus.STARTED:
-                continue
-            for a, b in (
-                pair for group in volume.sets for pair in combinations(group, 2) if _on_different_nodes(*pair)
-            ):
-                pair = (min(a.node, b.node), max(a.node, b.node))
-                missing = a.online is False or b.online is False
-                if missing or pair not in kinds:
-                    kinds[pair] = EdgeKind.MISSING if missing else EdgeKind.SHARES
-        return (Edge(a, b, kind) for (a, b), kind in kinds.items())
 
     def overview_tiles(self, state: GlusterState | None, error: NasError | None) -> tuple[OverviewTile, ...]:
         storage = OverviewTile("database", _("Storage"), DASH)
@@ -222,10 +204,6 @@ def _used_percent_values(state: GlusterState) -> dict[str, float]:
             100 * (1 - free / size) if size and free is not None and not state.status_error else nan
         )
     return percentages
-
-
-def _on_different_nodes(a: Brick, b: Brick) -> bool:
-    return bool(a.node and b.node) and a.node != b.node
 
 
 def _storage_tile(tile: OverviewTile, state: GlusterState, started: list[Volume], read_failed: bool) -> OverviewTile:

@@ -1,146 +1,109 @@
-"""The topology view: racks as columns, nodes as cards, and their relationships as edges."""
+"""The topology view: a column for each node, and a row for each thing that spans nodes."""
 
 from __future__ import annotations
 
-from collections import defaultdict
+from PySide6.QtCore import QEvent, QModelIndex, QPoint, QRect, QRectF, QSize, Qt, Signal
+from PySide6.QtGui import QContextMenuEvent, QKeyEvent, QMouseEvent, QPainter, QPaintEvent, QResizeEvent
+from PySide6.QtWidgets import QAbstractItemView, QFrame, QHeaderView, QTableView
 
-from PySide6.QtCore import QPoint, QPointF, QRectF, QSize, Qt, Signal
-from PySide6.QtGui import QContextMenuEvent, QKeyEvent, QMouseEvent, QPainter, QResizeEvent, QWheelEvent
-from PySide6.QtWidgets import QApplication, QFrame, QGraphicsScene, QGraphicsView
-
-from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.topology import EdgeKind, Topology
-from nasclustergui.core.topology_layout import DomainFrame, TopologyLayout, lay_out
+from nasclustergui.core.i18n import _, ngettext, summarize_names
+from nasclustergui.core.topology import QUIET_STATES, Topology
+from nasclustergui.core.topology_grid import RowKind, TopologyGrid, layer_key
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.topology.decorations import EdgeItem, RackFrame
-from nasclustergui.ui.topology.node_card import NodeCard
+from nasclustergui.ui.topology.metrics import GridMetrics, max_columns, max_rows, measure
+from nasclustergui.ui.topology.model import (
+    FIRST_COLUMN,
+    FIRST_ROW,
+    LABEL_COLUMN,
+    NODE_ROW,
+    RACK_ROW,
+    Index,
+    TopologyModel,
+)
+from nasclustergui.ui.topology.painter import CHEVRON_WIDTH, GridPainter
 
-_MAX_FIT_ZOOM = 1.6
-_MIN_ZOOM = 0.05
-_ZOOM_STEP = 1.2  # Per wheel notch or key press
-_MARGIN = 8.0
-# The layout sees the viewport size in steps of this many pixels, so that resizing does not make it jitter
-_LAYOUT_SIZE_STEP = 120
-_ARROWS: dict[int, QPointF] = {
-    Qt.Key.Key_Left: QPointF(-1, 0),
-    Qt.Key.Key_Right: QPointF(1, 0),
-    Qt.Key.Key_Up: QPointF(0, -1),
-    Qt.Key.Key_Down: QPointF(0, 1),
-}
+_ACTIVATE_KEYS = (Qt.Key.Key_Return, Qt.Key.Key_Enter, Qt.Key.Key_Space)
+_EXPAND_KEYS: dict[int, bool] = {Qt.Key.Key_Plus: True, Qt.Key.Key_Equal: True, Qt.Key.Key_Minus: False}
+_MAX_ANNOUNCED_PROBLEMS = 10
+_Move = QAbstractItemView.CursorAction
 
 
-class TopologyView(QGraphicsView):
-    """Shows a Topology. `show_topology` updates only what changed.
+class TopologyView(QTableView):
+    """Shows a `Topology`. The nodes and the row labels stay in place while the rest scrolls.
 
-    Arrow keys select a neighbouring card, Enter opens it, + and − zoom, 0 fits the view and Esc clears the selection.
+    It is a table to the keyboard and to screen readers, but paints the visible rows itself. Enter and Space do what a
+    click does, and + and − expand and collapse.
 
     Attributes:
         topology: The topology that is shown.
 
     Signals:
-        opened: Carries a node's key, after a double click or Enter.
-        picked: In picking mode, carries the keys of a card or of a whole rack, after a click, Enter or Space.
-        menu_requested: Carries a node's key and the global position of a right click.
+        node_opened: Carries the key of a node that was clicked.
+        row_opened: Carries the action ID of a row that was clicked.
+        picked: In picking mode, carries the keys of the node or of the rack's nodes that were clicked.
+        menu_requested: Carries a node's key and the global position for its context menu.
     """
 
-    opened = Signal(str)
+    node_opened = Signal(str)
+    row_opened = Signal(str)
     picked = Signal(tuple)
     menu_requested = Signal(str, QPoint)
 
     def __init__(self) -> None:
         super().__init__()
         self.topology = Topology()
-        self._cards: dict[str, NodeCard] = {}
-        self._frames: list[RackFrame] = []
-        self._edges = {kind: EdgeItem(kind) for kind in EdgeKind}
-        self._layout: TopologyLayout | None = None
-        self._layout_key: object = None
-        self._fitted = True
-        self._picking = False
-        self._press_position: QPoint | None = None  # Where a click began, in picking mode
-        self._scene = QGraphicsScene(self)  # Without a parent it would be garbage collected
-        for item in self._edges.values():
-            self._scene.addItem(item)
-        self.setScene(self._scene)
+        self._model = TopologyModel(self)
+        self._metrics = measure(self._model.grid, 0, 0)
+        self._expanded: dict[str, bool] = {}  # The user's choices, by the key of a rack, layer or object
+        self._is_picking = False
+        self._pointer: QPoint | None = None
+        self._pressed_keys: tuple[str, str] | None = None
+        self._is_using_keyboard = True
+        self.setModel(self._model)
         self.setFrameShape(QFrame.Shape.NoFrame)
-        self.setHorizontalScrollBarPolicy(Qt.ScrollBarPolicy.ScrollBarAlwaysOff)
-        self.setVerticalScrollBarPolicy(Qt.ScrollBarPolicy.ScrollBarAlwaysOff)
-        self.setDragMode(QGraphicsView.DragMode.ScrollHandDrag)
-        self.viewport().setCursor(Qt.CursorShape.ArrowCursor)
-        self.setTransformationAnchor(QGraphicsView.ViewportAnchor.AnchorUnderMouse)
-        self.setViewportUpdateMode(QGraphicsView.ViewportUpdateMode.MinimalViewportUpdate)
-        self.setOptimizationFlag(QGraphicsView.OptimizationFlag.DontSavePainterState)
-        self.setRenderHint(QPainter.RenderHint.Antialiasing)
+        self.setSelectionMode(QAbstractItemView.SelectionMode.SingleSelection)
+        self.setHorizontalScrollMode(QAbstractItemView.ScrollMode.ScrollPerPixel)
+        self.setVerticalScrollMode(QAbstractItemView.ScrollMode.ScrollPerPixel)
+        self.setTabKeyNavigation(False)
+        self.setAutoScroll(False)
+        self.setShowGrid(False)
+        self.setMouseTracking(True)
+        for header in (self.horizontalHeader(), self.verticalHeader()):
+            header.hide()
+            header.setMinimumSectionSize(0)
+            header.setSectionResizeMode(QHeaderView.ResizeMode.Fixed)
         self._update_accessibility()
-        self.restyle()
+
+    @property
+    def grid(self) -> TopologyGrid:
+        """The columns and rows that are displayed."""
+        return self._model.grid
 
     def show_topology(self, topology: Topology) -> None:
-        """Show this topology. Existing cards are kept, along with their selection."""
-        if topology == self.topology:
-            return
-        same_nodes = [node.key for node in topology.nodes] == [node.key for node in self.topology.nodes]
-        self.topology = topology
-        nodes_by_key = {node.key: node for node in topology.nodes}
-        for key in [key for key in self._cards if key not in nodes_by_key]:
-            self._scene.removeItem(self._cards.pop(key))
-        changed = False
-        width, height = self._card_size()
-        for key, node in nodes_by_key.items():
-            card = self._cards.get(key)
-            if card is None:
-                card = self._cards[key] = NodeCard(node, width, height)
-                self._scene.addItem(card)
-                changed = True
-            else:
-                changed |= card.set_node(node)
-        self._arrange()
-        if changed or not same_nodes:
+        """Show this topology, keeping the current cell, the scroll position and what the user has expanded."""
+        if topology != self.topology:
+            self.topology = topology
+            self._arrange()
             self._update_accessibility()
 
-    def select(self, key: str) -> None:
-        """Select a node's card and scroll it into view; "" clears the selection."""
-        card = self._cards.get(key)
-        if card is not None and card.isSelected():
-            return
-        self._scene.clearSelection()
-        if card is not None:
-            card.setSelected(True)
-            if not self._fitted:
-                self.ensureVisible(card, 20, 20)
-
-    def selected_key(self) -> str:
-        """Return the key of the selected node, or "" if there is none."""
-        return next((key for key, card in self._cards.items() if card.isSelected()), "")
-
     def set_picking(self, on: bool) -> None:
-        """Turn picking mode on or off. In this mode a click picks a node instead of opening it."""
-        self._picking = on
-        self._update_cursor()
+        """Turn picking mode on or off. In this mode a click picks a node or rack instead of opening it."""
+        self._is_picking = on
 
-    def _update_cursor(self) -> None:
-        self.viewport().setCursor(Qt.CursorShape.PointingHandCursor if self._picking else Qt.CursorShape.ArrowCursor)
+    def set_expanded(self, key: str, is_expanded: bool) -> None:
+        """Expand or collapse a rack, a layer or an object with several rows, until the user decides otherwise."""
+        self._expanded[key] = is_expanded
+        self._arrange()
 
-    def fit(self) -> None:
-        """Fit the whole topology into the view, and keep it fitted until the user zooms."""
-        self._fitted = True
-        rect = self.sceneRect()
-        zoom = min(self.viewport().width() / max(rect.width(), 1), self.viewport().height() / max(rect.height(), 1))
-        self._set_zoom(min(zoom, _MAX_FIT_ZOOM))
-        self.centerOn(rect.center())
-
-    def zoom(self, factor: float) -> None:
-        """Zoom in (> 1) or out around the pointer."""
-        self._fitted = False
-        self._set_zoom(min(max(self.transform().m11() * factor, _MIN_ZOOM), 2 * _MAX_FIT_ZOOM))
+    def find_cell(self, row_key: str, column_key: str = "") -> QModelIndex:
+        """Return the index of a displayed cell. The rows "racks" and "nodes" are the header; "" is the label column."""
+        model = self._model
+        if row_key not in model.row_keys or column_key not in model.column_keys:
+            return QModelIndex()
+        return model.index(model.row_keys.index(row_key), model.column_keys.index(column_key))
 
     def restyle(self) -> None:
-        self._scene.setBackgroundBrush(theme.role_color("surface"))
-        width, height = self._card_size()
-        for card in self._cards.values():
-            card.resize(width, height)
-        self._layout_key = None
         self._arrange()
-        self._scene.update()
 
     def sizeHint(self) -> QSize:
         return QSize(theme.px(640), theme.px(360))
@@ -148,164 +111,296 @@ class TopologyView(QGraphicsView):
     def minimumSizeHint(self) -> QSize:
         return QSize(theme.px(240), theme.px(160))
 
-    def _set_zoom(self, zoom: float) -> None:
-        factor = zoom / self.transform().m11()
-        if abs(factor - 1) > 1e-6:
-            self.scale(factor, factor)
-
-    def _card_size(self) -> tuple[float, float]:
-        return lay_out((), 1, 1, theme.text_scale_factor()).card_size
-
     # ---- Layout
 
     def _arrange(self) -> None:
-        """Position the cards, frames and edges, touching only those that have to move."""
-        layout = self._current_layout()
-        for node, (x, y) in zip(self.topology.nodes, layout.positions.tolist(), strict=True):
-            card = self._cards[node.key]
-            if card.pos() != QPointF(x, y):
-                card.setPos(x, y)
-        self._place_frames(layout.frames)
-        width, height = layout.card_size
-        boxes = {key: QRectF(card.x(), card.y(), width, height) for key, card in self._cards.items()}
-        by_kind: dict[EdgeKind, list[tuple[str, str]]] = defaultdict(list)
-        for edge in self.topology.edges:
-            by_kind[edge.kind].append((edge.a, edge.b))
-        for kind, item in self._edges.items():
-            item.set_edges(by_kind[kind], boxes, layout.row_gap)
-        area = QRectF(-_MARGIN, -_MARGIN, layout.width + 2 * _MARGIN, layout.height + 2 * _MARGIN)
-        if area != self.sceneRect():
-            self.setSceneRect(area)
-        if self._fitted:
-            self.fit()
+        # Space for the scroll bars is always reserved, so that their appearance does not change the layout.
+        width = self.width() - self.verticalScrollBar().sizeHint().width()
+        height = self.height() - self.horizontalScrollBar().sizeHint().height()
+        current = self.currentIndex()
+        current_keys = self._keys(current)
+        current_column = self._model.column_at(current)
+        top_row = self.rowAt(self._metrics.header_height)
+        anchor = self._keys(self._model.index(top_row, LABEL_COLUMN)) if self.verticalOffset() else None
+        anchor_y = self.rowViewportPosition(top_row)
+        scroll = QPoint(self.horizontalOffset(), self.verticalOffset())
+        grid = TopologyGrid(self.topology, max_columns(width), max_rows(height), self._expanded)
+        was_reset = self._model.set_grid(grid)
+        metrics = measure(self.grid, width, height)
+        if was_reset or metrics != self._metrics:
+            self._apply_metrics(metrics)
+            if anchor is not None and (index := self.find_cell(*anchor)).isValid():
+                scroll.setY(self.verticalHeader().sectionPosition(index.row()) - anchor_y)
+            self.horizontalScrollBar().setValue(scroll.x())
+            self.verticalScrollBar().setValue(scroll.y())
+        if was_reset and current_keys is not None:
+            self._restore_current(*current_keys, current_column.rack.key if current_column else "", current.row())
+        self.viewport().update()
 
-    def _current_layout(self) -> TopologyLayout:
-        groups = tuple(node.group for node in self.topology.nodes)
-        size = self.viewport().size()
-        size_steps = (max(1, size.width() // _LAYOUT_SIZE_STEP), max(1, size.height() // _LAYOUT_SIZE_STEP))
-        key = (groups, size_steps, theme.text_scale_factor())
-        if self._layout is None or key != self._layout_key:
-            self._layout = lay_out(
-                groups, size_steps[0] * _LAYOUT_SIZE_STEP, size_steps[1] * _LAYOUT_SIZE_STEP, theme.text_scale_factor()
-            )
-            self._layout_key = key
-        return self._layout
+    def _keys(self, index: Index) -> tuple[str, str] | None:
+        if not index.isValid():
+            return None
+        return self._model.row_keys[index.row()], self._model.column_keys[index.column()]
 
-    def _place_frames(self, frames: tuple[DomainFrame, ...]) -> None:
-        while len(self._frames) > len(frames):
-            self._scene.removeItem(self._frames.pop())
-        while len(self._frames) < len(frames):
-            self._frames.append(RackFrame())
-            self._scene.addItem(self._frames[-1])
-        for item, frame in zip(self._frames, frames, strict=True):
-            item.set_frame(frame)
+    def _restore_current(self, row_key: str, column_key: str, rack_key: str, old_row: int) -> None:
+        """Make the same cell current again, or the nearest one if it was collapsed, expanded or removed."""
+        model = self._model
+        row = model.row_keys.index(row_key) if row_key in model.row_keys else min(old_row, model.rowCount() - 1)
+        if column_key in model.column_keys:
+            column = model.column_keys.index(column_key)
+        else:
+            racks = (rack for rack in self.grid.racks if rack.key == rack_key)
+            column = next((FIRST_COLUMN + rack.columns[0] for rack in racks), LABEL_COLUMN)
+        self.setCurrentIndex(model.index(row, column))
 
-    # ---- Input
+    def _apply_metrics(self, metrics: GridMetrics) -> None:
+        self._metrics = metrics
+        self.horizontalHeader().setDefaultSectionSize(metrics.column_width)
+        self.setColumnWidth(LABEL_COLUMN, metrics.label_width)
+        self.verticalHeader().setDefaultSectionSize(metrics.row_height)
+        self.setRowHidden(RACK_ROW, not metrics.rack_height)
+        self.setRowHeight(RACK_ROW, metrics.rack_height)
+        self.setRowHeight(NODE_ROW, metrics.node_height)
+        for index, row in enumerate(self.grid.rows, FIRST_ROW):
+            if row.kind is RowKind.LAYER:
+                self.setRowHeight(index, metrics.layer_height)
+        self.updateGeometries()
 
     def resizeEvent(self, event: QResizeEvent) -> None:
         super().resizeEvent(event)
         self._arrange()
 
-    def wheelEvent(self, event: QWheelEvent) -> None:
-        self.zoom(_ZOOM_STEP ** (event.angleDelta().y() / 120))
-        event.accept()
+    def indexAt(self, position: QPoint) -> QModelIndex:
+        metrics = self._metrics
+        column = LABEL_COLUMN if position.x() < metrics.label_width else self.columnAt(position.x())
+        if position.y() >= metrics.header_height:
+            return self._model.index(self.rowAt(position.y()), column)
+        return self._model.index(RACK_ROW if position.y() < metrics.rack_height else NODE_ROW, column)
 
-    def mouseDoubleClickEvent(self, event: QMouseEvent) -> None:
-        """Open the card, or fit the view on an empty spot.
+    def visualRect(self, index: Index) -> QRect:
+        rect = super().visualRect(index)
+        if index.column() == LABEL_COLUMN:
+            rect.moveLeft(0)
+        if index.row() in (RACK_ROW, NODE_ROW):
+            rect.moveTop(self._metrics.rack_height if index.row() == NODE_ROW else 0)
+        return rect
 
-        In picking mode, the first click has already picked the card.
-        """
-        item = self.itemAt(event.position().toPoint())
-        if not isinstance(item, NodeCard):
-            self.fit()
-        elif not self._picking:
-            self.opened.emit(item.node.key)
+    def scrollTo(
+        self, index: Index, hint: QAbstractItemView.ScrollHint = QAbstractItemView.ScrollHint.EnsureVisible
+    ) -> None:
+        """Scroll just far enough that the cell is not hidden by the edges, the nodes or the row labels."""
+        rect = self.visualRect(index)
+        if index.column() >= FIRST_COLUMN:
+            distance = _scroll_distance(rect.x(), rect.width(), self._metrics.label_width, self.viewport().width())
+            self.horizontalScrollBar().setValue(self.horizontalOffset() + distance)
+        if index.row() >= FIRST_ROW:
+            distance = _scroll_distance(rect.y(), rect.height(), self._metrics.header_height, self.viewport().height())
+            self.verticalScrollBar().setValue(self.verticalOffset() + distance)
+
+    def scrollContentsBy(self, dx: int, dy: int) -> None:
+        super().scrollContentsBy(dx, dy)
+        self.viewport().update()  # the nodes and the row labels do not move
+
+    # ---- Painting
+
+    def paintEvent(self, _event: QPaintEvent) -> None:
+        metrics = self._metrics
+        area = self.viewport().rect()
+        painter = QPainter(self.viewport())
+        painter.fillRect(area, theme.role_color("surface"))
+        grid_painter = GridPainter(painter, metrics, left=metrics.label_width - self.horizontalOffset())
+        first = self.horizontalOffset() // metrics.column_width
+        fitting = (area.width() - metrics.label_width) // metrics.column_width + 2
+        columns = range(first, min(first + fitting, len(self.grid.columns)))
+        painter.setClipRect(area.adjusted(metrics.label_width, 0, 0, 0))
+        self._paint_columns(grid_painter, columns)
+        self._paint_rows(painter, grid_painter, columns)
+        current = self.currentIndex()
+        if self.hasFocus() and self._is_using_keyboard and current.isValid():
+            left = metrics.label_width if current.column() >= FIRST_COLUMN else 0
+            top = metrics.header_height if current.row() >= FIRST_ROW else 0
+            painter.setClipRect(area.adjusted(left, top, 0, 0))
+            grid_painter.draw_focus(self._target_rect(current, grid_painter))
+
+    def _paint_columns(self, grid_painter: GridPainter, columns: range) -> None:
+        height = self.viewport().height() - 4 if self.grid.rows else self._metrics.header_height
+        racks = [rack for rack in self.grid.racks if rack.columns.stop > columns.start]
+        racks = [rack for rack in racks if rack.columns.start < columns.stop]
+        for rack in racks:
+            grid_painter.draw_rack_background(rack, height)
+        hovered = self._hovered()
+        if hovered.row() in (RACK_ROW, NODE_ROW) and hovered.column() >= FIRST_COLUMN:
+            highlight = self._target_rect(hovered, grid_painter)
+            highlight.setBottom(height)
+            grid_painter.draw_highlight(highlight)
+        for index in columns:
+            grid_painter.draw_guide(index, height)
+            grid_painter.draw_node(index, self.grid.columns[index])
+        for rack in racks if self._metrics.rack_height else ():
+            grid_painter.draw_rack_title(rack)
+
+    def _paint_rows(self, painter: QPainter, grid_painter: GridPainter, columns: range) -> None:
+        metrics = self._metrics
+        body = self.viewport().rect().adjusted(0, metrics.header_height, 0, 0)
+        first = self.rowAt(body.top())
+        last = self.rowAt(body.bottom())
+        hovered_row = self._hovered().row()
+        painter.setClipRect(body)
+        if not self.grid.rows:
+            text = _("Volumes, load balancers and other services appear here.")
+            theme.draw_text(painter, body, text, role="text3", align=Qt.AlignmentFlag.AlignCenter, elide=True)
+        if first < FIRST_ROW:
+            return
+        painter.fillRect(body.x(), body.y(), body.width(), 1, theme.role_color("line"))
+        for index in range(first, self._model.rowCount() if last < 0 else last + 1):
+            row = self.grid.rows[index - FIRST_ROW]
+            rect = QRectF(0, self.rowViewportPosition(index), body.width(), self.rowHeight(index))
+            painter.setClipRect(body)
+            if index == hovered_row:
+                grid_painter.draw_highlight(rect)
+            if row.kind is RowKind.LAYER:
+                painter.fillRect(QRectF(0, rect.y(), rect.width(), 1), theme.role_color("line"))
+            grid_painter.draw_label(QRectF(0, rect.y(), metrics.label_width, rect.height()), row)
+            painter.setClipRect(body.adjusted(metrics.label_width, 0, 0, 0))
+            grid_painter.draw_members(rect, row, self.grid.cells(index - FIRST_ROW), columns)
+
+    def _target_rect(self, index: Index, grid_painter: GridPainter) -> QRectF:
+        """Return the rectangle of a cell, or of the whole rack for a cell in the row of racks."""
+        column = self._model.column_at(index)
+        if index.row() == RACK_ROW and column is not None:
+            return grid_painter.column_rect(column.rack.columns, 0, self._metrics.rack_height)
+        return QRectF(self.visualRect(index))
+
+    # ---- Input
+
+    def _hovered(self) -> QModelIndex:
+        return QModelIndex() if self._pointer is None else self.indexAt(self._pointer)
+
+    def _move_pointer(self, position: QPoint | None) -> None:
+        before = self._hovered()
+        self._pointer = position
+        hovered = self._hovered()
+        if hovered != before:
+            is_clickable = hovered.row() >= FIRST_ROW or hovered.column() >= FIRST_COLUMN
+            self.viewport().setCursor(Qt.CursorShape.PointingHandCursor if is_clickable else Qt.CursorShape.ArrowCursor)
+            self.viewport().update()
+
+    def viewportEvent(self, event: QEvent) -> bool:
+        if event.type() == QEvent.Type.Leave:
+            self._move_pointer(None)
+        return super().viewportEvent(event)
+
+    def mouseMoveEvent(self, event: QMouseEvent) -> None:
+        self._move_pointer(event.position().toPoint())
 
     def mousePressEvent(self, event: QMouseEvent) -> None:
-        left = event.button() == Qt.MouseButton.LeftButton
-        self._press_position = event.position().toPoint() if left and self._picking else None
-        super().mousePressEvent(event)
+        index = self.indexAt(event.position().toPoint())
+        self._is_using_keyboard = False
+        self._pressed_keys = self._keys(index) if event.button() == Qt.MouseButton.LeftButton else None
+        self.setCurrentIndex(index)
+        self.viewport().update()
+
+    def mouseDoubleClickEvent(self, event: QMouseEvent) -> None:
+        """Ignore the second click, which would undo the first or hit what has moved under the pointer."""
 
     def mouseReleaseEvent(self, event: QMouseEvent) -> None:
-        super().mouseReleaseEvent(event)
-        self._update_cursor()
         position = event.position().toPoint()
-        press_position = self._press_position
-        self._press_position = None
-        if (
-            press_position is not None
-            and (position - press_position).manhattanLength() < QApplication.startDragDistance()
-        ):
-            self._pick(position)
+        index = self.indexAt(position)
+        pressed_keys = self._pressed_keys
+        self._pressed_keys = None
+        if pressed_keys is None or pressed_keys != self._keys(index):
+            return
+        column = self._model.column_at(index)
+        if index.row() == RACK_ROW and column is not None:
+            rack_left = self.columnViewportPosition(FIRST_COLUMN + column.rack.columns[0])
+            if position.x() < max(rack_left, self._metrics.label_width) + theme.px(CHEVRON_WIDTH):
+                self.set_expanded(column.rack.key, not column.rack.is_expanded)
+                return
+        self._activate(index)
 
-    def _pick(self, position: QPoint) -> None:
-        """Pick the card at that position, or else the rack."""
-        item = next((item for item in self.items(position) if isinstance(item, NodeCard | RackFrame)), None)
-        if isinstance(item, NodeCard):
-            self.picked.emit((item.node.key,))
-        elif isinstance(item, RackFrame):
-            self.picked.emit(tuple(node.key for node in self.topology.nodes if node.group == item.title))
+    def _activate(self, index: Index) -> None:
+        """Pick, open, expand or collapse what a cell shows."""
+        row = self._model.row_at(index)
+        column = self._model.column_at(index)
+        if row is None and column is not None:
+            rack = column.rack
+            if index.row() == RACK_ROW and self._is_picking and rack.name:
+                self.picked.emit(tuple(node.key for node in rack.nodes))
+            elif index.row() == RACK_ROW or column.is_summary:
+                self.set_expanded(rack.key, not rack.is_expanded)
+            elif column.node.in_profile and self._is_picking:
+                self.picked.emit((column.node.key,))
+            elif column.node.in_profile:
+                self.node_opened.emit(column.node.key)
+        elif row is not None and row.toggle_key:
+            self.set_expanded(row.toggle_key, not row.is_expanded)
+        elif row is not None and self._is_picking and column is not None:
+            self._activate(self._model.index(NODE_ROW, index.column()))
+        elif row is not None and row.content.action:
+            self.row_opened.emit(row.content.action)
 
     def contextMenuEvent(self, event: QContextMenuEvent) -> None:
-        item = self.itemAt(event.pos())
-        position = event.globalPos()
-        key = item.node.key if isinstance(item, NodeCard) else ""
-        if event.reason() is QContextMenuEvent.Reason.Keyboard and (key := self.selected_key()):
-            position = self.viewport().mapToGlobal(self.mapFromScene(self._cards[key].sceneBoundingRect().center()))
-        if key:
-            self.menu_requested.emit(key, position)
+        by_keyboard = event.reason() is QContextMenuEvent.Reason.Keyboard
+        index = self.currentIndex() if by_keyboard else self.indexAt(event.pos())
+        column = self._model.column_at(index)
+        if column is not None and index.row() != RACK_ROW and not column.is_summary and column.node.in_profile:
+            center = self.viewport().mapToGlobal(self.visualRect(index).center())
+            self.menu_requested.emit(column.node.key, center if by_keyboard else event.globalPos())
 
     def keyPressEvent(self, event: QKeyEvent) -> None:
-        key = event.key()
-        selected = self.selected_key()
-        if key in _ARROWS:
-            self.select(self._neighbour(selected, _ARROWS[key]))
-        elif key in (Qt.Key.Key_Plus, Qt.Key.Key_Equal):
-            self.zoom(_ZOOM_STEP)
-        elif key == Qt.Key.Key_Minus:
-            self.zoom(1 / _ZOOM_STEP)
-        elif key == Qt.Key.Key_0:
-            self.fit()
-        elif key in (Qt.Key.Key_Return, Qt.Key.Key_Enter, Qt.Key.Key_Space) and selected and self._picking:
-            self.picked.emit((selected,))
-        elif key in (Qt.Key.Key_Return, Qt.Key.Key_Enter) and selected:
-            self.opened.emit(selected)
-        elif key == Qt.Key.Key_Escape and selected:
-            self.select("")
+        self._is_using_keyboard = True
+        current = self.currentIndex()
+        if event.key() in _ACTIVATE_KEYS:
+            self._activate(current)
+        elif event.key() in _EXPAND_KEYS:
+            row = self._model.row_at(current)
+            column = self._model.column_at(current)
+            if row is not None:
+                self.set_expanded(row.toggle_key or layer_key(row.content.layer), _EXPAND_KEYS[event.key()])
+            elif column is not None:
+                self.set_expanded(column.rack.key, _EXPAND_KEYS[event.key()])
         else:
-            event.ignore()
+            super().keyPressEvent(event)
+        if self.currentIndex() != current:
+            self.scrollTo(self.currentIndex())
+        self.viewport().update()
 
-    def _neighbour(self, key: str, direction: QPointF) -> str:
-        """Return the nearest card in that direction.
+    def focusNextPrevChild(self, forward: bool) -> bool:
+        self._is_using_keyboard = True  # show the focus when Tab leads back here
+        return super().focusNextPrevChild(forward)
 
-        Sideways distance costs more, so that rows and columns are preferred.
-        """
-        if key not in self._cards:
-            return self.topology.nodes[0].key if self.topology.nodes else ""
-        origin = self._cards[key].pos()
-        best = key
-        best_cost = float("inf")
-        for other, card in self._cards.items():
-            offset = card.pos() - origin
-            ahead = QPointF.dotProduct(offset, direction)
-            aside = abs(offset.x() * direction.y()) + abs(offset.y() * direction.x())
-            if ahead > 1 and (cost := ahead + 3 * aside) < best_cost:
-                best = other
-                best_cost = cost
-        return best
+    def moveCursor(self, action: QAbstractItemView.CursorAction, modifiers: Qt.KeyboardModifier) -> QModelIndex:
+        """Skip empty cells when moving sideways."""
+        current = self.currentIndex()
+        if not current.isValid():
+            return self._model.index(NODE_ROW, FIRST_COLUMN)
+        if action not in (_Move.MoveLeft, _Move.MoveRight):
+            return super().moveCursor(action, modifiers)
+        occupied = self._model.occupied_columns(current.row())
+        if action is _Move.MoveRight:
+            column = min((column for column in occupied if column > current.column()), default=current.column())
+        else:
+            column = max((column for column in occupied if column < current.column()), default=current.column())
+        return self._model.index(current.row(), column)
 
     def _update_accessibility(self) -> None:
-        """Summarize the size and any problems for screen readers. `TopologyList` has the full details."""
-        nodes = self.topology.nodes
-        groups = len([group for group in self.topology.groups() if group])
+        """Summarize the size and the problems for screen readers."""
+        nodes = [node for node in self.topology.nodes if node.in_profile]
+        rack_count = len([group for group in self.topology.groups() if group])
         count = ngettext("{n} node", "{n} nodes", len(nodes)).format(n=len(nodes))
-        if groups:
-            racks = ngettext("{n} rack", "{n} racks", groups).format(n=groups)
+        if rack_count:
+            racks = ngettext("{n} rack", "{n} racks", rack_count).format(n=rack_count)
             name = _("Topology: {nodes} in {racks}").format(nodes=count, racks=racks)
         else:
             name = _("Topology: {nodes}").format(nodes=count)
-        self.setAccessibleName(name)
-        problems = [
-            _("{node}: {state}").format(node=node.name, state=node.word) for node in nodes if node.state != "ok"
-        ]
-        self.setAccessibleDescription("; ".join(problems) or _("All nodes are healthy"))
+        problems = [f"{node.name}: {node.status_text}" for node in nodes if node.state != "ok"]
+        problems += [f"{row.name}: {row.status_text}" for row in self.topology.rows if row.state not in QUIET_STATES]
+        description = summarize_names(problems, _MAX_ANNOUNCED_PROBLEMS) or _("All nodes are healthy")
+        if (name, description) != (self.accessibleName(), self.accessibleDescription()):
+            self.setAccessibleName(name)
+            self.setAccessibleDescription(description)
+
+
+def _scroll_distance(start: int, length: int, visible_start: int, visible_end: int) -> int:
+    """Return how far to scroll along one axis to bring a span into the visible range."""
+    return min(start - visible_start, max(start + length - visible_end, 0))

@@ -89,7 +89,7 @@ def test_overview_shows_worst_problem_and_its_action(qtbot: QtBot) -> None:
     qtbot.mouseClick(card._all_alerts_link, Qt.MouseButton.LeftButton)
     assert commands[0].endswith(":data") or commands[0].endswith(":edge1")
     assert commands[1] == "page:alerts"
-    assert window.overview.tiles.tiles["Nodes"].accessibleName().startswith("Nodes: 6 of 7 online")
+    assert window.overview.totals.tiles["Nodes"].accessibleName().startswith("Nodes: 6 of 7 online")
 
 
 def test_healthy_cluster_shows_no_action_or_alerts(qtbot: QtBot) -> None:
@@ -104,7 +104,7 @@ def test_healthy_cluster_shows_no_action_or_alerts(qtbot: QtBot) -> None:
 def test_stale_values_are_marked_and_stay_visible(qtbot: QtBot, output: Path) -> None:
     error = ServiceDown("glusterd does not run on node1", hint="Start it: systemctl start glusterd")
     window = Window(qtbot, _with_gluster_error(error))
-    tile = window.overview.tiles.tiles["Storage"].accessibleName()
+    tile = window.overview.totals.tiles["Storage"].accessibleName()
     assert "as of " in tile
     assert "GlusterFS status is unavailable" in [p.title for p in find_problems(_with_gluster_error(error))]
     window.shot(output / "overview-stale.png")
@@ -124,7 +124,7 @@ def _with_gluster_error(error: NasError) -> ClusterState:
 def test_status_is_unknown_before_the_first_reading(qtbot: QtBot, output: Path) -> None:
     window = Window(qtbot, cluster_scenes.empty())
     assert window.overview.verdict._badge.label == "Unknown"
-    assert window.overview.tiles.tiles["Storage"].accessibleName().startswith("Storage: —")
+    assert window.overview.totals.tiles["Storage"].accessibleName().startswith("Storage: —")
     window.shot(output / "overview-empty.png")
 
 
@@ -262,22 +262,17 @@ def test_screenshot_at_200_percent(output: Path) -> None:
     assert path.stat().st_size > 50_000
 
 
-def test_topology_can_be_shown_as_a_list(qtbot: QtBot) -> None:
+def test_topology_is_read_aloud_and_opens_nodes_and_volumes(qtbot: QtBot) -> None:
     window = Window(qtbot, cluster_scenes.cluster())
-    page = window.overview
-    opened: list[str] = []
-    page.node_opened.connect(opened.append)
-    assert page.topology_view.isVisible()
-    qtbot.mouseClick(page.list_toggle, Qt.MouseButton.LeftButton)
-    assert (page.topology_view.isVisible(), page.topology_list.isVisible()) == (False, True)
-    assert page.topology_list.select_key("node3")
-    said = page.topology_list.currentIndex().data(Qt.ItemDataRole.AccessibleTextRole)
-    assert "Brick offline" in said
-    assert "replica missing: node" in said
-    qtbot.keyClick(page.topology_list, Qt.Key.Key_Return)
-    assert opened == ["node3"]
-    qtbot.mouseClick(page.list_toggle, Qt.MouseButton.LeftButton)
-    assert page.topology_view.isVisible()
+    view = window.overview.topology_view
+    commands: list[str] = []
+    window.overview.command.connect(commands.append)
+    volume_set = next(row for row in view.topology.rows if row.name == "data" and row.needs_attention)
+    for row_key, expected in (("nodes", "Brick offline"), (volume_set.key, "on node3: offline")):
+        view.setCurrentIndex(view.find_cell(row_key, "node3"))
+        assert expected in view.currentIndex().data(Qt.ItemDataRole.AccessibleTextRole)
+        qtbot.keyClick(view, Qt.Key.Key_Return)
+    assert commands == ["node.open:node3", "gluster.open:data"]
 
 
 def test_selected_node_shows_its_reboot_check(qtbot: QtBot) -> None:

@@ -12,7 +12,7 @@ import pytest
 from PySide6.QtWidgets import QApplication
 from pytestqt.qtbot import QtBot
 
-from nasclustergui.cluster.overview.page import overview_tiles
+from nasclustergui.cluster.overview.totals import overview_tiles
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import ServiceDown
 from nasclustergui.core.events import Severity

@@ -1,91 +1,84 @@
-"""Layout and accessible descriptions of the topology diagram."""
+"""How the topology is arranged and collapsed, and how its nodes are described."""
 
-import numpy as np
-import pytest
+from __future__ import annotations
 
-from nasclustergui.core.topology import Topology, TopologyNode
-from nasclustergui.core.topology_layout import CARD_HEIGHT, CARD_WIDTH, TopologyLayout, lay_out
+from dataclasses import replace
 
-SIZE = (760.0, 400.0)
-
-
-def overlaps(layout: TopologyLayout) -> bool:
-    """Return whether any two cards overlap."""
-    p = layout.positions
-    dx = np.abs(p[:, None, 0] - p[None, :, 0]) < CARD_WIDTH
-    dy = np.abs(p[:, None, 1] - p[None, :, 1]) < CARD_HEIGHT
-    touching = dx & dy
-    np.fill_diagonal(touching, False)
-    return bool(touching.any())
+from nasclustergui.core.topology import Layer, Topology, TopologyMember, TopologyNode, TopologyRow
+from nasclustergui.core.topology_grid import TopologyGrid
 
 
-def test_racks_are_columns() -> None:
-    layout = lay_out(["A", "B", "C", "A", "B", "C", "C"], *SIZE)
-    assert [(f.title, f.count) for f in layout.frames] == [("A", 2), ("B", 2), ("C", 3)]
-    x = layout.positions[:, 0]
-    y = layout.positions[:, 1]
-    assert x[0] == x[3] < x[1] == x[4] < x[2] == x[5] == x[6]
-    assert y[0] == y[1] == y[2] < y[3] == y[4] == y[5] < y[6]
-    assert len({f.height for f in layout.frames}) == 1
+def nodes(count: int, racks: str, unhealthy: int = -1) -> tuple[TopologyNode, ...]:
+    """Return nodes "0", "1" and so on, dealt out to the racks in turn."""
+    return tuple(
+        TopologyNode(str(n), str(n), group=racks[n % len(racks)].strip(), state="warn" if n == unhealthy else "ok")
+        for n in range(count)
+    )
 
 
-def test_nodes_without_racks_form_grid_without_frames() -> None:
-    layout = lay_out([""] * 4, *SIZE)
-    assert layout.frames == ()
-    assert len({tuple(p) for p in layout.positions.tolist()}) == 4
-    assert len(set(layout.positions[:, 0])) == 2
+def volume_row(name: str, state: str = "ok", part: str = "") -> TopologyRow:
+    return TopologyRow(name + part, Layer.STORAGE, name, (TopologyMember("0"),), "replica 3", state=state, part=part)
 
 
-@pytest.mark.parametrize(
-    "groups",
-    [
-        [],
-        [""],
-        ["A"],
-        ["A", "B", ""],
-        ["A"] * 200,
-        [f"rack {i % 10}" for i in range(200)],
-        [f"rack {i % 25}" for i in range(1000)],
-        [f"rack {i}" for i in range(100)],
-        [""] * 1000,
-        ["big"] * 90 + ["small"] * 2,
-    ],
-    ids=lambda groups: f"{len(groups)} nodes in {len(set(groups))}",
-)
-@pytest.mark.parametrize("size", [SIZE, (1.0, 1.0), (300.0, 2000.0)])
-def test_cards_do_not_overlap_and_stay_inside_frames(groups: list[str], size: tuple[float, float]) -> None:
-    layout = lay_out(groups, *size)
-    assert layout.positions.shape == (len(groups), 2)
-    assert not overlaps(layout)
-    for (x, y), group in zip(layout.positions.tolist(), groups, strict=True):
-        assert 0 <= x <= layout.width - CARD_WIDTH
-        assert 0 <= y <= layout.height - CARD_HEIGHT
-        for f in layout.frames:
-            if f.title == group:
-                assert f.x < x < f.x + f.width - CARD_WIDTH
-                assert f.y < y < f.y + f.height - CARD_HEIGHT
-    for f in layout.frames:
-        assert f.x + f.width <= layout.width + 1e-6
-        assert f.y + f.height <= layout.height + 1e-6
+def column_names(topology: Topology, max_columns: int, expanded: dict[str, bool] | None = None) -> list[str]:
+    return [column.node.name for column in TopologyGrid(topology, max_columns, 100, expanded or {}).columns]
 
 
-def test_many_nodes_match_available_aspect_ratio() -> None:
-    for groups in ([""] * 1000, [f"rack {i % 10}" for i in range(200)]):
-        layout = lay_out(groups, *SIZE)
-        shape = layout.width / layout.height
-        assert 0.6 < shape / (SIZE[0] / SIZE[1]) < 2.5
+def row_names(rows: list[TopologyRow], expanded: dict[str, bool] | None = None, max_rows: int = 100) -> list[str]:
+    grid = TopologyGrid(Topology(nodes(1, "A"), rows=tuple(rows)), 10, max_rows, expanded or {})
+    return [row.content.full_name for row in grid.rows]
 
 
-def test_layout_is_deterministic() -> None:
-    groups = [f"rack {i % 7}" for i in range(50)]
-    assert (lay_out(groups, *SIZE).positions == lay_out(groups, *SIZE).positions).all()
+def test_columns_are_grouped_by_rack_with_the_rest_last() -> None:
+    outside = TopologyNode("far", "far", in_profile=False)
+    grid = TopologyGrid(Topology((outside, *nodes(6, " BA"))), 10, 100, {})
+    assert [column.node.name for column in grid.columns] == ["1", "4", "2", "5", "0", "3", "far"]
+    assert [rack.title for rack in grid.racks] == ["B", "A", "No rack", "Not in profile"]
 
 
-def test_layout_scales_with_text_size() -> None:
-    plain = lay_out(["A", "B"], 5000, 5000)
-    large = lay_out(["A", "B"], 5000, 5000, unit=1.5)
-    assert large.width == pytest.approx(1.5 * plain.width)
-    assert large.card_size == (CARD_WIDTH * 1.5, CARD_HEIGHT * 1.5)
+def test_healthy_racks_collapse_if_the_nodes_do_not_fit() -> None:
+    assert len(column_names(Topology(nodes(12, "ABC")), 12)) == 12
+    assert column_names(Topology(nodes(12, "ABC")), 11) == ["4 nodes"] * 3
+    assert column_names(Topology(nodes(12, "ABC", unhealthy=4)), 11) == ["4 nodes", "1", "4", "7", "10", "4 nodes"]
+    assert column_names(Topology(nodes(12, "ABC", unhealthy=4)), 5) == ["4 nodes", "4", "3 more", "4 nodes"]
+
+
+def test_nodes_without_racks_collapse_only_around_a_fault() -> None:
+    assert len(column_names(Topology(nodes(50, " ")), 20)) == 50
+    assert column_names(Topology(nodes(50, " ", unhealthy=44)), 20) == ["44", "49 more"]
+
+
+def test_user_choice_wins_but_never_hides_a_fault() -> None:
+    row = replace(volume_row("data"), members=(TopologyMember("3", "critical", "offline"),))
+    topology = Topology(nodes(6, "AB"), rows=(row,))
+    assert column_names(topology, 10, {"rack/B": False}) == ["0", "2", "4", "3", "2 more"]
+    assert column_names(topology, 1, {"rack/A": True}) == ["0", "2", "4", "3", "2 more"]
+    assert row_names([row, volume_row("logs")], {"layer/storage": False}) == ["Storage", "data", "1 collapsed row"]
+
+
+def test_large_layer_shows_its_faults_and_a_summary() -> None:
+    rows = [volume_row(f"v{n}") for n in range(20)]
+    rows += [volume_row("old", "stale"), volume_row("down", "critical"), volume_row("off", "stopped")]
+    assert row_names(rows) == ["Storage", "down", "old", "21 collapsed rows"]
+    assert TopologyGrid(Topology(rows=tuple(rows)), 1, 100, {}).rows[-1].content.kind == "20 healthy, 1 stopped"
+    assert len(row_names(rows, {"layer/storage": True})) == 24
+
+
+def test_healthy_rows_collapse_to_bring_a_fault_into_view() -> None:
+    rows = [volume_row(f"v{n}") for n in range(6)]
+    assert len(row_names(rows, max_rows=4)) == 7
+    rows.append(volume_row("down", "critical"))
+    assert row_names(rows, max_rows=4) == ["Storage", "down", "6 collapsed rows"]
+    assert len(row_names(rows, {"layer/storage": True}, max_rows=4)) == 8
+
+
+def test_many_sets_of_a_volume_collapse_into_one_row() -> None:
+    rows = [volume_row("data", "warn" if n == 7 else "ok", f"set {n}") for n in range(10)]
+    assert row_names(rows[:2]) == ["Storage", "data, set 0", "data, set 1"]
+    assert row_names(rows) == ["Storage", "data", "data, set 7"]
+    summary = TopologyGrid(Topology(rows=tuple(rows)), 1, 100, {}).rows[1]
+    assert (summary.content.kind, summary.content.state) == ("10 × replica 3", "warn")
+    assert len(row_names(rows, {summary.toggle_key: True})) == 12
 
 
 def test_node_description() -> None:
@@ -96,12 +89,19 @@ def test_node_description() -> None:
         role="manager",
         group="Rack A",
         state="ok",
-        word="Online",
+        status_text="Online",
         cpu_percent=34.0,
         leader=True,
     )
     failed = TopologyNode(
-        key="n3", name="node3", address="", role="", group="", state="critical", word="Disk failed", virtual_ip=True
+        key="n3",
+        name="node3",
+        address="",
+        role="",
+        group="",
+        state="critical",
+        status_text="Disk failed",
+        virtual_ip=True,
     )
     assert leader.description() == "node1, manager, 10.20.0.11, Rack A, Online, etcd leader, CPU 34\u00a0%"
     assert failed.description() == "node3, Disk failed, holds the virtual IP"

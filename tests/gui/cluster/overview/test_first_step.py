@@ -11,7 +11,7 @@ from PySide6.QtWidgets import QApplication
 from pytestqt.qtbot import QtBot
 
 from nasclustergui.cluster.membership.join.dialogs.join_node import JoinDialog
-from nasclustergui.cluster.overview.page import first_step
+from nasclustergui.cluster.overview.first_step import first_step
 from nasclustergui.cluster.verdict import compute_verdict, find_problems
 from nasclustergui.core.errors import ServiceDown
 from nasclustergui.session.state import ClusterState

@@ -12,9 +12,7 @@ from pytestqt.qtbot import QtBot
 
 from nasclustergui.cluster.overview.page import OverviewPage
 from nasclustergui.cluster.verdict import compute_verdict, find_problems
-from nasclustergui.core.topology import EdgeKind
 from nasclustergui.ui.jobs.runner import Jobs
-from nasclustergui.ui.topology.decorations import RackFrame
 from tests.support import cluster_scenes
 
 
@@ -33,15 +31,15 @@ def page(qtbot: QtBot) -> Iterator[OverviewPage]:
 
 
 def node_labels(page: OverviewPage) -> dict[str, str]:
-    return {node.name: node.word for node in page.topology_view.topology.nodes}
+    return {node.name: node.status_text for node in page.topology_view.topology.nodes}
 
 
 def click(qtbot: QtBot, page: OverviewPage, at: QPoint) -> None:
     qtbot.mouseClick(page.topology_view.viewport(), Qt.MouseButton.LeftButton, pos=at)
 
 
-def card_center(page: OverviewPage, node: str) -> QPoint:
-    return page.topology_view.mapFromScene(page.topology_view._cards[node].sceneBoundingRect().center())
+def card_center(page: OverviewPage, node: str, row: str = "nodes") -> QPoint:
+    return page.topology_view.visualRect(page.topology_view.find_cell(row, node)).center()
 
 
 def test_click_fails_a_node_and_escape_ends_the_simulation(page: OverviewPage, qtbot: QtBot) -> None:
@@ -51,7 +49,7 @@ def test_click_fails_a_node_and_escape_ends_the_simulation(page: OverviewPage, q
     click(qtbot, page, card_center(page, "node1"))
     assert node_labels(page)["node1"] == "Failed node"
     assert "Must stay up" in node_labels(page).values()
-    assert any(edge.kind is EdgeKind.MISSING for edge in page.topology_view.topology.edges)
+    assert any(row.status_text == "2 of 3 online" for row in page.topology_view.topology.rows)
     assert page.simulation_card._effects.lines[0].title.text()
     click(qtbot, page, card_center(page, "node2"))
     assert "Affected" in node_labels(page).values()
@@ -62,14 +60,11 @@ def test_click_fails_a_node_and_escape_ends_the_simulation(page: OverviewPage, q
     assert page.events.isVisible()
 
 
-def test_click_on_the_rack_frame_fails_the_whole_rack(page: OverviewPage, qtbot: QtBot) -> None:
+def test_click_on_the_rack_title_fails_the_whole_rack(page: OverviewPage, qtbot: QtBot) -> None:
     page.simulate_button.setChecked(True)
-    rack = next(
-        item for item in page.topology_view.scene().items() if isinstance(item, RackFrame) and item.title == "Rack A"
-    )
-    corner = page.topology_view.mapFromScene(rack.sceneBoundingRect().topLeft() + QPoint(12, 12))
+    corner = card_center(page, "node4", row="racks")
     click(qtbot, page, corner)
-    assert {name for name, word in node_labels(page).items() if word == "Failed node"} == {"node1", "node4"}
+    assert {name for name, label in node_labels(page).items() if label == "Failed node"} == {"node1", "node4"}
     click(qtbot, page, corner)
     assert page.simulation_card.simulation is None
 

@@ -1,419 +1,245 @@
-"""The topology view updates its cards in place and works with mouse, keyboard and screen reader."""
+"""The topology view works with mouse, keyboard and screen reader, and in clusters of any size."""
 
 from __future__ import annotations
 
-import gc
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterator
 from dataclasses import replace
-from itertools import pairwise
 from pathlib import Path
 
 import pytest
-from PySide6.QtCore import QPoint, QPointF, QRectF, Qt
-from PySide6.QtGui import QPainterPath, QWheelEvent
-from PySide6.QtWidgets import QApplication, QVBoxLayout, QWidget
+from PySide6.QtCore import QEvent, QPoint, Qt
+from PySide6.QtGui import QAccessible, QContextMenuEvent
+from PySide6.QtWidgets import QApplication
 from pytestqt.qtbot import QtBot
 
-from nasclustergui.core.topology import Edge, EdgeKind, Topology, TopologyNode
-from nasclustergui.core.topology_layout import CARD_HEIGHT, CARD_WIDTH
+from nasclustergui.cluster.topology import build_topology
+from nasclustergui.core.topology import Layer, Topology, TopologyMember, TopologyNode, TopologyRow
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.topology.decorations import TopologyLegend, add_edge
-from nasclustergui.ui.topology.node_card import NodeCard
+from nasclustergui.ui.topology.metrics import HeaderStyle
+from nasclustergui.ui.topology.painter import GridPainter
 from nasclustergui.ui.topology.view import TopologyView
+from tests.support import large_clusters
 
-
-def chain(keys: Sequence[str], kind: EdgeKind) -> Iterator[Edge]:
-    return (Edge(a, b, kind) for a, b in pairwise(keys))
-
-
-N = TopologyNode
+Key = Qt.Key
 NODES = (
-    N(
-        key="n1",
-        name="node1",
-        address="10.20.0.11",
-        role="manager",
-        group="Rack A",
-        state="warn",
-        word="No redundancy",
-        cpu_percent=34.0,
-        leader=True,
-    ),
-    N(
-        key="n2",
-        name="node2",
-        address="10.20.0.12",
-        role="manager",
-        group="Rack B",
-        state="warn",
-        word="No redundancy",
-        cpu_percent=41.0,
-        virtual_ip=True,
-    ),
-    N(
-        key="n3",
-        name="node3",
-        address="10.20.0.13",
-        role="manager",
-        group="Rack C",
-        state="critical",
-        word="Disk failed",
-        cpu_percent=29.0,
-    ),
-    N(
-        key="n4",
-        name="node4",
-        address="10.20.0.14",
-        role="worker",
-        group="Rack A",
-        state="ok",
-        word="Online",
-        cpu_percent=21.0,
-    ),
-    N(
-        key="n5",
-        name="node5",
-        address="10.20.0.15",
-        role="worker",
-        group="Rack B",
-        state="ok",
-        word="Online",
-        cpu_percent=18.0,
-    ),
-    N(
-        key="n6",
-        name="node6",
-        address="10.20.0.16",
-        role="worker",
-        group="Rack C",
-        state="ok",
-        word="Online",
-        cpu_percent=25.0,
-    ),
-    N(key="e1", name="edge1", address="10.20.0.21", role="edge", group="Rack C", state="stale", word="Not responding"),
+    TopologyNode("n1", "node1", "10.0.0.1", group="Rack A", status_text="Online"),
+    TopologyNode("n2", "node2", "10.0.0.2", group="Rack B", state="critical", status_text="Brick offline"),
+    TopologyNode("n3", "node3", "10.0.0.3", group="Rack A", status_text="Online"),
+    TopologyNode("far", "far", state="unknown", status_text="Not monitored", in_profile=False),
 )
-EDGES = (
-    Edge("n1", "n2", EdgeKind.SHARES),
-    Edge("n2", "n3", EdgeKind.MISSING),
-    *chain(["n4", "n5", "n6"], EdgeKind.SHARES),
-    *chain(["n1", "n2", "n3"], EdgeKind.QUORUM),
+DATA = TopologyRow(
+    key="data",
+    layer=Layer.STORAGE,
+    name="data",
+    members=(
+        TopologyMember("n1", detail="/bricks/a"),
+        TopologyMember("n2", detail="/bricks/b"),
+        TopologyMember("n2", "critical", "offline", "/bricks/c"),
+    ),
+    kind="replica 3",
+    state="warn",
+    status_text="2 of 3 online",
+    action="gluster.open:data",
 )
-TOPOLOGY = Topology(NODES, EDGES)
+ETCD = TopologyRow(
+    "etcd", Layer.COORDINATION, "etcd", (TopologyMember("n3", label="leader"), TopologyMember("far")), action="etcd"
+)
+TOPOLOGY = Topology(NODES, rows=(ETCD, DATA))
 
 
 @pytest.fixture
-def view(qtbot: QtBot) -> TopologyView:
+def view(qtbot: QtBot) -> Iterator[TopologyView]:
     view = TopologyView()
     qtbot.addWidget(view)
-    view.resize(800, 480)
+    view.resize(800, 420)
     view.show()
     view.show_topology(TOPOLOGY)
-    view.grab()
-    return view
+    yield view
+    theme.apply_theme("light")
 
 
-def with_node_changed(topology: Topology, key: str, **changes: object) -> Topology:
-    nodes = (replace(n, **changes) if n.key == key else n for n in topology.nodes)  # type: ignore[arg-type]
-    return Topology(tuple(nodes), topology.edges)
+def large(*offline_bricks: tuple[int, int]) -> Topology:
+    return build_topology(large_clusters.cluster(200, 10, 500, offline_bricks))
 
 
-def large_topology(count: int, racks: int) -> Topology:
-    states = [("ok", "Online")] * 8 + [("warn", "Degraded"), ("critical", "Disk failed"), ("stale", "Not responding")]
-    nodes = (
-        N(f"n{i}", f"nas{i:03}", f"10.20.{i // 250}.{i % 250}", "worker", f"Rack {i % racks}", *states[i * 7 % 11])
-        for i in range(count)
-    )
-    sets = (chain([f"n{i}", f"n{i + 1}", f"n{i + 2}"], EdgeKind.SHARES) for i in range(0, count - 2, 3))
-    return Topology(tuple(nodes), tuple(edge for one in sets for edge in one))
+def center(view: TopologyView, row: str, column: str = "") -> QPoint:
+    index = view.find_cell(row, column)
+    assert index.isValid()
+    return view.visualRect(index).center()
 
 
-def center(view: TopologyView, key: str) -> QPoint:
-    return view.mapFromScene(view._cards[key].sceneBoundingRect().center())
+def click(qtbot: QtBot, view: TopologyView, row: str, column: str = "") -> None:
+    qtbot.mouseClick(view.viewport(), Qt.MouseButton.LeftButton, pos=center(view, row, column))
 
 
-def test_cards_are_kept_when_values_change(view: TopologyView) -> None:
-    before = dict(view._cards)
-    view.show_topology(with_node_changed(TOPOLOGY, "n4", cpu_percent=99.0, state="warn", word="Busy"))
-    assert view._cards == before
-    assert view._cards["n4"].node.cpu_percent == 99.0
+def signals(view: TopologyView) -> list[object]:
+    emitted: list[object] = []
+    for signal in (view.node_opened, view.row_opened, view.picked):
+        signal.connect(emitted.append)
+    return emitted
 
 
-def test_only_what_changed_is_painted(view: TopologyView, qtbot: QtBot, monkeypatch: pytest.MonkeyPatch) -> None:
-    painted: list[str] = []
-    # Do not patch paint() itself: Shiboken caches the method that it called first.
-    monkeypatch.setattr(NodeCard, "_paint_full", lambda self, *args: painted.append(self.node.key))
-    QApplication.processEvents()
-    painted.clear()
-    view.show_topology(TOPOLOGY)
-    QApplication.processEvents()
-    assert painted == []
-    view.show_topology(with_node_changed(TOPOLOGY, "n5", cpu_percent=50.0))
-    qtbot.waitUntil(lambda: bool(painted))
-    assert set(painted) == {"n5"}
+def spoken_cells(view: TopologyView) -> list[str]:
+    table = QAccessible.queryAccessibleInterface(view)
+    assert table.role() is QAccessible.Role.Table
+    children = (table.child(index) for index in range(table.childCount()))
+    return [child.text(QAccessible.Text.Name) for child in children if child.role() is QAccessible.Role.Cell]
 
 
-def test_values_too_small_to_read_are_not_painted(qtbot: QtBot, monkeypatch: pytest.MonkeyPatch) -> None:
-    view = TopologyView()
-    qtbot.addWidget(view)
-    view.resize(600, 400)
-    view.show()
-    topology = large_topology(200, 10)
-    view.show_topology(topology)
-    view.grab()
-    assert view.transform().m11() < 0.6
-    QApplication.processEvents()
-    painted: list[str] = []
-    monkeypatch.setattr(NodeCard, "_paint_minimal", lambda self, *args: painted.append(self.node.key))
-    view.show_topology(with_node_changed(topology, "n7", cpu_percent=50.0))
-    QApplication.processEvents()
-    assert painted == []
-    view.show_topology(with_node_changed(topology, "n8", state="critical"))
-    qtbot.waitUntil(lambda: "n8" in painted)
-    assert "n7" in painted or len(painted) < 20  # Only the changed card and those its rectangle touches
+def test_click_opens_a_node_or_the_object_of_a_row(view: TopologyView, qtbot: QtBot) -> None:
+    emitted = signals(view)
+    for cell in (("nodes", "n2"), ("data", ""), ("etcd", "n3"), ("nodes", "far"), ("nodes", "")):
+        click(qtbot, view, *cell)
+    assert emitted == ["n2", "gluster.open:data", "etcd"]
 
 
-def test_nodes_are_added_and_removed(view: TopologyView) -> None:
-    kept = view._cards["n1"]
-    new = N("n9", "node9", group="Rack A")
-    view.show_topology(Topology((*NODES[:3], new), EDGES))
-    assert set(view._cards) == {"n1", "n2", "n3", "n9"}
-    assert view._cards["n1"] is kept
-    assert len([i for i in view.scene().items() if isinstance(i, NodeCard)]) == 4
-    view.show_topology(Topology())
-    assert view._cards == {}
-    assert view._frames == []
-    view.show_topology(TOPOLOGY)
-    assert len(view._frames) == 3
+def test_click_picks_nodes_and_racks_in_picking_mode(view: TopologyView, qtbot: QtBot) -> None:
+    emitted = signals(view)
+    view.set_picking(True)
+    for cell in (("nodes", "n2"), ("data", "n1"), ("racks", "n3"), ("nodes", "far"), ("data", "")):
+        click(qtbot, view, *cell)
+    assert emitted == [("n2",), ("n1",), ("n1", "n3"), "gluster.open:data"]
 
 
-def test_status_change_moves_no_card(view: TopologyView) -> None:
-    places = {key: card.pos() for key, card in view._cards.items()}
-    view.show_topology(Topology(with_node_changed(TOPOLOGY, "n5", state="stale", word="Not responding").nodes, ()))
-    assert {key: card.pos() for key, card in view._cards.items()} == places
+def test_keyboard_moves_between_members_and_opens_them(view: TopologyView, qtbot: QtBot) -> None:
+    emitted = signals(view)
+    view.setCurrentIndex(view.find_cell("data"))
+    for key, expected in ((Key.Key_Right, "n1"), (Key.Key_Right, "n2"), (Key.Key_Right, "n2"), (Key.Key_Left, "n1")):
+        qtbot.keyClick(view, key)
+        assert view.currentIndex() == view.find_cell("data", expected)
+    for key in (Key.Key_Return, Key.Key_Up, Key.Key_Up, Key.Key_Space, Key.Key_Up, Key.Key_Minus):
+        qtbot.keyClick(view, key)
+    assert emitted == ["gluster.open:data", "n1"]
+    assert view.grid.columns[0].is_summary
+    assert view.currentIndex() == view.find_cell("racks", "rack/Rack A")
+    qtbot.keyClick(view, Key.Key_Plus)
+    assert view.currentIndex() == view.find_cell("racks", "n1")
 
 
-def test_selection_survives_updates(view: TopologyView, qtbot: QtBot) -> None:
-    view.select("n5")
-    view.show_topology(with_node_changed(TOPOLOGY, "n5", state="warn"))
-    assert view.selected_key() == "n5"
-    view.show_topology(Topology(NODES[:4], EDGES))  # The selected node was removed
-    assert view.selected_key() == ""
+@pytest.mark.parametrize("reason", [QContextMenuEvent.Reason.Mouse, QContextMenuEvent.Reason.Keyboard])
+def test_context_menu_is_that_of_the_column(view: TopologyView, reason: QContextMenuEvent.Reason) -> None:
+    nodes: list[str] = []
+    view.menu_requested.connect(lambda node, _position: nodes.append(node))
+    view.setCurrentIndex(view.find_cell("data", "n2"))
+    position = center(view, "data", "n1")
+    view.contextMenuEvent(QContextMenuEvent(reason, position, position))
+    assert nodes == ["n2" if reason is QContextMenuEvent.Reason.Keyboard else "n1"]
 
 
-def test_click_selects_and_double_click_opens(view: TopologyView, qtbot: QtBot) -> None:
-    opened: list[str] = []
-    view.opened.connect(opened.append)
-    qtbot.mouseClick(view.viewport(), Qt.MouseButton.LeftButton, pos=center(view, "n3"))
-    assert view.selected_key() == "n3"
-    qtbot.mouseDClick(view.viewport(), Qt.MouseButton.LeftButton, pos=center(view, "n4"))
-    assert opened == ["n4"]
-
-
-def test_at_most_one_card_is_selected(view: TopologyView) -> None:
-    for wanted, there in (("n1", "n1"), ("n1", "n1"), ("n2", "n2"), ("", ""), ("no such node", "")):
-        view.select(wanted)
-        assert view.selected_key() == there
-
-
-@pytest.mark.parametrize(
-    ("start", "key", "end"),
-    [
-        ("", Qt.Key.Key_Right, "n1"),
-        ("n1", Qt.Key.Key_Right, "n2"),
-        ("n1", Qt.Key.Key_Down, "n4"),
-        ("n6", Qt.Key.Key_Down, "e1"),
-        ("n6", Qt.Key.Key_Left, "n5"),
-        ("n4", Qt.Key.Key_Up, "n1"),
-        ("n1", Qt.Key.Key_Left, "n1"),
-        ("n1", Qt.Key.Key_Escape, ""),
-    ],
-)
-def test_arrow_keys_move_selection(view: TopologyView, qtbot: QtBot, start: str, key: Qt.Key, end: str) -> None:
-    view.select(start)
-    qtbot.keyClick(view, key)
-    assert view.selected_key() == end
-
-
-def test_enter_opens_selected_node(view: TopologyView, qtbot: QtBot) -> None:
-    opened: list[str] = []
-    view.opened.connect(opened.append)
-    qtbot.keyClick(view, Qt.Key.Key_Return)
-    view.select("n2")
-    qtbot.keyClick(view, Qt.Key.Key_Return)
-    assert opened == ["n2"]
-
-
-def test_unhandled_keys_propagate_to_page(view: TopologyView, qtbot: QtBot) -> None:
-    zoom = view.transform().m11()
-    qtbot.keyClick(view, Qt.Key.Key_F5)
-    qtbot.keyClick(view, Qt.Key.Key_X)
-    assert view.transform().m11() == zoom
-    assert view.selected_key() == ""
-
-
-def test_arrow_key_in_empty_view_does_nothing(qtbot: QtBot) -> None:
-    view = TopologyView()
-    qtbot.addWidget(view)
-    qtbot.keyClick(view, Qt.Key.Key_Right)
-    assert view.selected_key() == ""
-
-
-def test_zoom_is_limited_and_zero_key_refits(view: TopologyView, qtbot: QtBot) -> None:
-    fitted = view.transform().m11()
-    for _ in range(60):
-        qtbot.keyClick(view, Qt.Key.Key_Plus)
-    assert fitted < view.transform().m11() <= 3.2 + 1e-9
-    for _ in range(60):
-        qtbot.keyClick(view, Qt.Key.Key_Minus)
-    assert 0.05 - 1e-9 <= view.transform().m11() < fitted
-    qtbot.keyClick(view, Qt.Key.Key_0)
-    assert view.transform().m11() == pytest.approx(fitted)
-
-
-def test_wheel_zoom_survives_resize(view: TopologyView) -> None:
-    at = QPointF(100, 100)
-    none = Qt.KeyboardModifier.NoModifier
-    wheel = QWheelEvent(
-        at,
-        view.viewport().mapToGlobal(at),
-        QPoint(),
-        QPoint(0, 120),
-        Qt.MouseButton.NoButton,
-        none,
-        Qt.ScrollPhase.NoScrollPhase,
-        False,
-    )
-    before = view.transform().m11()
-    QApplication.sendEvent(view.viewport(), wheel)
-    zoomed = view.transform().m11()
-    assert zoomed == pytest.approx(1.2 * before)
-    view.resize(500, 400)
-    assert view.transform().m11() == pytest.approx(zoomed)
-    view.fit()
-    fitted = view.transform().m11()
-    view.resize(900, 700)
-    assert view.transform().m11() > fitted
-
-
-def test_topology_fits_any_view_size(view: TopologyView) -> None:
-    for width, height in ((300, 900), (1200, 300), (806, 420)):
-        view.resize(width, height)
-        shown = view.mapToScene(view.viewport().rect()).boundingRect().adjusted(-2, -2, 2, 2)
-        assert shown.contains(view.scene().itemsBoundingRect())
-
-
-@pytest.mark.parametrize("zoom", [0.1, 0.4, 1.0, 2.0])
-@pytest.mark.parametrize("theme_name", ["light", "dark", "contrast-light", "contrast-dark"])
-def test_paints_at_every_zoom_and_theme(view: TopologyView, theme_name: str, zoom: float) -> None:
-    theme.apply_theme(theme_name)
-    view.zoom(zoom / view.transform().m11())
-    view.centerOn(view._cards["n1"])
-    image = view.grab().toImage()
-    assert theme.state_color("warn").name() in {
-        image.pixelColor(x, y).name() for x in range(0, image.width(), 3) for y in range(0, image.height(), 3)
+def test_screen_reader_reaches_racks_nodes_rows_and_members(view: TopologyView) -> None:
+    assert view.accessibleName() == "Topology: 3 nodes in 2 racks"
+    assert view.accessibleDescription() == "node2: Brick offline, data: 2 of 3 online"
+    assert set(spoken_cells(view)) >= {
+        "Rack A, 2 nodes, expanded",
+        "node2, 10.0.0.2, Rack B, Brick offline",
+        "far, Not monitored",
+        "Storage, expanded",
+        "data, replica 3, 2 of 3 online",
+        "data on node2: offline, /bricks/c; online, /bricks/b",
+        "data on node3: no member",
+        "etcd on node3: leader",
     }
 
 
-def test_background_follows_the_theme(view: TopologyView) -> None:
-    theme.apply_theme("dark")
-    assert view.grab().toImage().pixelColor(1, 1) == theme.role_color("surface")
+def test_screen_reader_hears_that_a_row_is_healthy(view: TopologyView) -> None:
+    view.show_topology(Topology(NODES[:1], rows=(replace(ETCD, members=(TopologyMember("n1"),)),)))
+    assert spoken_cells(view)[-2:] == ["etcd, Healthy", "etcd on node1: online"]
 
 
-def test_text_size_enlarges_the_cards(view: TopologyView) -> None:
-    before = view._cards["n1"].boundingRect().width()
-    theme.apply_theme("light", 1.5)
-    assert view._cards["n1"].boundingRect().width() > 1.4 * before
-    boxes = [card.sceneBoundingRect() for card in view._cards.values()]
-    assert not any(a.adjusted(4, 4, -4, -4).intersects(b) for a in boxes for b in boxes if a is not b)
+def test_keyboard_reaches_the_last_volume_and_node_of_a_large_cluster(view: TopologyView, qtbot: QtBot) -> None:
+    view.show_topology(large())
+    emitted = signals(view)
+    view.setCurrentIndex(view.find_cell("layer/storage"))
+    qtbot.keyClick(view, Key.Key_Return)
+    qtbot.keyClicks(view, "vol499")
+    assert view.indexAt(view.visualRect(view.currentIndex()).center()) == view.find_cell("gluster/vol499/1")
+    qtbot.keyClick(view, Key.Key_Return)
+    view.setCurrentIndex(view.find_cell("nodes"))
+    for key in (Key.Key_End, Key.Key_Return, Key.Key_End, Key.Key_Return):
+        qtbot.keyClick(view, key)
+    assert emitted == ["gluster.open:vol499", "nas200"]
+    assert view.viewport().rect().contains(view.visualRect(view.currentIndex()))
 
 
-def test_long_names_are_elided(view: TopologyView) -> None:
-    long = "a-machine-with-a-name-that-nobody-can-remember"
-    view.show_topology(with_node_changed(TOPOLOGY, "n1", name=long, address="2001:db8:85a3::8a2e:370:7334"))
+def test_poll_keeps_choices_current_cell_and_scroll_position(view: TopologyView, qtbot: QtBot) -> None:
+    view.show_topology(large())
+    click(qtbot, view, "layer/storage/summary")
+    click(qtbot, view, "nodes", "rack/Rack 2")
+    view.setCurrentIndex(view.find_cell("gluster/vol301/1", "nas25"))
+    view.scrollTo(view.currentIndex())
+    y = center(view, "gluster/vol301/1").y()
+    view.show_topology(large((4, 0)))  # adds a row above, and columns
+    assert view.find_cell("gluster/vol4/1").isValid()
+    assert view.currentIndex() == view.find_cell("gluster/vol301/1", "nas25")
+    assert center(view, "gluster/vol301/1").y() == y
+
+
+def test_nodes_and_labels_stay_in_place_and_only_visible_rows_are_painted(
+    view: TopologyView, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    view.show_topology(large())
+    for key in ("layer/storage", *(rack.key for rack in view.grid.racks)):
+        view.set_expanded(key, True)
+    view.scrollTo(view.find_cell("gluster/vol301/1", "nas150"))
+    assert view.indexAt(center(view, "nodes", "nas150")) == view.find_cell("nodes", "nas150")
+    assert view.indexAt(center(view, "gluster/vol301/1")) == view.find_cell("gluster/vol301/1")
+    painted: list[object] = []
+    monkeypatch.setattr(GridPainter, "draw_label", lambda _self, _rect, row: painted.append(row))
+    monkeypatch.setattr(GridPainter, "draw_node", lambda _self, _index, column: painted.append(column))
+    view.viewport().repaint()
     view.grab()
-    card = view._cards["n1"]
-    assert card._name.endswith("…")
-    assert "…" in card._address
-    assert card.node.description().startswith(long)
+    assert 20 < len(set(map(id, painted))) < 40
 
 
-def test_has_accessible_name_and_description(view: TopologyView) -> None:
-    assert view.accessibleName() == "Topology: 7 nodes in 3 racks"
-    assert "node3: Disk failed" in view.accessibleDescription()
-    assert "node4" not in view.accessibleDescription()
-    view.show_topology(Topology((N("a", "a"),)))
-    assert view.accessibleName() == "Topology: 1 node"
-    assert view.accessibleDescription() == "All nodes are healthy"
+def test_hover_highlights_a_row_or_a_column(view: TopologyView, qtbot: QtBot) -> None:
+    in_row = center(view, "etcd", "n1") + QPoint(30, 10)
+    in_column = center(view, "data", "n3") + QPoint(30, 10)
+
+    def colors() -> list[int]:
+        image = view.viewport().grab().toImage()
+        return [image.pixel(point * image.devicePixelRatio()) for point in (in_row, in_column)]
+
+    plain = colors()
+    for cell, expected in ((("etcd", ""), [True, False]), (("nodes", "n3"), [False, True])):
+        qtbot.mouseMove(view.viewport(), center(view, *cell))
+        assert [color != before for color, before in zip(colors(), plain, strict=True)] == expected
+    QApplication.sendEvent(view.viewport(), QEvent(QEvent.Type.Leave))
+    assert colors() == plain
 
 
-def test_scene_is_not_garbage_collected(qtbot: QtBot) -> None:
-    view = TopologyView()
-    qtbot.addWidget(view)
-    view.show_topology(TOPOLOGY)
-    gc.collect()
-    assert len([i for i in view.scene().items() if isinstance(i, NodeCard)]) == 7
+def test_empty_topology_and_long_names_are_painted(view: TopologyView, qtbot: QtBot) -> None:
+    long_name = "storage-" * 20
+    for topology in (Topology(), Topology((TopologyNode("n1", long_name),), rows=(replace(DATA, name=long_name),))):
+        view.show_topology(topology)
+        for key in (Key.Key_Right, Key.Key_Down, Key.Key_Return, Key.Key_Minus):
+            qtbot.keyClick(view, key)
+        assert not view.grab().isNull()
+        assert not view.horizontalScrollBar().maximum()
 
 
-def box(column: int, row: int) -> QRectF:
-    return QRectF(column * (CARD_WIDTH + 36), row * (CARD_HEIGHT + 14), CARD_WIDTH, CARD_HEIGHT)
+def test_text_size_enlarges_the_rows(view: TopologyView) -> None:
+    view.show_topology(large((1, 0), (2, 0), (3, 0), (5, 0), (6, 0), (7, 0)))
+    height = view.visualRect(view.find_cell("gluster/vol1/1")).height()
+    theme.apply_theme("light", 2.0)
+    assert view.visualRect(view.find_cell("gluster/vol1/1")).height() == 2 * height
 
 
-def edge_path(a: QRectF, b: QRectF) -> QPainterPath:
-    path = QPainterPath()
-    add_edge(path, a, b, 8.0, 14.0)
-    return path
-
-
-def test_edges_begin_and_end_at_the_cards() -> None:
-    for a, b in ((box(0, 0), box(1, 0)), (box(1, 1), box(0, 0)), (box(0, 0), box(0, 1)), (box(0, 2), box(0, 0))):
-        path = edge_path(a, b)
-        ends = [path.pointAtPercent(0), path.pointAtPercent(1)]
-        for card in (a, b):
-            assert any(card.adjusted(-1, -1, 1, 1).contains(end) for end in ends)
-
-
-def test_edge_passes_below_card_in_same_row() -> None:
-    middle = edge_path(box(0, 0), box(2, 0)).pointAtPercent(0.5)
-    assert box(1, 0).bottom() < middle.y() < box(1, 1).top()
-
-
-def test_edge_bends_around_card_in_same_column() -> None:
-    assert edge_path(box(0, 0), box(0, 2)).pointAtPercent(0.5).x() > box(0, 0).right()
-
-
-def test_edges_to_unknown_nodes_are_left_out(view: TopologyView) -> None:
-    view.show_topology(Topology(NODES, (Edge("n1", "gone", EdgeKind.SHARES),)))
-    assert view._edges[EdgeKind.SHARES].boundingRect().width() <= 4
-
-
-def test_legend_lists_only_what_is_shown(qtbot: QtBot) -> None:
-    legend = TopologyLegend()
-    qtbot.addWidget(legend)
-    legend.show_topology(TOPOLOGY)
-    for words in ("replica set", "replica missing", "etcd members", "etcd leader", "virtual IP"):
-        assert words in legend.accessibleName()
-    legend.show_topology(Topology(NODES[3:], EDGES[:1]))
-    assert legend.accessibleName() == "Legend: replica set"
-    assert not legend.grab().isNull()
-
-
-@pytest.mark.parametrize("theme_name", ["light", "dark"])
+@pytest.mark.parametrize("theme_name", ["light", "contrast-dark"])
 @pytest.mark.parametrize(
-    ("name", "topology"),
-    [("7", TOPOLOGY), ("200", large_topology(200, 10)), ("1000", large_topology(1000, 25))],
-    ids=["7", "200", "1000"],
+    ("size", "header_style"),
+    [
+        ((3, 0, 2), HeaderStyle.CARD),
+        ((12, 3, 6), HeaderStyle.NAME),
+        ((50, 5, 40), HeaderStyle.NAME),
+        ((200, 10, 500), HeaderStyle.ROTATED),
+    ],
 )
-def test_screenshot(qtbot: QtBot, output: Path, theme_name: str, name: str, topology: Topology) -> None:
+def test_fault_is_visible_without_scrolling(
+    view: TopologyView, output: Path, theme_name: str, size: tuple[int, int, int], header_style: HeaderStyle
+) -> None:
     theme.apply_theme(theme_name)
-    board = QWidget()
-    view = TopologyView()
-    legend = TopologyLegend()
-    qtbot.addWidget(board)
-    column = QVBoxLayout(board)
-    column.addWidget(view, 1)
-    column.addWidget(legend)
-    board.resize(806, 460)
-    board.show()
-    view.show_topology(topology)
-    legend.show_topology(topology)
-    assert board.grab().save(str(output / f"topology-{name}-{theme_name}.png"))
+    view.show_topology(build_topology(large_clusters.cluster(*size, offline_bricks=[(2, 0)])))
+    assert view._metrics.header_style is header_style
+    assert not view.horizontalScrollBar().maximum()
+    assert view.viewport().rect().contains(center(view, "gluster/vol2/1", "nas2"))
+    assert view.grab().save(str(output / f"topology-{size[0]}-{theme_name}.png"))

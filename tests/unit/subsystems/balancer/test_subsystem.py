@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 
 from nasclustergui.core.events import Severity
-from nasclustergui.core.topology import Edge, EdgeKind
+from nasclustergui.core.impact import FailureScenario
 from nasclustergui.subsystems.balancer import commands
 from nasclustergui.subsystems.balancer.health import problems
 from nasclustergui.subsystems.balancer.model import Balancer, BalancerState, ServerStatus, VrrpRouter
@@ -116,17 +116,21 @@ def test_events_between_two_readings() -> None:
     assert BALANCER.events(after, after) == ()
 
 
-def test_node_components_and_topology_edges() -> None:
+def test_node_components_and_topology_rows() -> None:
     rows = {(part.node, part.name): part for part in BALANCER.node_components(busy(), PROFILE)}
     assert rows["node3", "web-ui"].status_text == "web-ui down"
     assert rows["node3", "web-ui"].row == ("critical", "Down", "L7STS 503")
     assert rows["node6", "smb"].row[1] == "Draining"
     assert rows["node2", "10.20.0.100/24"].virtual_ip
     assert rows["node1", "HAProxy"].vital
-    edges = set(BALANCER.topology_edges(busy()))
-    assert Edge("node2", "node5", EdgeKind.BALANCES) in edges
-    assert {edge.a for edge in edges} == {"node2"}  # it holds the virtual IP
-    assert not any("node7" in (edge.a, edge.b) for edge in edges)  # in maintenance
+    members = {
+        (row.name, member.node): member.label
+        for row in BALANCER.topology_rows(busy(), FailureScenario())
+        for member in row.members
+    }
+    assert members["10.20.0.100", "node2"] == "master"
+    assert (members["web-ui", "node3"], members["smb", "node6"]) == ("DOWN", "DRAIN")
+    assert members["nfs", "node7"] == "MAINT"
 
 
 def test_tile_shows_worst_problem() -> None:

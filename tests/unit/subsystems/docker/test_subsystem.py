@@ -17,7 +17,6 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.events import Severity
 from nasclustergui.core.impact import FailureScenario
 from nasclustergui.core.job import Job
-from nasclustergui.core.topology import Edge, EdgeKind
 from nasclustergui.machines.model import Link, NodeState
 from nasclustergui.subsystems.docker import resource_usage
 from nasclustergui.subsystems.docker.commands import docker
@@ -116,7 +115,7 @@ def test_subsystem_is_invisible_without_docker(capsys: pytest.CaptureFixture[str
         assert DOCKER.problems(state, ()) == ()
         assert [
             *DOCKER.node_components(state, PROFILE),
-            *DOCKER.topology_edges(state),
+            *DOCKER.topology_rows(state, FailureScenario()),
             *DOCKER.overview_tiles(state, None),
         ] == []
         assert DOCKER.incomplete_nodes(state, PROFILE) == DOCKER.settings(state) == {}
@@ -263,16 +262,16 @@ def test_events_between_two_readings() -> None:
     assert told(before, before) == told(before, replace(all_unreachable(), services=before.services)) == []
 
 
-def test_node_components_and_topology_edges() -> None:
+def test_node_components_and_topology_rows() -> None:
     rows = {part.node: part for part in DOCKER.node_components(busy(), PROFILE)}
     assert rows["node1"].row[:2] == ("ok", "Leader")
     assert rows["node1"].vital
     assert rows["node1"].removal_blocker
     lost = {part.node: part for part in DOCKER.node_components(TROUBLES["a worker is lost"], PROFILE)}
     assert (lost["node4"].status_text, lost["node4"].vital) == ("Docker unreachable", False)
-    assert list(DOCKER.topology_edges(busy())) == [
-        Edge(a, b, EdgeKind.QUORUM) for a, b in (("node1", "node2"), ("node2", "node3"))
-    ]
+    (swarm,) = DOCKER.topology_rows(busy(), FailureScenario())
+    roles = [(member.node, member.label) for member in swarm.members]
+    assert roles[:3] == [("node1", "leader"), ("node2", "manager"), ("node3", "manager")]
     assert [part.removal_blocker for part in DOCKER.node_components(no_swarm(), PROFILE)] == [""] * 4
 
 

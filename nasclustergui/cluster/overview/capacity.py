@@ -1,0 +1,231 @@
+"""The card with the used space of each volume, the fullest first, and when it will be full."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any, NamedTuple
+
+from PySide6.QtCore import QAbstractListModel, QModelIndex, QPersistentModelIndex, QRectF, QSize, Qt, Signal
+from PySide6.QtGui import QKeyEvent, QPainter
+from PySide6.QtWidgets import QFrame, QListView, QSizePolicy, QStyle, QStyledItemDelegate, QStyleOptionViewItem
+
+from nasclustergui.cluster.overview.forecasts import ForecastKey, HistoryLoader, forecast_key, read_forecasts
+from nasclustergui.core.clock import wall_time
+from nasclustergui.core.forecast import Forecast
+from nasclustergui.core.i18n import _
+from nasclustergui.core.job import Job
+from nasclustergui.core.units import percent, size_parts
+from nasclustergui.session.state import ClusterState
+from nasclustergui.subsystem import Capacity
+from nasclustergui.ui.jobs.background_reader import BackgroundReader
+from nasclustergui.ui.theme import manager as theme
+from nasclustergui.ui.timers import single_shot_timer
+from nasclustergui.ui.widgets.card import draw_meter
+from nasclustergui.ui.widgets.parts import Panel, col, label, row
+
+Index = QModelIndex | QPersistentModelIndex
+NEARLY_FULL_FRACTION = 0.85
+FULL_SOON_SECONDS = 14 * 86400.0  # A forecast within this time is a warning.
+FORECAST_DELAY_MS = 3000  # Lets the first readings, or a drag of the playback bar, finish first.
+FORECAST_INTERVAL_MS = 3_600_000
+_MIN_VISIBLE_LINES = 3
+_MAX_VISIBLE_LINES = 6
+_HOVERED_OR_FOCUSED = QStyle.StateFlag.State_MouseOver | QStyle.StateFlag.State_HasFocus
+_TEXT_ROLES = (Qt.ItemDataRole.DisplayRole, Qt.ItemDataRole.AccessibleTextRole, Qt.ItemDataRole.ToolTipRole)
+_ALIGN_RIGHT = Qt.AlignmentFlag.AlignRight | Qt.AlignmentFlag.AlignVCenter
+
+
+class CapacityLine(NamedTuple):
+    """An entry of the list."""
+
+    capacity: Capacity
+    forecast: Forecast | None
+
+    @property
+    def usage_text(self) -> str:
+        capacity = self.capacity
+        if capacity.used is None or capacity.total is None or capacity.used_fraction is None:
+            return _("Unknown")
+        used, total = size_parts(capacity.used, capacity.total)
+        return f"{_('{used} of {size}').format(used=used, size=total)} · {percent(100 * capacity.used_fraction)}"
+
+    @property
+    def note(self) -> str:
+        """The text below the bar, if any."""
+        if self.capacity.stale:
+            return _("Stale")
+        return " · ".join(filter(None, (self.capacity.warning, self.forecast.text() if self.forecast else "")))
+
+    @property
+    def is_warning(self) -> bool:
+        is_full_soon = self.forecast is not None and self.forecast.likely < FULL_SOON_SECONDS
+        is_nearly_full = (self.capacity.used_fraction or 0.0) >= NEARLY_FULL_FRACTION
+        return is_full_soon or is_nearly_full or bool(self.capacity.warning)
+
+    @property
+    def height(self) -> int:
+        return theme.px(54 if self.note else 38)
+
+
+class _CapacityModel(QAbstractListModel):
+    lines: Sequence[CapacityLine] = ()
+
+    def rowCount(self, parent: Index = QModelIndex()) -> int:
+        return 0 if parent.isValid() else len(self.lines)
+
+    def data(self, index: Index, role: int = Qt.ItemDataRole.DisplayRole) -> Any:
+        if role not in _TEXT_ROLES:
+            return None
+        line = self.lines[index.row()]
+        return ", ".join(filter(None, (line.capacity.name, line.usage_text, line.note)))
+
+
+class _CapacityDelegate(QStyledItemDelegate):
+    def __init__(self, model: _CapacityModel) -> None:
+        super().__init__(model)
+        self._model = model
+
+    def sizeHint(self, _option: QStyleOptionViewItem, index: Index) -> QSize:
+        return QSize(100, self._model.lines[index.row()].height)
+
+    def paint(self, painter: QPainter, option: QStyleOptionViewItem, index: Index) -> None:
+        line = self._model.lines[index.row()]
+        capacity = line.capacity
+        if option.state & _HOVERED_OR_FOCUSED:
+            painter.fillRect(option.rect, theme.role_color("hover"))
+        text_role = "warn" if line.is_warning and not capacity.stale else "text3"
+        rect = QRectF(option.rect.x() + 15, option.rect.y() + theme.px(3), option.rect.width() - 30, theme.px(20))
+        usage_width = theme.text_width(line.usage_text, "caption")
+        theme.draw_text(painter, rect, line.usage_text, "caption", text_role, align=_ALIGN_RIGHT)
+        if line.is_warning:
+            usage_width += theme.px(18)
+            icon_x = rect.right() - usage_width
+            color = theme.role_color(text_role)
+            theme.draw_icon(painter, "triangle-alert", color, x=icon_x, y=rect.y() + theme.px(3), size=theme.px(14))
+        theme.draw_text(painter, rect.adjusted(0, 0, -usage_width - 8, 0), capacity.name, "strong", elide=True)
+        bar = QRectF(rect.x(), rect.bottom() + theme.px(2), rect.width(), theme.px(6))
+        draw_meter(painter, bar, capacity.used_fraction or 0.0, "warn" if line.is_warning else "accent", capacity.stale)
+        if line.note:
+            theme.draw_text(painter, rect.translated(0, theme.px(29)), line.note, "caption", text_role, elide=True)
+
+
+class CapacityList(QListView):
+    """A bar for each volume. `opened` carries the action ID of the one that was clicked."""
+
+    opened = Signal(str)
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._model = _CapacityModel(self)
+        self.setModel(self._model)
+        self.setItemDelegate(_CapacityDelegate(self._model))
+        self.setFrameShape(QFrame.Shape.NoFrame)
+        self.setHorizontalScrollBarPolicy(Qt.ScrollBarPolicy.ScrollBarAlwaysOff)
+        self.setVerticalScrollMode(QListView.ScrollMode.ScrollPerPixel)
+        self.setSizePolicy(QSizePolicy.Policy.Ignored, QSizePolicy.Policy.Maximum)
+        self.viewport().setAttribute(Qt.WidgetAttribute.WA_Hover)
+        self.viewport().setCursor(Qt.CursorShape.PointingHandCursor)
+        self.setAccessibleName(_("Capacity"))
+        self.clicked.connect(self._open)
+
+    @property
+    def lines(self) -> Sequence[CapacityLine]:
+        return self._model.lines
+
+    def show_lines(self, lines: Sequence[CapacityLine]) -> None:
+        """Show these lines, keeping the current volume and the scroll position."""
+        old_lines = self.lines
+        if lines == old_lines:
+            return
+        if _structure(lines) == _structure(old_lines):
+            self._model.lines = lines
+            self.viewport().update()
+            return
+        current = self.currentIndex()
+        current_name = old_lines[current.row()].capacity.name if current.isValid() else None
+        scroll = self.verticalScrollBar().value()
+        self._model.beginResetModel()
+        self._model.lines = lines
+        self._model.endResetModel()
+        names = [line.capacity.name for line in lines]
+        if current_name in names:
+            self.setCurrentIndex(self._model.index(names.index(current_name)))
+        self.verticalScrollBar().setValue(scroll)
+        self.updateGeometry()
+
+    def restyle(self) -> None:
+        self.scheduleDelayedItemsLayout()
+
+    def sizeHint(self) -> QSize:
+        return QSize(100, sum(line.height for line in self.lines[:_MAX_VISIBLE_LINES]))
+
+    def minimumSizeHint(self) -> QSize:
+        return QSize(100, sum(line.height for line in self.lines[:_MIN_VISIBLE_LINES]))
+
+    def keyPressEvent(self, event: QKeyEvent) -> None:
+        if event.key() in (Qt.Key.Key_Return, Qt.Key.Key_Enter):
+            self._open(self.currentIndex())
+        else:
+            super().keyPressEvent(event)
+
+    def _open(self, index: QModelIndex) -> None:
+        if index.isValid() and (action := self.lines[index.row()].capacity.action):
+            self.opened.emit(action)
+
+
+def _structure(lines: Sequence[CapacityLine]) -> list[tuple[str, int]]:
+    return [(line.capacity.name, line.height) for line in lines]
+
+
+class CapacityCard(Panel):
+    """Shows the capacities of all subsystems, and is hidden while there are none. Forecasts are renewed hourly."""
+
+    def __init__(self, history: BackgroundReader[HistoryLoader] | None) -> None:
+        self.list = CapacityList()
+        title = row(label(_("Capacity"), "heading"), margins=(15, 10, 15, 0))
+        super().__init__(col(title, self.list, gap=4, margins=(1, 0, 1, 8)))
+        self.setSizePolicy(QSizePolicy.Policy.Preferred, QSizePolicy.Policy.Maximum)
+        self._history = history
+        self._capacities: Sequence[Capacity] = ()
+        self._forecasts: Mapping[ForecastKey, Forecast] = {}
+        self._job: Job | None = None
+        self._timer = single_shot_timer(self, FORECAST_DELAY_MS, self._read_forecasts)
+        self.hide()
+
+    def set_state(self, state: ClusterState) -> None:
+        capacities = [
+            capacity._replace(stale=True) if subsystem.id in state.errors else capacity
+            for subsystem, subsystem_state in state.subsystem_states
+            for capacity in subsystem.capacities(subsystem_state)
+        ]
+        # By whole percent, so that volumes with nearly the same usage do not keep changing places.
+        self._capacities = sorted(capacities, key=lambda item: (-round(100 * (item.used_fraction or 0.0)), item.name))
+        self._show()
+        if not self._timer.isActive() and any(item.used_fraction is not None for item in capacities):
+            self._timer.start(FORECAST_DELAY_MS)
+
+    def discard_forecasts(self) -> None:
+        """Forget the forecasts and stop reading them. They are read again after the next state."""
+        self._timer.stop()
+        if self._job is not None:
+            self._job.cancel()
+        self._set_forecasts({})
+
+    def _read_forecasts(self) -> None:
+        self._timer.start(FORECAST_INTERVAL_MS)
+        if self._history is not None:
+            capacities = self._capacities
+            self._job = self._history.read(
+                self,
+                lambda load, job: read_forecasts(load, capacities, wall_time(), job),
+                done=self._set_forecasts,
+                failed=lambda _error: self._set_forecasts({}),  # without a history there is no forecast
+            )
+
+    def _set_forecasts(self, forecasts: Mapping[ForecastKey, Forecast]) -> None:
+        self._forecasts = forecasts
+        self._show()
+
+    def _show(self) -> None:
+        self.list.show_lines([CapacityLine(item, self._forecasts.get(forecast_key(item))) for item in self._capacities])
+        self.setVisible(bool(self._capacities))

@@ -1,0 +1,58 @@
+"""Forecast when volumes will be full, from the usage that this workstation has recorded. No Qt."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+
+import numpy as np
+
+from nasclustergui.core.forecast import Forecast, forecast
+from nasclustergui.core.job import Job
+from nasclustergui.core.series import Times, Values
+from nasclustergui.session.session import Session
+from nasclustergui.subsystem import Capacity
+
+# Loads a chart's history. Arguments: chart ID, series names, since, until, number of points, job.
+HistoryLoader = Callable[[str, Sequence[str], float, float, int, Job], Mapping[str, tuple[Times, Values]]]
+# A forecast holds for one size of a volume, so it is stored by chart, name and total.
+ForecastKey = tuple[str, str, int | None]
+
+_RANGES = (30 * 86400.0, 3 * 86400.0, 6 * 3600.0)  # Seconds. The longest one with enough readings is used.
+_POINTS = 100
+_MIN_READINGS = 16
+
+
+def forecast_key(capacity: Capacity) -> ForecastKey:
+    return capacity.usage_chart, capacity.name, capacity.total
+
+
+def history_loader(session: Session) -> HistoryLoader:
+    """Return the loader of a cluster's chart history. Call it in a worker thread."""
+    from nasclustergui.subsystems.monitoring.subsystem import MONITORING
+
+    return session.of(MONITORING).history.load
+
+
+def read_forecasts(
+    load: HistoryLoader, capacities: Sequence[Capacity], now: float, job: Job
+) -> dict[ForecastKey, Forecast]:
+    """Return a forecast for each capacity whose history shows steady growth."""
+    forecasts = {}
+    for chart in {capacity.usage_chart for capacity in capacities} - {""}:
+        pending = {
+            capacity.name: (capacity, capacity.used_fraction)
+            for capacity in capacities
+            if capacity.usage_chart == chart and capacity.used_fraction is not None and not capacity.stale
+        }
+        for seconds in _RANGES:
+            history = load(chart, list(pending), now - seconds, now, _POINTS, job) if pending else {}
+            for name, (times, values) in history.items():
+                if np.count_nonzero(~np.isnan(values)) < _MIN_READINGS:
+                    continue
+                capacity, used_fraction = pending.pop(name)
+                # The forecast counts from the last value, which must therefore be the current one.
+                past = times < now
+                current = np.float32(100 * used_fraction)
+                if prediction := forecast(np.append(times[past], now), np.append(values[past], current)):
+                    forecasts[forecast_key(capacity)] = prediction
+    return forecasts

@@ -1,0 +1,92 @@
+"""The cluster's totals in the header of the Overview."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from PySide6.QtWidgets import QSizePolicy, QWidget
+
+from nasclustergui.core.i18n import _
+from nasclustergui.core.units import short_time
+from nasclustergui.registry import configured_subsystems
+from nasclustergui.session.state import ClusterState
+from nasclustergui.subsystem import OverviewTile
+from nasclustergui.ui.theme import manager as theme
+from nasclustergui.ui.widgets.parts import ElidedLabel, Icon, col, row
+
+
+def nodes_tile(state: ClusterState) -> OverviewTile:
+    nodes = state.nodes.nodes
+    tile = OverviewTile("server", _("Nodes"), str(sum(node.online for node in nodes)))
+    tile = tile._replace(unit=_("of {total} online").format(total=len(nodes)))
+    offline = [node for node in nodes if not node.online]
+    if not offline:
+        return tile._replace(footer=_("all online"), state="ok") if nodes else tile
+    names = ", ".join(node.name for node in offline)
+    if len(offline) > 1:
+        footer = _("unreachable: {nodes}").format(nodes=names)
+    elif offline[0].seen_at:
+        footer = _("{node} last seen {time}").format(node=names, time=short_time(offline[0].seen_at))
+    else:
+        footer = _("{node} not reached yet").format(node=names)
+    return tile._replace(footer=footer, state="stale")
+
+
+def _tiles_with_versions(state: ClusterState) -> Iterator[tuple[OverviewTile, str]]:
+    yield nodes_tile(state), ""
+    for subsystem in configured_subsystems(state.profile):
+        if subsystem.has_state:
+            subsystem_state = state.of(subsystem)
+            version = "" if subsystem_state is None else subsystem.version(subsystem_state)
+            for tile in subsystem.overview_tiles(subsystem_state, state.errors.get(subsystem.id)):
+                yield tile, version
+
+
+def overview_tiles(state: ClusterState) -> tuple[OverviewTile, ...]:
+    """Return the tile for the nodes, followed by those of the subsystems."""
+    return tuple(tile for tile, _version in _tiles_with_versions(state))
+
+
+class TileWidget(QWidget):
+    """One total: its title above its value. The icon shows the state if that is not "ok"."""
+
+    def __init__(self, tile: OverviewTile) -> None:
+        super().__init__()
+        self.icon = Icon(tile.icon, "text3", 18)
+        self._title = ElidedLabel(tile.title, "caption", "text3")
+        self._value = ElidedLabel("", "medium")
+        texts = col(row(self._title, None, gap=0), row(self._value, None, gap=0), gap=0)
+        self.setLayout(row(self.icon, texts, gap=7))
+        self.setSizePolicy(QSizePolicy.Policy.Maximum, QSizePolicy.Policy.Fixed)
+
+    def show_tile(self, tile: OverviewTile, version: str) -> None:
+        value = f"{tile.value} {tile.unit}".strip()
+        self._value.set_text(value)
+        self._value.set_role("text3" if tile.stale else "text")
+        self.icon.set_icon(*(theme.STATES[tile.state] if tile.state not in ("", "ok") else (tile.icon, "text3")))
+        lines = list(filter(None, (f"{tile.title}: {value}", tile.footer, version)))
+        if (name := ". ".join(lines)) != self.accessibleName():
+            self.setAccessibleName(name)
+            for widget in (self, self._title, self._value):
+                widget.setToolTip("\n".join(lines))
+
+
+class TotalsRow(QWidget):
+    """The tiles of the nodes and of all subsystems, side by side."""
+
+    def __init__(self) -> None:
+        super().__init__()
+        self.tiles: dict[str, TileWidget] = {}
+        self._row = row(gap=18)
+        self.setLayout(row(None, self._row, gap=0, margins=(12, 0, 8, 0)))
+
+    def set_state(self, state: ClusterState) -> None:
+        titles = set()
+        for position, (tile, version) in enumerate(_tiles_with_versions(state)):
+            if tile.title not in self.tiles:
+                self.tiles[tile.title] = TileWidget(tile)
+                self._row.insertWidget(position, self.tiles[tile.title])
+            self.tiles[tile.title].show_tile(tile, version)
+            titles.add(tile.title)
+        for title, widget in self.tiles.items():
+            widget.setVisible(title in titles)

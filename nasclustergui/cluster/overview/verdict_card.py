@@ -1,0 +1,139 @@
+"""The card with the cluster's overall status, its most urgent problem and what to do about it."""
+
+from __future__ import annotations
+
+from itertools import zip_longest
+
+from PySide6.QtCore import Qt, Signal
+from PySide6.QtWidgets import QWidget
+
+from nasclustergui.cluster.verdict import Verdict, problem_state
+from nasclustergui.core.clock import wall_time
+from nasclustergui.core.events import Problem, Severity
+from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.units import duration, exact_time
+from nasclustergui.ui.accessibility import announce
+from nasclustergui.ui.theme import manager as theme
+from nasclustergui.ui.theme.states import DisplayState
+from nasclustergui.ui.widgets.parts import Badge, ElidedLabel, Icon, Panel, Separator, box, button, col, label, row
+
+MAX_ADVICE_LINES = 4  # lines under "What to do"
+MAX_OTHER_PROBLEMS = 2  # the remaining problems are on the Alerts page
+_STATUS_STRETCH = 11
+_ADVICE_STRETCH = 8
+
+
+class _OtherProblemLabel(QWidget):
+    def __init__(self) -> None:
+        super().__init__()
+        self._icon = Icon("info", "unknown", 14)
+        self._text = ElidedLabel("", "body", "text2")
+        self.setLayout(row(self._icon, self._text, gap=6))
+
+    def show_problem(self, problem: Problem | None) -> None:
+        self.setVisible(problem is not None)
+        if problem is not None:
+            self._icon.set_state(problem_state(problem))
+            self._text.set_text(problem.title)
+
+
+class VerdictCard(Panel):
+    """Displays a `Verdict`. Its buttons emit their commands, such as "SERVICE.heal:data" or "page:alerts"."""
+
+    action_requested = Signal(str)
+
+    def __init__(self) -> None:
+        super().__init__()
+        self._verdict: Verdict | None = None
+        self._badge = Badge(DisplayState.UNKNOWN, _("Unknown"))
+        self._since = ElidedLabel("", "caption", "text3")
+        self._details_link = button("", "link", small=True, on_click=self._on_details)
+        self._title = label("", "title", wrap=True)
+        self._text = label("", "body", "text2", wrap=True)
+        self._others = [_OtherProblemLabel() for _n in range(MAX_OTHER_PROBLEMS)]
+        self._all_alerts_link = button(
+            "", "link", small=True, on_click=lambda: self.action_requested.emit("page:alerts")
+        )
+        self._advice_title = label(_("What to do"), "label", "text3")
+        self._advice = [
+            (label(str(n), "strong", "text3"), label("", "body", wrap=True)) for n in range(1, MAX_ADVICE_LINES + 1)
+        ]
+        self._action_button = button("", "primary", on_click=self._on_action)
+        self._advice_box = self._advice_side()
+        self._divider = Separator(vertical=True)
+        self._columns = row(
+            (self._status_side(), _STATUS_STRETCH), self._divider, self._advice_box, gap=20, margins=(20, 10, 16, 12)
+        )
+        self.setLayout(self._columns)
+        self.setAccessibleName(_("Overall status"))
+        self.show_verdict(Verdict(Severity.UNKNOWN, _("Unknown"), _("Reading cluster status…")))
+
+    def _status_side(self) -> QWidget:
+        head = row(self._badge, self._since, None, self._details_link, self._all_alerts_link)
+        others = row(*self._others, None, gap=16)
+        return box(col(head, self._title, self._text, None, others, gap=3))
+
+    def _advice_side(self) -> QWidget:
+        for number, _text in self._advice:
+            number.setFixedWidth(theme.px(12))
+            number.setAlignment(Qt.AlignmentFlag.AlignTop)
+        self._advice_rows = [box(row(number, (text, 1))) for number, text in self._advice]
+        head = row(self._advice_title, None, self._action_button)
+        return box(col(head, *self._advice_rows, None, gap=4))
+
+    def show_verdict(self, verdict: Verdict) -> None:
+        old = self._verdict
+        self._verdict = verdict
+        self._badge.set_state(verdict.state, verdict.label)
+        self._since.set_text(_since_text(verdict.problem))
+        self._title.set_text(verdict.title)
+        self._text.set_text(verdict.text)
+        self._text.setVisible(bool(verdict.text))
+        self.set_colors(side=theme.STATES[verdict.state][1])
+        self._show_others(verdict)
+        self._show_advice(verdict.problem)
+        if old is None or (verdict.title, verdict.severity) != (old.title, old.severity):
+            self.setAccessibleDescription(f"{verdict.label}. {verdict.title}. {verdict.text}")
+            announce(self, f"{verdict.label}. {verdict.title}")
+
+    def _show_others(self, verdict: Verdict) -> None:
+        for widget, problem in zip_longest(self._others, verdict.other_problems[:MAX_OTHER_PROBLEMS]):
+            widget.show_problem(problem)
+        related = len(verdict.related_problems)
+        related_text = ngettext("{n} related problem", "{n} related problems", related).format(n=related)
+        self._details_link.set_text(related_text if related else _("Details"))
+        self._details_link.setVisible(verdict.problem is not None)
+        count = verdict.alert_count
+        self._all_alerts_link.set_text(_("All {n} alerts").format(n=count) if count > 1 else _("All alerts"))
+        self._all_alerts_link.setVisible(bool(verdict.other_problems))
+
+    def _show_advice(self, problem: Problem | None) -> None:
+        advice = problem.todo[:MAX_ADVICE_LINES] if problem is not None else ()
+        for index, (line, (_number, text)) in enumerate(zip(self._advice_rows, self._advice, strict=True)):
+            line.setVisible(index < len(advice))
+            text.set_text(advice[index] if index < len(advice) else "")
+        action_label = problem.action.label if problem is not None and problem.action is not None else ""
+        self._action_button.setVisible(bool(action_label))
+        self._action_button.set_text(action_label)
+        self._advice_box.setVisible(bool(advice or action_label))
+        self._advice_title.setVisible(bool(advice))
+        self._divider.setVisible(bool(advice))
+        self._columns.setStretchFactor(self._advice_box, _ADVICE_STRETCH if advice else 0)
+
+    def _on_details(self) -> None:
+        if self._verdict is not None and self._verdict.problem is not None:
+            self.action_requested.emit(f"alerts.show:{self._verdict.problem.key}")
+
+    def _on_action(self) -> None:
+        problem = self._verdict.problem if self._verdict is not None else None
+        if problem is not None and problem.action is not None:
+            self.action_requested.emit(problem.action.command)
+
+
+def _since_text(problem: Problem | None) -> str:
+    if problem is None or problem.since is None:
+        return ""
+    age = wall_time() - problem.since
+    if age < 60:
+        return _("since {time}").format(time=exact_time(problem.since))
+    return _("since {time}, {age} ago").format(time=exact_time(problem.since), age=duration(age // 60 * 60))

@@ -1,0 +1,160 @@
+"""The virtual IPs, the HAProxy nodes and the backends as rows of the topology."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from nasclustergui.core.i18n import _
+from nasclustergui.core.impact import FailureScenario
+from nasclustergui.core.topology import Layer, TopologyMember, TopologyRow, online_count_text
+from nasclustergui.subsystems.balancer.health import holders
+from nasclustergui.subsystems.balancer.listeners import host_part, is_balanced
+from nasclustergui.subsystems.balancer.model import (
+    BackendServer,
+    Balancer,
+    BalancerState,
+    HaproxyNode,
+    ServerStatus,
+    VirtualIp,
+    VrrpRouter,
+)
+
+
+def topology_rows(state: BalancerState, scenario: FailureScenario) -> Iterator[TopologyRow]:
+    """Yield the rows in the order in which a client's request passes them."""
+    for address in state.virtual_ips:
+        yield _virtual_ip_row(state, address, scenario)
+    remaining = [host for host in state.hosts if host.node not in scenario.offline_nodes]
+    if state.hosts:
+        yield _haproxy_row(state, running=sum(state.runs_on(host.node) for host in remaining))
+    is_haproxy_down = not any(host.running or host.error for host in remaining)
+    for balancer in state.balancers:
+        row = _backend_row(balancer, scenario, is_haproxy_down=is_haproxy_down)
+        yield row if state.responding_hosts else row.as_stale()
+
+
+def _virtual_ip_row(state: BalancerState, address: VirtualIp, scenario: FailureScenario) -> TopologyRow:
+    masters = [node for node in holders(address) if node not in scenario.offline_nodes]
+    priorities = {router.node: router.priority for router in address.routers}
+    standby = [node for node in address.standby_nodes if node not in scenario.offline_nodes]
+    successor = ""
+    if holders(address) and not masters and standby:
+        successor = max(standby, key=lambda node: priorities[node])
+        masters = [successor]
+        standby.remove(successor)
+    row_state, status_text = _virtual_ip_status(state, address, masters, has_standby=bool(standby))
+    return TopologyRow(
+        key=f"balancer/vip/{address.name}",
+        layer=Layer.CLIENT_ACCESS,
+        name=", ".join(address.ips) or address.name,
+        members=tuple(_router_member(state, router, successor) for router in address.routers),
+        kind=_("virtual IP"),
+        icon="globe",
+        state=row_state,
+        status_text=status_text,
+        action=f"balancer.open-vip:{next(iter(address.ips), address.name)}",
+    )
+
+
+def _virtual_ip_status(
+    state: BalancerState, address: VirtualIp, masters: list[str], *, has_standby: bool
+) -> tuple[str, str]:
+    if len(masters) > 1:
+        return "critical", _("Several masters")
+    if not masters:
+        unread = state.vrrp_errors or len(state.responding_hosts) < len(state.hosts)
+        return ("unknown", _("Master unknown")) if unread and not holders(address) else ("critical", _("No master"))
+    host = state.host(masters[0])
+    if host is not None and not host.error and not host.running and is_balanced(state, address):
+        return "critical", _("HAProxy down")
+    if not has_standby and len(address.routers) > 1:
+        return "warn", _("No backup node")
+    return ("ok", "") if masters[0] in holders(address) else ("warn", _("Fails over"))
+
+
+def _router_member(state: BalancerState, router: VrrpRouter, successor: str) -> TopologyMember:
+    node = router.node
+    if node in state.vrrp_errors:
+        return TopologyMember(node, "unknown", _("unknown"), detail=state.vrrp_errors[node])
+    if node == successor:
+        return TopologyMember(node, label=_("takes over"), icon="crown")
+    if router.mismatched:
+        return TopologyMember(node, "warn", _("misconfigured"))
+    if router.holds_address:
+        return TopologyMember(node, label=_("master"), icon="crown")
+    if router.state == "backup":
+        return TopologyMember(node, label=_("backup"), icon="circle-dot")
+    return TopologyMember(node, "critical", _("fault") if router.state else _("stopped"))
+
+
+def _haproxy_row(state: BalancerState, running: int) -> TopologyRow:
+    if not state.responding_hosts:
+        row_state, status_text = "unknown", _("Unknown")
+    elif running < len(state.hosts):
+        row_state, status_text = "warn" if running else "critical", online_count_text(running, len(state.hosts))
+    else:
+        row_state, status_text = "ok", ""
+    return TopologyRow(
+        key="balancer/hosts",
+        layer=Layer.CLIENT_ACCESS,
+        name="HAProxy",
+        members=tuple(map(_host_member, state.hosts)),
+        kind=_("load balancer"),
+        icon="scale",
+        state=row_state,
+        status_text=status_text,
+        action="page:balancer",
+    )
+
+
+def _host_member(host: HaproxyNode) -> TopologyMember:
+    if host.error:
+        return TopologyMember(host.node, "unknown", _("unknown"), detail=host.error)
+    return TopologyMember(host.node) if host.running else TopologyMember(host.node, "critical", _("stopped"))
+
+
+def _backend_row(balancer: Balancer, scenario: FailureScenario, *, is_haproxy_down: bool) -> TopologyRow:
+    serving = sum(server.node not in scenario.offline_nodes for server in balancer.serving_servers)
+    total = len(balancer.servers)
+    if is_haproxy_down:
+        row_state, status_text = "critical", _("HAProxy down")
+    elif not balancer.is_loaded:
+        row_state, status_text = "unknown", _("Not loaded") if total else _("No servers")
+    elif serving < total:
+        row_state = "warn" if serving else "critical"
+        status_text = _("{serving} of {total} serving").format(serving=serving, total=total)
+    else:
+        row_state, status_text = "ok", ""
+    ports = ", ".join(dict.fromkeys(":" + bind.rpartition(":")[2] for bind in balancer.binds if ":" in bind))
+    return TopologyRow(
+        key=f"balancer/backend/{balancer.name}",
+        layer=Layer.CLIENT_ACCESS,
+        name=balancer.name,
+        members=tuple(map(_server_member, balancer.servers)),
+        kind=f"{_('backend')} {ports}{balancer.path}".strip(),
+        icon="arrow-left-right",
+        state=row_state,
+        status_text=status_text,
+        action=f"balancer.open:{balancer.name}",
+    )
+
+
+def _server_member(server: BackendServer) -> TopologyMember:
+    state, label = {
+        ServerStatus.UP: ("ok", _("backup") if server.backup else ""),
+        ServerStatus.DOWN: ("critical", "DOWN"),
+        ServerStatus.DRAIN: ("drain", "DRAIN"),
+        ServerStatus.NOLB: ("drain", "NOLB"),
+        ServerStatus.MAINT: ("maint", "MAINT"),
+        ServerStatus.UNCHECKED: ("unknown", _("not checked")),
+        ServerStatus.NOT_LOADED: ("unknown", _("not loaded")),
+    }[server.status]
+    if state == "ok" and server.weight == 0:
+        state, label = "drain", _("weight 0")
+    return TopologyMember(
+        server.node or host_part(server.address) or server.name,
+        state,
+        label,
+        detail=" ".join(filter(None, (server.name, server.address, server.check))),
+        icon="circle-dot" if server.backup else "",
+    )

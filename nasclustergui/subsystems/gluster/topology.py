@@ -1,0 +1,171 @@
+"""The volumes on the Overview: a topology row for each set, and the capacity of each volume."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from nasclustergui.core.i18n import _
+from nasclustergui.core.impact import FailureScenario
+from nasclustergui.core.topology import Layer, TopologyMember, TopologyRow, online_count_text
+from nasclustergui.core.units import percent
+from nasclustergui.subsystem import Capacity
+from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume, VolumeStatus, VolumeType
+from nasclustergui.subsystems.gluster.node_components import brick_node
+from nasclustergui.subsystems.gluster.quorum_rules import Access
+from nasclustergui.subsystems.gluster.safety import Availability, SetImpact, VolumeImpact, node_loss_impact
+from nasclustergui.subsystems.gluster.space import NEARLY_FULL_FRACTION, fullest_set
+
+
+def topology_rows(state: GlusterState, scenario: FailureScenario) -> Iterator[TopologyRow]:
+    """Yield a row for each replica or disperse set, and one for all bricks of a plain distributed volume."""
+    volumes = [_without_failed_disks(volume, scenario) for volume in state.volumes]
+    # Evaluating access is slow, and needless for a volume that has all its bricks.
+    damaged = [
+        volume for volume in volumes if scenario.offline_nodes or any(brick.online is False for brick in volume.bricks)
+    ]
+    pool_impact = node_loss_impact(replace(state, volumes=tuple(damaged)), scenario.offline_nodes)
+    impacts = {impact.volume: impact for impact in pool_impact.volumes}
+    for volume in volumes:
+        for row in _volume_rows(volume, impacts.get(volume.name), scenario):
+            yield row.as_stale() if state.status_error else row
+
+
+def _is_on_failed_disk(brick: Brick, scenario: FailureScenario) -> bool:
+    return bool(scenario.disks) and (brick_node(brick), brick.device) in scenario.disks
+
+
+def _without_failed_disks(volume: Volume, scenario: FailureScenario) -> Volume:
+    if not scenario.disks:
+        return volume
+    bricks = (replace(brick, online=False) if _is_on_failed_disk(brick, scenario) else brick for brick in volume.bricks)
+    return replace(volume, bricks=tuple(bricks))
+
+
+def _volume_rows(volume: Volume, impact: VolumeImpact | None, scenario: FailureScenario) -> Iterator[TopologyRow]:
+    is_distributed = volume.type is VolumeType.DISTRIBUTE
+    groups = (volume.bricks,) if is_distributed else volume.sets
+    for index, bricks in enumerate(groups):
+        members = [_brick_member(volume, brick, scenario) for brick in bricks]
+        if volume.thin_arbiter:
+            members.append(_thin_arbiter_member(volume))
+        if volume.status is not VolumeStatus.STARTED:
+            row_state, status_text = "stopped", _("Stopped")
+        elif impact is not None and is_distributed and impact.availability is not Availability.FULL:
+            is_partial = impact.availability is Availability.PARTIAL
+            row_state, status_text = "critical", _("Partly inaccessible") if is_partial else _("Inaccessible")
+        else:
+            row_state, status_text = _set_status(volume, bricks, impact.sets[index] if impact else None)
+        yield TopologyRow(
+            key=f"gluster/{volume.name}/{index + 1}",
+            layer=Layer.STORAGE,
+            name=volume.name,
+            members=tuple(members),
+            kind=_layout_text(volume),
+            icon="database",
+            state=row_state,
+            status_text=status_text,
+            action=f"gluster.open:{volume.name}",
+            part=_("set {number}").format(number=index + 1) if len(groups) > 1 else "",
+        )
+
+
+def _layout_text(volume: Volume) -> str:
+    """Describe a set in the terms of `gluster volume create`, which are not translated."""
+    if volume.type is VolumeType.DISPERSE:
+        return f"disperse {volume.data_brick_count}+{volume.redundancy}"
+    if volume.type is VolumeType.DISTRIBUTE:
+        return "distribute"
+    if volume.arbiter:
+        return f"replica {volume.replica - volume.arbiter} + arbiter"
+    return f"replica {volume.replica}"
+
+
+def _set_status(volume: Volume, bricks: Sequence[Brick], impact: SetImpact | None) -> tuple[str, str]:
+    """Return the state and status text of a set of a started volume."""
+    if impact is not None and impact.access is not Access.FULL:
+        return "critical", _("Read-only") if impact.access is Access.READ else _("Inaccessible")
+    if any(brick.split_brain for brick in bricks):
+        return "critical", _("Split-brain")
+    if impact is not None and impact.up < impact.bricks:
+        if impact.unhealed_access < impact.access:
+            return "critical", _("Partly inaccessible")
+        unknown = sum(brick.online is None for brick in bricks)  # the impact counts them as online
+        return "warn", _("Degraded") if unknown else online_count_text(impact.up, impact.bricks)
+    if volume.thin_arbiter_online is False or any(brick.orphaned for brick in bricks):
+        return "warn", _("Degraded")
+    if any(brick.online is None for brick in bricks):
+        return "unknown", _("Unknown")
+    if any(brick.heal_pending for brick in bricks):
+        return "busy", _("Healing")
+    return "ok", ""
+
+
+def _brick_member(volume: Volume, brick: Brick, scenario: FailureScenario) -> TopologyMember:
+    state, label = _brick_status(volume, brick, scenario)
+    return TopologyMember(
+        brick_node(brick),
+        state,
+        label,
+        detail=f"{brick.path} ({_('arbiter')})" if brick.arbiter and state != "ok" else brick.path,
+        icon="scale" if brick.arbiter and state == "ok" else "",
+    )
+
+
+def _brick_status(volume: Volume, brick: Brick, scenario: FailureScenario) -> tuple[str, str]:
+    if volume.status is not VolumeStatus.STARTED:
+        return "stopped", _("stopped")
+    if _is_on_failed_disk(brick, scenario):
+        return "critical", _("disk failed")
+    if brick.online is None:
+        return "unknown", _("unknown")
+    if brick.hung:
+        return "critical", _("not responding")
+    if brick.orphaned:
+        return "warn", _("orphaned")
+    if not brick.online:
+        return "critical", _("offline")
+    if brick.split_brain:
+        return "critical", _("split-brain")
+    if brick.heal_pending:
+        return "busy", _("pending heal")
+    return "ok", _("arbiter") if brick.arbiter else ""
+
+
+def _thin_arbiter_member(volume: Volume) -> TopologyMember:
+    host, _colon, path = volume.thin_arbiter.rpartition(":")
+    member = TopologyMember(volume.thin_arbiter_node or host, detail=f"{path} ({_('thin arbiter')})")
+    if volume.status is not VolumeStatus.STARTED:
+        return member._replace(state="stopped", label=_("stopped"))
+    if volume.thin_arbiter_online is None:
+        return member._replace(state="unknown", label=_("unknown"))
+    if not volume.thin_arbiter_online:
+        return member._replace(state="critical", label=_("offline"))
+    return member._replace(label=_("thin arbiter"), detail=path, icon="scale")
+
+
+def capacities(state: GlusterState) -> Iterator[Capacity]:
+    """Yield the capacity of each started volume. A stopped volume reports no sizes."""
+    for volume in state.volumes:
+        if volume.status is VolumeStatus.STARTED:
+            total = volume.usable
+            free = volume.available
+            yield Capacity(
+                name=volume.name,
+                used=None if total is None or free is None else total - free,
+                total=total,
+                action=f"gluster.open:{volume.name}",
+                usage_chart="gluster.used",
+                warning=_full_set_warning(volume),
+                stale=bool(state.status_error),
+            )
+
+
+def _full_set_warning(volume: Volume) -> str:
+    """Warn of a nearly full set in a volume that has space, because writes to that set fail nevertheless."""
+    if len(volume.sets) < 2 or not volume.usable or 1 - (volume.available or 0) / volume.usable >= NEARLY_FULL_FRACTION:
+        return ""
+    usage = fullest_set(volume)
+    if usage is None or not usage.nearly_full:
+        return ""
+    return _("One set is {percent} full").format(percent=percent(100 * usage.used_fraction))
