@@ -66,6 +66,7 @@ class ColumnManager(QObject):
         table_id: Identifies the table in every language; empty for a table without a name, which is not remembered.
         choices: What the user has changed.
         stretch_share: The fraction of the width that a long text in the stretching column may take from optional ones.
+        protects_secondary_text: Whether optional columns also give way to the stretching column's secondary text.
     """
 
     def __init__(
@@ -90,9 +91,10 @@ class ColumnManager(QObject):
         self.table_id = f"{source_text(name)}: {', '.join(map(source_text, self.titles))}" if name else ""
         self.choices = ColumnChoices()
         self.stretch_share = 0.3
+        self.protects_secondary_text = False
+        self._known_cells: set[tuple[int, Cell, int, bool]] = set()  # Those of the previous sample
         self._title_widths = [0] * len(headers)
         self._measured = [_MeasuredWidths() for _title in self.titles]
-        self._is_measured = False
         self._is_resizing = False
         self._save_timer = single_shot_timer(self, _SAVE_DELAY_MS, self._save_choices)
         header.setMinimumSectionSize(24)
@@ -107,7 +109,7 @@ class ColumnManager(QObject):
         self._title_widths = [theme.text_width(title, "label") + padding for title in self.titles]
         self._title_widths[0] += title_indent
         self._measured = [_MeasuredWidths() for _title in self.titles]
-        self._is_measured = False
+        self._known_cells = set()
         self._is_resizing = True
         widths = [width if width >= 0 else _UNMEASURED_STRETCH for width in self._suggested_widths]
         size_columns(self._header, widths, title_indent, resizable=True)
@@ -122,13 +124,19 @@ class ColumnManager(QObject):
 
     def measure(self) -> None:
         """Measure the sampled rows, and fit the columns again if something is cut off."""
-        needs_fit = False
-        for row in self._sample():
-            needs_fit = needs_fit or not self._is_measured
-            self._is_measured = True
-            for column, cell in enumerate(row.cells[: len(self.titles)]):
-                if cell.text and self._measure_cell(column, cell, row):
-                    needs_fit = needs_fit or self._measured[column].content > self._header.sectionSize(column) > 0
+        sampled = {
+            (column, cell, row.indent, row.is_folded)
+            for row in self._sample()
+            for column, cell in enumerate(row.cells[: len(self.titles)])
+            if cell.text
+        }
+        if not sampled:
+            return
+        needs_fit = not self._known_cells
+        for column, cell, indent, is_folded in sampled - self._known_cells:
+            if self._measure_cell(column, cell, indent, is_folded):
+                needs_fit = needs_fit or self._measured[column].content > self._header.sectionSize(column) > 0
+        self._known_cells = sampled
         if needs_fit:
             self.fit()
 
@@ -191,16 +199,16 @@ class ColumnManager(QObject):
 
     # ---- Demands
 
-    def _measure_cell(self, column: int, cell: Cell, row: SampledRow) -> bool:
+    def _measure_cell(self, column: int, cell: Cell, indent: int, is_folded: bool) -> bool:
         """Record the cell's widths, and return whether it is the widest of its column so far."""
         measured = self._measured[column]
-        extra = _SLACK + (0 if column else row.indent)
+        extra = _SLACK + (0 if column else indent)
         content = round(needed_width(cell)) + extra
         if cell.kind in NUMERIC_KINDS and cell.kind != CellKind.NUMBER:  # Bars and charts adapt to their column
             content = max(content, theme.px(self._suggested_widths[column]))
-        if content > measured.important and not row.is_folded:
-            stretches = self._suggested_widths[column] < 0
-            important = round(needed_width(cell._replace(sub=""))) + extra if stretches else content
+        if content > measured.important and not is_folded:
+            skips_secondary = self._suggested_widths[column] < 0 and not self.protects_secondary_text
+            important = round(needed_width(cell._replace(sub=""))) + extra if skips_secondary else content
             measured.important = max(measured.important, important)
         before = (measured.content, measured.essential)
         measured.content = max(measured.content, content)
@@ -210,7 +218,7 @@ class ColumnManager(QObject):
     def _demand(self, column: int, available: int) -> ColumnDemand:
         stretches = self._suggested_widths[column] < 0
         suggested = theme.px(_UNMEASURED_STRETCH if stretches else self._suggested_widths[column])
-        measured = self._measured[column] if self._is_measured else _MeasuredWidths(suggested, suggested)
+        measured = self._measured[column] if self._known_cells else _MeasuredWidths(suggested, suggested)
         floor = max(self._title_widths[column], measured.essential)
         if stretches:
             protected = max(theme.px(_PROTECTED_STRETCH), round(available * self.stretch_share))

@@ -37,16 +37,18 @@ class TableMenu(QObject):
         self._view = view
         self._header = header
         self._columns = columns
+        self._last_menu: QMenu | None = None
         self.export_rows = export_rows
         header.setContextMenuPolicy(Qt.ContextMenuPolicy.CustomContextMenu)
         header.customContextMenuRequested.connect(self._on_header_menu)
 
     def popup(self, position: QPoint) -> None:
         """Open the menu at a position on the screen."""
-        menu = QMenu(self._view)
-        menu.setAttribute(Qt.WidgetAttribute.WA_DeleteOnClose)
-        self.fill(menu)
-        menu.popup(position)
+        if self._last_menu is not None:
+            self._last_menu.deleteLater()
+        self._last_menu = QMenu(self._view)
+        self.fill(self._last_menu)
+        self._last_menu.popup(position)
 
     def add_to(self, row_menu: QMenu) -> None:
         """Add the menu to a row's context menu, before any destructive entries."""

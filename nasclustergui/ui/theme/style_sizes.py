@@ -14,12 +14,14 @@ from PySide6.QtWidgets import (
     QStyleOptionSlider,
     QStyleOptionSpinBox,
     QStyleOptionTab,
+    QTabBar,
     QWidget,
 )
 
 from nasclustergui.ui.theme import manager as theme
 
 _Metric = QStyle.PixelMetric
+_MANY_TABS = 8  # More tabs than this stand closer together
 _Contents = QStyle.ContentsType
 _ComplexControl = QStyle.ComplexControl
 _SubControl = QStyle.SubControl
@@ -109,7 +111,8 @@ def size_from_contents(
     if contents_type in (_Contents.CT_CheckBox, _Contents.CT_RadioButton):
         return QSize(base.width(), max(base.height(), theme.px(24)))
     if contents_type == _Contents.CT_TabBarTab and isinstance(option, QStyleOptionTab):
-        return QSize(theme.text_width(option.text.replace("&", ""), "strong") + theme.px(24), theme.px(34))
+        padding = 18 if isinstance(widget, QTabBar) and widget.count() > _MANY_TABS else 24
+        return QSize(theme.text_width(option.text.replace("&", ""), "strong") + theme.px(padding), theme.px(34))
     if contents_type == _Contents.CT_MenuItem and isinstance(option, QStyleOptionMenuItem):
         return _menu_item_size(option)
     if contents_type == _Contents.CT_ItemViewItem:

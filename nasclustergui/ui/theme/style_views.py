@@ -20,6 +20,7 @@ from nasclustergui.ui.theme.style_sizes import sub_control_rect
 from nasclustergui.ui.widgets.card import draw_track
 
 _State = QStyle.StateFlag
+_LAST_SECTIONS = (QStyleOptionHeader.SectionPosition.End, QStyleOptionHeader.SectionPosition.OnlyOneSection)
 _ALIGN_VCENTER = Qt.AlignmentFlag.AlignVCenter
 _HORIZONTAL = Qt.AlignmentFlag.AlignHorizontal_Mask
 
@@ -32,8 +33,7 @@ def draw_header_section(option: QStyleOption, painter: QPainter, widget: QWidget
         ),
     )
     painter.fillRect(QRect(option.rect.left(), option.rect.bottom(), option.rect.width(), 1), role_color("line"))
-    last_positions = (QStyleOptionHeader.SectionPosition.End, QStyleOptionHeader.SectionPosition.OnlyOneSection)
-    if isinstance(option, QStyleOptionHeader) and option.position not in last_positions:  # Marks the border to drag
+    if isinstance(option, QStyleOptionHeader) and option.position not in _LAST_SECTIONS:  # Marks the border to drag
         painter.fillRect(option.rect.adjusted(option.rect.width() - 1, 8, 0, -8), role_color("line"))
 
 
