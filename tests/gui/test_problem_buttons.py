@@ -110,10 +110,10 @@ def _assert_target_shown(space: Workspace, action: Action, opened_dialog: bool) 
     page = space.main_window.current_page()
     match action.id.split("."):
         case ["gluster", "peers"]:
-            row = storage._pool_sections["peers"].tree.current_row()  # type: ignore[attr-defined]
+            row = storage.pool_section("peers").tree.current_row()  # type: ignore[attr-defined]
             assert (page, row.cells[0].text) == (storage, subject)
         case ["gluster", "split-brain" | "healing" | "rebalancing" | "quorum" | "clients"]:
-            assert (page, storage.view.volume) == (storage, subject)
+            assert (page, storage.volume_page.volume) == (storage, subject)
         case ["config", "members"] if subject:
             section = space.services["etcd"].section("members")
             assert section.tree.current_row().cells[0].text == subject  # type: ignore[attr-defined]

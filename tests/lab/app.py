@@ -19,12 +19,11 @@ from nasclustergui.local.credentials import Credentials
 from nasclustergui.recording.recorder import Recorder
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.etcd.subsystem import ETCD
+from nasclustergui.subsystems.gluster.actions import VolumeAction
 from nasclustergui.subsystems.gluster.bricks.dialogs.add_bricks import AddBricksDialog
 from nasclustergui.subsystems.gluster.dialogs.brick_layout import BrickLayoutDialog
 from nasclustergui.subsystems.gluster.dialogs.draft import SlotPosition
 from nasclustergui.subsystems.gluster.model import Volume, VolumeType
-from nasclustergui.subsystems.gluster.page.actions import VolumeAction
-from nasclustergui.subsystems.gluster.page.detail_card import VolumeActionMenu, action_labels
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.subsystems.gluster.volumes.dialogs import CreateVolumeDialog
 from nasclustergui.ui.garbage import GarbageCollector
@@ -36,6 +35,7 @@ from nasclustergui.window.main_window import MainWindow
 from nasclustergui.window.workspace import Workspace
 from tests.lab.cluster import Lab
 from tests.lab.netns import on_hub
+from tests.support.storage_page import volume_menu_item
 
 WAIT_TIMEOUT = 60.0  # seconds; only a failing test waits this long
 
@@ -217,36 +217,23 @@ class App:
     def choose_volume(self, name: str) -> None:
         """Select a volume on the storage page."""
         self.page("gluster")
+        self.workspace.services["gluster"].show_table()
         self.wait(lambda: self.workspace.services["gluster"].tree.select_key(name), f"a row of {name}")
 
     def ask(self, action: VolumeAction, name: str) -> PlanDialog:
-        """Trigger a volume action through its button or menu, and return the plan dialog."""
+        """Trigger a volume action through the "Actions" menu, and return the plan dialog."""
         self.choose_volume(name)
-        detail = self.workspace.services["gluster"].detail
-        plain = {VolumeAction.START: detail.start, VolumeAction.STOP: detail.stop, VolumeAction.DELETE: detail.delete}
-        if action in plain:
-            button = plain[action]
-            self.wait(
-                lambda: not button.isHidden() or button in detail.buttons.overflowed, f"{action} to be offered", 30
-            )
-            if button in detail.buttons.overflowed:
-                button.click()  # equivalent to its entry in the "More" menu
-            else:
-                self.click(button)
-        else:
-            self.trigger(action)
+        storage = self.workspace.services["gluster"]
+        if action in (VolumeAction.START, VolumeAction.STOP):
+            self.wait(lambda: volume_menu_item(storage, action).isEnabled(), f"{action} to be offered", 30)
+        self.trigger(action)
         return self.plan()
 
     def trigger(self, action: VolumeAction) -> None:
-        """Trigger an entry of the menus below the table."""
-        detail = self.workspace.services["gluster"].detail
-        text = action_labels()[action][0]
-        found = [
-            entry for menu in detail.findChildren(VolumeActionMenu) for entry in menu.actions() if entry.text() == text
-        ]
-        assert found, f"no entry for {action}"
-        assert found[0].isEnabled(), f"{action} is disabled: {found[0].toolTip()}"
-        found[0].trigger()
+        """Trigger an item of the current volume's "Actions" menu."""
+        item = volume_menu_item(self.workspace.services["gluster"], action)
+        assert item.isEnabled(), f"{action} is disabled: {item.toolTip()}"
+        item.trigger()
 
     def open_add_bricks(self, name: str) -> AddBricksDialog:
         """Open the dialog that adds bricks."""

@@ -59,12 +59,12 @@ def test_no_go_for_workloads_that_would_not_return(cluster: Lab, nas: CommandLin
         uploads="--mount type=bind,source=/srv/uploads,target=/uploads web:1",
     )
     answer = expect_no_go(cluster, "node2")
-    assert "A task of single is not replaced" in answer
+    assert "A task of single would not be replaced" in answer
     assert "Service unpushed cannot start on another node" in answer
     assert "It mounts /srv/photos, which is missing on the other nodes." in answer
     assert "It is unknown whether uploads finds its data on another node" in answer
-    assert "Container manual on node2 does not restart after the reboot" in answer
-    assert "Container brief on node2 does not restart after the reboot" in answer
+    assert "Container manual on node2 would not restart after the reboot" in answer
+    assert "Container brief on node2 would not restart after the reboot" in answer
     assert "steady on node2" not in answer
     assert "portable cannot" not in answer
     assert nas("node may-reboot node3").startswith("GO")
@@ -94,7 +94,7 @@ def test_autolock_blocks_go_and_forced_cluster_and_can_be_unlocked(
 
     cluster.sh(1, "docker swarm update --autolock=true")
     key = cluster.sh(1, "docker swarm unlock-key -q").stdout.strip()
-    assert "Swarm manager node3 will be locked after the reboot" in expect_no_go(cluster, "node3")
+    assert "Swarm manager node3 would be locked after the reboot" in expect_no_go(cluster, "node3")
 
     cluster.poweroff(2)
     cluster.poweroff(3)

@@ -11,8 +11,8 @@ from PySide6.QtTest import QTest
 from PySide6.QtWidgets import QLineEdit
 
 from nasclustergui.local.paths import audit_file, clusters_dir
+from nasclustergui.subsystems.gluster.actions import VolumeAction
 from nasclustergui.subsystems.gluster.model import VolumeType
-from nasclustergui.subsystems.gluster.page.actions import VolumeAction
 from nasclustergui.subsystems.gluster.volumes.dialogs import CreateVolumeDialog
 from nasclustergui.ui.dialogs.errors import ErrorDialog
 from nasclustergui.window.profile_dialog import ProfileDialog

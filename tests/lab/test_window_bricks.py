@@ -17,16 +17,17 @@ from nasclustergui.core.job import Job, JobState
 from nasclustergui.core.plan import Risk
 from nasclustergui.local.audit_reader import verify_log
 from nasclustergui.local.paths import audit_file
+from nasclustergui.subsystems.gluster.actions import VolumeAction
 from nasclustergui.subsystems.gluster.bricks.dialogs.add_bricks import IncreaseReplicasDialog
 from nasclustergui.subsystems.gluster.bricks.dialogs.remove_bricks import RemoveBricksDialog
 from nasclustergui.subsystems.gluster.bricks.replica_count import ReplicaSpec
 from nasclustergui.subsystems.gluster.model import TaskState
-from nasclustergui.subsystems.gluster.page.actions import VolumeAction
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.ui.jobs.runner import is_finished
 from tests.lab.app import App
 from tests.lab.cluster import Completed, Lab
 from tests.lab.files import POINT, Mount, suspended_brick
+from tests.support.storage_page import describe_sets
 
 pytestmark = pytest.mark.lab
 LAB = dict(nodes=4, disks=8, disk_mb=400, etcd=False, called="store")
@@ -171,7 +172,7 @@ def test_removed_brick_is_drained_and_no_file_is_lost(app: App, cluster: Lab, ou
             app.workspace.services["gluster"].tree.expand_key("wide")
             app.shot(output, "lab-remove-bricks-progress")
             assert any(b.name in t.bricks for t in app.volume("wide").tasks for b in app.volume("wide").bricks)  # type: ignore[union-attr]
-            assert "Removing" in app.workspace.services["gluster"].detail.diagram.describe()
+            assert "Removing" in describe_sets(app.workspace.services["gluster"], "wide")
         app.finish(job)
         volume = app.wait_volume("wide", lambda v: len(v.bricks) == 3 and not v.tasks, "three bricks, no task")
         assert all(b.online for b in volume.bricks)
@@ -383,7 +384,7 @@ def test_lack_of_space_blocks_commit_until_space_is_freed(app: App, cluster: Lab
         app.wait_volume(
             "full", lambda v: any(n.failures for t in v.tasks for n in t.nodes if t.state is ended), "its end"
         )
-        assert app.workspace.services["gluster"].detail.diagram.describe().count("Removing") == 1
+        assert describe_sets(app.workspace.services["gluster"], "full").count("Removing") == 1
         app.shot(output, "lab-remove-bricks-failures")
         commit = cli(cluster, "remove-brick", "full", "commit", "--yes", "--confirm", "full")
         assert commit.returncode != 0

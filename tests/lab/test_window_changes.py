@@ -12,7 +12,7 @@ from nasclustergui.local.paths import audit_file
 from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.remote.etcd.types import Delete, Put
 from nasclustergui.subsystems.etcd.changes.view.history import select_only
-from nasclustergui.subsystems.etcd.changes.view.section import ChangesSection
+from nasclustergui.subsystems.etcd.changes.view.navigation import ChangeViews
 from nasclustergui.subsystems.etcd.changes.view.widgets import DiffView
 from nasclustergui.ui.jobs.runner import is_finished
 from nasclustergui.ui.theme import manager as theme
@@ -48,11 +48,11 @@ def other(app: App, cluster: Lab) -> Iterator[EtcdClient]:
 
 
 @pytest.fixture
-def section(app: App) -> ChangesSection:
+def section(app: App) -> ChangeViews:
     app.page("config")
     app.workspace.services["etcd"].run_action("config.changes:")
-    out = app.workspace.services["etcd"].section("changes")
-    assert isinstance(out, ChangesSection)
+    out = app.workspace.services["etcd"].change_views
+    assert isinstance(out, ChangeViews)
     app.wait(lambda: out.live.feed.status.is_live, "the live feed")
     return out
 
@@ -73,7 +73,7 @@ def fill(other: EtcdClient, prefix: str, count: int, value: str = "v") -> None:
         other.txn([], [Put(f"{prefix}{n:05}", f"{value}{n}") for n in many])
 
 
-def feed_rows(section: ChangesSection) -> list[tuple[str, ...]]:
+def feed_rows(section: ChangeViews) -> list[tuple[str, ...]]:
     """Return (kind, key, values) for each row of the live feed, newest first."""
     model = section.live.tree.rows
     rows = [model.row(model.index(n, 0)) for n in range(model.rowCount())]
@@ -93,9 +93,7 @@ def take_screenshots(app: App, output: Path, name: str) -> None:
     theme.apply_theme("light")
 
 
-def test_live_feed_pauses_and_hides_heartbeats(
-    app: App, other: EtcdClient, section: ChangesSection, output: Path
-) -> None:
+def test_live_feed_pauses_and_hides_heartbeats(app: App, other: EtcdClient, section: ChangeViews, output: Path) -> None:
     live = section.live
     app.shot(output, "lab-changes-empty")
     other.put("/cluster/config/smb/workgroup", "OFFICE")
@@ -119,18 +117,18 @@ def test_live_feed_pauses_and_hides_heartbeats(
     live.tree.select_key(next(row.key for row in _rows(section) if row.cells[2].text.endswith("nginx")))
     assert '~   "image": "nginx:1.25"' in diff_text(live.diff)
     take_screenshots(app, output, "changes-live")
-    app.workspace.services["etcd"].filter.setText("workgroup")
+    app.workspace.services["etcd"].tabs.filter.setText("workgroup")
     assert len(feed_rows(section)) == 2
-    app.workspace.services["etcd"].filter.clear()
+    app.workspace.services["etcd"].tabs.filter.clear()
 
 
-def _rows(section: ChangesSection) -> list:
+def _rows(section: ChangeViews) -> list:
     model = section.live.tree.rows
     return [row for n in range(model.rowCount()) if (row := model.row(model.index(n, 0))) is not None]
 
 
 def test_lost_connection_is_shown_and_feed_resumes(
-    app: App, cluster: Lab, other: EtcdClient, section: ChangesSection, output: Path
+    app: App, cluster: Lab, other: EtcdClient, section: ChangeViews, output: Path
 ) -> None:
     other.put("/cluster/config/one", "1")
     for n in cluster.spec.etcd_numbers:
@@ -148,7 +146,7 @@ def test_lost_connection_is_shown_and_feed_resumes(
 
 
 def test_history_restores_a_changed_and_a_deleted_key(
-    app: App, cluster: Lab, other: EtcdClient, section: ChangesSection, output: Path
+    app: App, cluster: Lab, other: EtcdClient, section: ChangeViews, output: Path
 ) -> None:
     key = "/cluster/config/web"
     for value in ('{"port": 80, "tls": false}', '{"tls": true, "port": 443}'):
@@ -184,7 +182,7 @@ def test_history_restores_a_changed_and_a_deleted_key(
 
 
 def test_concurrently_changed_key_is_not_restored(
-    app: App, cluster: Lab, other: EtcdClient, section: ChangesSection
+    app: App, cluster: Lab, other: EtcdClient, section: ChangeViews
 ) -> None:
     key = "/cluster/config/raced"
     first = other.put(key, "1")
@@ -200,7 +198,7 @@ def test_concurrently_changed_key_is_not_restored(
 
 
 def test_compare_prefix_and_restore_keys(
-    app: App, cluster: Lab, other: EtcdClient, section: ChangesSection, output: Path
+    app: App, cluster: Lab, other: EtcdClient, section: ChangeViews, output: Path
 ) -> None:
     prefix = "/cluster/compared/"
     other.put(f"{prefix}kept", "same")
@@ -233,7 +231,7 @@ def test_compare_prefix_and_restore_keys(
     assert get(cluster, f"{prefix}added") == ""
 
 
-def test_compacted_history_is_reported(app: App, cluster: Lab, other: EtcdClient, section: ChangesSection) -> None:
+def test_compacted_history_is_reported(app: App, cluster: Lab, other: EtcdClient, section: ChangeViews) -> None:
     key = "/cluster/config/long"
     for n in range(4):
         revision = other.put(key, str(n))
@@ -249,7 +247,7 @@ def test_compacted_history_is_reported(app: App, cluster: Lab, other: EtcdClient
 
 
 def test_export_delete_and_import_a_large_prefix(
-    app: App, cluster: Lab, other: EtcdClient, section: ChangesSection, output: Path, tmp_path: Path
+    app: App, cluster: Lab, other: EtcdClient, section: ChangeViews, output: Path, tmp_path: Path
 ) -> None:
     """With 20,000 keys the window stays responsive, a cancel reports the deleted count, and the backup
     restores all.
@@ -258,7 +256,7 @@ def test_export_delete_and_import_a_large_prefix(
     fill(other, prefix, LARGE_KEY_COUNT)
     other.put(f"{prefix}binary", b"\xff\xfe")
     view = section.prefixes
-    section.tabs.setCurrentIndex(3)
+    app.workspace.run_action("config.prefixes")
     view.backup_folder = tmp_path / "backups"
     view.prefix_edit.setText(prefix)
     app.click(view.count_button)
@@ -310,17 +308,17 @@ def test_export_delete_and_import_a_large_prefix(
     assert other.count(prefix)[0] == LARGE_KEY_COUNT + 1
 
 
-def _pending_imports(section: ChangesSection) -> int:
+def _pending_imports(section: ChangeViews) -> int:
     preview = section.prefixes.import_view.preview
     return len(preview.entries) if preview is not None else 0
 
 
 def test_import_rejects_invalid_values_and_deletes_extra_keys(
-    app: App, cluster: Lab, other: EtcdClient, section: ChangesSection, output: Path, tmp_path: Path
+    app: App, cluster: Lab, other: EtcdClient, section: ChangeViews, output: Path, tmp_path: Path
 ) -> None:
     view = section.prefixes
     view.backup_folder = tmp_path
-    section.tabs.setCurrentIndex(3)
+    app.workspace.run_action("config.prefixes")
     file = tmp_path / "config.yaml"
     head = "format: nasclustergui-etcd-keys\nversion: 1\nprefix: /cluster/config/\nkeys:\n"
     file.write_text(head + "  /cluster/config/nfs/version: 17\n  /cluster/config/global/timezone: Europe/Paris\n")
@@ -350,13 +348,13 @@ def test_import_rejects_invalid_values_and_deletes_extra_keys(
 
 
 def test_keys_changed_after_the_backup_are_kept(
-    app: App, other: EtcdClient, section: ChangesSection, tmp_path: Path
+    app: App, other: EtcdClient, section: ChangeViews, tmp_path: Path
 ) -> None:
     prefix = "/cluster/stays/"
     fill(other, prefix, 300)
     view = section.prefixes
     view.backup_folder = tmp_path
-    section.tabs.setCurrentIndex(3)
+    app.workspace.run_action("config.prefixes")
     view.start_action(prefix, "delete")
     plan = app.plan()
     other.txn([], [Put(f"{prefix}00007", "mine"), Delete(f"{prefix}00008")])
@@ -368,14 +366,14 @@ def test_keys_changed_after_the_backup_are_kept(
 
 
 def test_leader_fails_during_a_deletion(
-    app: App, cluster: Lab, other: EtcdClient, section: ChangesSection, tmp_path: Path
+    app: App, cluster: Lab, other: EtcdClient, section: ChangeViews, tmp_path: Path
 ) -> None:
     """Transactions with an unknown outcome are checked again, so that all keys are deleted and counted correctly."""
     prefix = "/cluster/storm/"
     fill(other, prefix, 6000)
     view = section.prefixes
     view.backup_folder = tmp_path
-    section.tabs.setCurrentIndex(3)
+    app.workspace.run_action("config.prefixes")
     view.start_action(prefix, "delete")
     job = app.agree(app.plan())
     app.wait(lambda: job.progress is not None and job.progress > 0.02, "the first keys to go")

@@ -8,10 +8,10 @@ from typing import TypeVar
 
 import pytest
 
+from nasclustergui.subsystems.gluster.actions import VolumeAction
 from nasclustergui.subsystems.gluster.clients.model import ClientKind
 from nasclustergui.subsystems.gluster.clients.view.section import ClientsSection
 from nasclustergui.subsystems.gluster.model import VolumeStatus
-from nasclustergui.subsystems.gluster.page.actions import VolumeAction
 from nasclustergui.subsystems.gluster.page.section import StorageSection
 from nasclustergui.subsystems.gluster.performance.model import TopMetric
 from nasclustergui.subsystems.gluster.performance.view.section import PerformanceSection
@@ -146,7 +146,7 @@ def test_plan_says_clients_are_unknown_after_the_timeout(app: App, cluster: Lab,
     app.choose_volume("data")
     cluster.sh(3, "kill -STOP $(pidof glusterd)")  # every command that needs the lock now blocks
     try:
-        app.click(app.workspace.services["gluster"].detail.stop)
+        app.trigger(VolumeAction.STOP)
         app.wait(lambda: app.workspace.plan_dialog is not None, "the plan", 30)
         dialog = app.plan()
         titles = [meaning.title for meaning in dialog.plan.consequences]
@@ -180,7 +180,7 @@ def test_profiling_starts_on_request_and_reports_traffic(app: App, cluster: Lab,
         code, out, _err = cli(cluster, profile, "volume", "profile", "data", "info", "--json")
         assert code == 0
         assert sum(f["calls"] for brick in json.loads(out) for f in brick["fops"] if f["name"] == "WRITE") >= 90
-        section.tabs.setCurrentIndex(1)
+        section.view_selector.setCurrentIndex(1)
         section.top_panel.metric_combo.setCurrentIndex(section.top_panel.metric_combo.findData(TopMetric.WRITE.value))
         app.click(section.top_panel.read_button)
         app.wait(lambda: section.top_panel.stack.showing() in ("content", "empty"), "the first list")
@@ -198,7 +198,7 @@ def test_profiling_starts_on_request_and_reports_traffic(app: App, cluster: Lab,
         assert all(brick["throughput"] > 0 for brick in json.loads(out))
         app.click(section.top_panel.reset_button)
         app.finish(app.agree(app.plan()))
-    section.tabs.setCurrentIndex(0)
+    section.view_selector.setCurrentIndex(0)
     app.click(section.stop)
     app.finish(app.agree(app.plan()))
     app.wait(lambda: section.stack.showing() == "empty", "profiling to be off")

@@ -298,9 +298,8 @@ def test_services_and_cluster_lock(app: App, cluster: Lab, output: Path) -> None
     ctl(cluster, "put", "/cluster/locks/operation", '{"who": "carla@desk-5", "title": "Add node5", "started": 1}')
     app.wait(lambda: app.workspace.lock_watcher.lock_status.state is LockState.TAKEN, "the foreign lock")
     assert section.lock_status.text.text().startswith("carla@desk-5 is running “Add node5”")
-    tabs = section.findChild(QTabBar)
-    assert tabs is section.tabs
-    tabs.setCurrentIndex(0)
+    assert section.findChild(QTabBar) is None
+    section.view_selector.setCurrentIndex(0)
     app.frame.resize(1280, 800)
     theme.apply_theme("dark")
     app.shot(output, "lab-coordination-dark")

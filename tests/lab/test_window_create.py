@@ -10,9 +10,9 @@ from PySide6.QtTest import QTest
 from nasclustergui.core.errors import OutcomeUnknown
 from nasclustergui.core.job import JobState
 from nasclustergui.core.units import size
+from nasclustergui.subsystems.gluster.actions import VolumeAction
 from nasclustergui.subsystems.gluster.model import VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.mounting.dialogs import MountDialog
-from nasclustergui.subsystems.gluster.page.actions import VolumeAction
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from nasclustergui.subsystems.gluster.volumes.dialogs import CreateVolumeDialog
 from nasclustergui.ui.jobs.runner import is_finished

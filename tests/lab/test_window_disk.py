@@ -13,16 +13,17 @@ from nasclustergui.core.job import Job, JobState
 from nasclustergui.core.plan import Risk
 from nasclustergui.local.audit_reader import verify_log
 from nasclustergui.local.paths import audit_file
+from nasclustergui.subsystems.gluster.actions import VolumeAction
 from nasclustergui.subsystems.gluster.disk_replacement.dialogs.wizard import DiskWizard
 from nasclustergui.subsystems.gluster.disk_replacement.model import BrickFault
 from nasclustergui.subsystems.gluster.disk_replacement.remedy import BrickRemedy
 from nasclustergui.subsystems.gluster.model import VolumeType
-from nasclustergui.subsystems.gluster.page.actions import VolumeAction
 from nasclustergui.ui.jobs.runner import is_finished
 from nasclustergui.ui.plans.dialog import PlanDialog
 from tests.lab.app import App, pause
 from tests.lab.cluster import Lab
 from tests.lab.files import POINT, Mount
+from tests.support.storage_page import volume_menu_items
 
 pytestmark = pytest.mark.lab
 LAB = dict(nodes=4, disks=4, disk_mb=600, etcd=False)
@@ -163,9 +164,9 @@ def test_dead_disk_is_replaced_at_same_path(app: App, cluster: Lab, output: Path
         kill_brick(cluster, 3, "/bricks/d1/data")
         app.wait_volume("data", lambda v: v.bricks[2].online is False, "its dead brick")
         app.choose_volume("data")
-        app.wait(lambda: app.workspace.services["gluster"].detail.failed_disk.isVisible(), "the button")
+        app.wait(lambda: app.workspace.services["gluster"].details.banner.failed_disk_button.isVisible(), "the button")
         app.shot(output, "lab-disk-storage")
-        app.click(app.workspace.services["gluster"].detail.failed_disk)
+        app.click(app.workspace.services["gluster"].details.banner.failed_disk_button)
         opened = app.workspace.services["gluster"].proposals.disk_wizard
         assert opened is not None
         dialog = opened
@@ -203,7 +204,7 @@ def test_dead_disk_is_replaced_at_same_path(app: App, cluster: Lab, output: Path
     for words in ("reset-brick data", "mkdir -p", "commit", "heal data full"):
         assert any(words in line for line in done), words
     app.wait(lambda: not app.controller.problems, "all to be well again")
-    assert not app.workspace.services["gluster"].detail.failed_disk.isVisible()
+    assert not app.workspace.services["gluster"].details.banner.failed_disk_button.isVisible()
     delete_volume(cluster, app, "data")
 
 
@@ -393,9 +394,8 @@ def test_distributed_volume_cannot_replace_bricks(app: App, cluster: Lab) -> Non
     create_volume(cluster, app, "plain", 4, 3, 4, kind=())
     app.choose_volume("plain")
     assert VolumeType.DISTRIBUTE is app.volume("plain").type  # type: ignore[union-attr]
-    menu = app.workspace.services["gluster"].detail.bricks_menu
-    reasons = {entry.text(): entry.toolTip() for entry in menu.actions()}
-    assert "Add a brick, then remove the old one" in reasons["Replace brick…"]
+    item = volume_menu_items(app.workspace.services["gluster"])["Replace brick…"]
+    assert "Add a brick, then remove the old one" in item.toolTip()
     result = cli(cluster, "replace-brick", "plain", "node3:/bricks/d4/plain", "node1:/bricks/d4/plain", "--yes")
     assert result.returncode == 2
     assert "Add a brick on the new disk" in result.stderr

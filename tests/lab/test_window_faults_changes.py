@@ -10,8 +10,8 @@ import pytest
 
 from nasclustergui.core.errors import LockBusy, OutcomeUnknown, ReadOnly
 from nasclustergui.core.job import Job, JobState
+from nasclustergui.subsystems.gluster.actions import VolumeAction
 from nasclustergui.subsystems.gluster.model import TaskState, VolumeStatus, VolumeType
-from nasclustergui.subsystems.gluster.page.actions import VolumeAction
 from nasclustergui.ui.jobs.runner import is_finished
 from tests.lab.cluster import Lab
 from tests.lab.files import Mount, hold_lock

@@ -15,7 +15,7 @@ from nasclustergui.local.audit_reader import verify_log
 from nasclustergui.local.paths import audit_file
 from nasclustergui.subsystems.gluster.heal.findings import HealAction, HealCause, HealFinding
 from nasclustergui.subsystems.gluster.heal.model import EntryKind
-from nasclustergui.subsystems.gluster.heal.view.section import CRAWLS_TAB, ENTRIES_TAB, HealSection
+from nasclustergui.subsystems.gluster.heal.view.section import CRAWLS_VIEW, ENTRIES_VIEW, HealSection
 from tests.lab.app import App
 from tests.lab.cluster import Lab
 from tests.lab.files import POINT, Mount, suspended_brick
@@ -92,7 +92,7 @@ def open_heal_section(app: App, volume: str) -> HealSection:
         f"the section of {volume}",
         30,
     )
-    section = app.workspace.services["gluster"].view.section()
+    section = app.workspace.services["gluster"].volume_page.section()
     assert isinstance(section, HealSection)
     return section
 
@@ -186,7 +186,7 @@ def test_brick_killed_again_during_its_heal(app: App, cluster: Lab, output: Path
 
 
 def check_pending_entries(app: App, cluster: Lab, section: HealSection, output: Path) -> None:
-    section.tabs.setCurrentIndex(ENTRIES_TAB)
+    section.view_selector.setCurrentIndex(ENTRIES_VIEW)
     app.click(section.entries.load_button)
     app.wait(lambda: section.entries.loaded_data is not None, "the list", 120)
     listed = section.entries.loaded_data
@@ -213,7 +213,7 @@ def check_pending_entries(app: App, cluster: Lab, section: HealSection, output: 
 
 
 def heal_with_another_failure(app: App, cluster: Lab, section: HealSection, output: Path) -> None:
-    section.tabs.setCurrentIndex(0)
+    section.view_selector.setCurrentIndex(0)
     before = app.wait_volume("care", lambda v: v.heal_pending, "the backlog").heal_pending or 0
     healed = "find /bricks/d1/care/photos -type f -size +0 | wc -l"
     with suspended_brick(cluster, "node2:/bricks/d1/care", f"[ $({healed}) -ge {PHOTOS // 6} ]"):
@@ -227,7 +227,7 @@ def heal_with_another_failure(app: App, cluster: Lab, section: HealSection, outp
     wait_for_finding(app, section, HealCause.HEALTHY)
     app.shot(output, "lab-heal-done")
     assert bricks_match(cluster, "care", "d1")
-    section.tabs.setCurrentIndex(CRAWLS_TAB)
+    section.view_selector.setCurrentIndex(CRAWLS_VIEW)
     app.click(section.crawls.load_button)
     app.wait(lambda: section.crawls.stack.showing() == "content", "the crawls", 20)
     healed = gluster(cluster, "volume", "heal", "care", "statistics")
@@ -296,7 +296,7 @@ def test_dispersed_volume_heals(app: App, cluster: Lab) -> None:
     summary = nasclustergui(cluster, "heal", "parity", "info", "summary")
     assert [brick["connected"] for brick in summary["bricks"]] == [True, True, False]
     assert summary["bricks"][2]["entries"] is None
-    section.tabs.setCurrentIndex(CRAWLS_TAB)
+    section.view_selector.setCurrentIndex(CRAWLS_VIEW)
     assert not section.crawls.load_button.isVisible()  # GlusterFS reports no crawls for dispersed volumes
     run_finding_action(app, section, HealAction.START_BRICKS)
     wait_healed(app, "parity")

@@ -141,7 +141,7 @@ def cli(lab: Lab, folder: Path, *words: str, text: str | None = None) -> tuple[i
 
 def test_tree_shows_readable_prefix_and_loads_level_by_level(app: App, keys: KeysSection, output: Path) -> None:
     assert [entry.path for entry in keys.model.tree.root.children or ()] == [b"/cluster/"]
-    assert keys.status_label.text() == "User nasadmin may read only /cluster/"
+    assert keys.action_bar.status() == "User nasadmin may read only /cluster/"
     nodes = row(keys, "/cluster/nodes/")
     assert nodes is not None
     app.wait(lambda: nodes.key_count == 12, "the count of keys")
@@ -284,7 +284,7 @@ def test_keys_are_created_renamed_and_deleted(app: App, keys: KeysSection, clust
     app.finish(app.agree(app.plan()))
     assert (stored_value(cluster, f"{CONFIG}app/new"), stored_value(cluster, f"{CONFIG}app/newer")) == (None, b"1")
     select_key(app, keys, f"{CONFIG}app/newer")
-    app.click(keys.panel.delete_button)
+    keys.action_bar.actions_button.filled_menu().actions()[-1].trigger()
     app.finish(app.agree(app.plan()))
     assert stored_value(cluster, f"{CONFIG}app/newer") is None
     app.wait(lambda: keys.key_editor.details is not None and keys.key_editor.details.kv is None, "the panel to know")
@@ -370,7 +370,7 @@ def test_no_change_is_missed_when_the_leader_fails(app: App, keys: KeysSection, 
 def test_search_by_name_and_by_value(app: App, keys: KeysSection, cluster: Lab, output: Path, tmp_path: Path) -> None:
     put(cluster, f"{CONFIG}app/deep/er/needle-key", "plain")
     put(cluster, f"{CONFIG}app/other", "has a Needle inside")
-    field = app.workspace.services["etcd"].filter
+    field = app.workspace.services["etcd"].tabs.filter
     app.type(field, "needle")
     app.wait(lambda: keys.search.progress.done and keys.search.progress.hits, "hits")
     assert [hit.kv.key for hit in keys.search.progress.hits] == [f"{CONFIG}app/deep/er/needle-key".encode()]

@@ -186,7 +186,7 @@ def test_compact_defragment_and_snapshot(
     newest = revision(cluster)
     section = open_members_tab(app)
     app.wait(lambda: all((m.revision or 0) >= newest for m in state(section).members), "a reading since then")
-    app.click(section.compact_button)
+    section.compact_button.click()
     dialog = section.dialog
     assert isinstance(dialog, CompactDialog)
     dialog.keep_spin_box.setValue(2)
@@ -194,7 +194,7 @@ def test_compact_defragment_and_snapshot(
     finish(app, app.agree(app.plan()))
     app.wait(lambda: all((m.db_size or 0) > 2 * (m.db_in_use or 0) for m in state(section).members), "the gaps")
     before = {m.label: m.db_size or 0 for m in state(section).members}
-    app.click(section.defragment_button)
+    section.defragment_button.click()
     plan = app.plan()
     leader = state(section).leader
     assert leader is not None

@@ -65,7 +65,7 @@ def open_options(app: App, volume: str) -> OptionsSection:
     app.page("gluster")
     app.wait_volume(volume, lambda v: True, "volume name")
     app.workspace.services["gluster"].run_action(f"gluster.options:{volume}")
-    out = app.workspace.services["gluster"].view.section()
+    out = app.workspace.services["gluster"].volume_page.section()
     assert isinstance(out, OptionsSection)
     app.wait(lambda: out.latest_reading is not None, "the options")
     return out
@@ -182,7 +182,7 @@ def test_rejected_value_reports_gluster_error_and_rolls_back(
     error = wait_for_failure(app, review(app, section))
     assert "Possible values: none, auto, fixed" in getattr(error, "hint", "")
     app.click(section.discard_button)
-    app.type(section.search, "features.no-such-thing")
+    app.type(app.workspace.services["gluster"].volume_page.tabs.filter, "features.no-such-thing")
     app.click(section._custom_button)
     stage_change(app, section, "features.no-such-thing", "on")
     assert "the option does not exist" in str(wait_for_failure(app, review(app, section)))
@@ -305,7 +305,7 @@ def test_op_version_is_raised(app: App, cluster: Lab, output: Path) -> None:
     line = section.card.editor.lineEdit()
     assert line is not None
     app.type(line, "100000")
-    app.click(section.card.stage_button)
+    app.click(section.card.change_button)
     dialog = app.plan()
     assert dialog.confirm_field is not None
     app.shot(output, "lab-options-op-version", dialog)

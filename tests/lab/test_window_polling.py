@@ -81,7 +81,7 @@ def _readings_until_alert(app: MonitoredApp, cluster: Lab, page: str) -> int:
 def test_polling_never_blocks_200_commands_of_another_client(app: MonitoredApp, cluster: Lab) -> None:
     app.page("gluster")
     app.workspace.services["gluster"].open_volume("dist", "rebalancing")
-    section = app.workspace.services["gluster"].view.section()
+    section = app.workspace.services["gluster"].volume_page.section()
     assert isinstance(section, RebalanceSection)
     app.wait(lambda: section.findings_view.findings, "the section")
     outputs: list[str] = []

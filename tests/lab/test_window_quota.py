@@ -11,7 +11,7 @@ import pytest
 from nasclustergui.core.errors import CommandFailed, PlanOutdated
 from nasclustergui.core.job import Job, JobState
 from nasclustergui.local.paths import audit_file
-from nasclustergui.subsystems.gluster.page.actions import VolumeAction
+from nasclustergui.subsystems.gluster.actions import VolumeAction
 from nasclustergui.subsystems.gluster.quota.dialogs import QuotaLimitDialog
 from nasclustergui.subsystems.gluster.quota.model import DirectoryQuota, LimitStatus
 from nasclustergui.subsystems.gluster.quota.view import QuotaSection
@@ -52,13 +52,13 @@ def section(app: App) -> QuotaSection:
     app.page("gluster")
     app.wait_volume("data", lambda v: True, "volume name")
     app.workspace.services["gluster"].run_action("gluster.quota:data")
-    out = app.workspace.services["gluster"].view.section()
+    out = app.workspace.services["gluster"].volume_page.section()
     assert isinstance(out, QuotaSection)
 
     def condition() -> bool:
-        if out.place.showing() == "failed":  # a node that has just come back may still delay gluster's response
-            out.place.retry.emit()
-        return out.place.showing() in ("content", "empty")
+        if out.stack.showing() == "failed":  # a node that has just come back may still delay gluster's response
+            out.stack.retry.emit()
+        return out.stack.showing() in ("content", "empty")
 
     app.wait(condition, "the quotas")
     return out
@@ -126,11 +126,11 @@ def cli(cluster: Lab, *words: str) -> tuple[int, str, str]:
 
 
 def test_quotas_are_enabled_and_enforced(app: App, cluster: Lab, section: QuotaSection, output: Path) -> None:
-    assert section.place.showing() == "empty"
+    assert section.stack.showing() == "empty"
     app.shot(output, "lab-quota-off")
     app.click(section.enable_button)
     app.finish(app.agree(app.plan()))
-    app.wait(lambda: section.list_stack.showing() == "empty" and section.place.showing() == "content", "no limits")
+    app.wait(lambda: section.list_stack.showing() == "empty" and section.stack.showing() == "content", "no limits")
     assert "features.quota=on" in cluster.sh(1, "cat /var/lib/glusterd/vols/data/info").stdout
     for setting in ("hard-timeout", "soft-timeout"):
         run_as_other_admin(cluster, f"{setting} 0")
@@ -219,7 +219,7 @@ def test_lock_held_by_another_client(app: App, cluster: Lab, section: QuotaSecti
     try:
         app.wait(
             lambda: (
-                bool(section.place._error_banner and section.place._error_banner.isVisible())
+                bool(section.stack._error_banner and section.stack._error_banner.isVisible())
                 or section.reading.refresh()
             ),
             "old values to be told",
@@ -236,7 +236,7 @@ def test_lock_held_by_another_client(app: App, cluster: Lab, section: QuotaSecti
         error_dialogs[0].reject()
     finally:
         cluster.exec(2, "kill", "-CONT", brick)
-    app.wait(lambda: not section.place._error_banner.isVisible() or section.reading.refresh(), "fresh values", 60)
+    app.wait(lambda: not section.stack._error_banner.isVisible() or section.reading.refresh(), "fresh values", 60)
 
 
 def test_dead_quota_daemon_is_reported_and_restarted(
@@ -300,12 +300,12 @@ def test_limits_can_be_changed_while_a_node_is_offline(app: App, cluster: Lab, s
 
 
 def test_disable_quotas_and_stop_the_volume(app: App, cluster: Lab, section: QuotaSection) -> None:
-    app.wait(lambda: section.place.showing() == "content", "the limits")
+    app.wait(lambda: section.stack.showing() == "content", "the limits")
     app.click(section.disable_button)
     dialog = app.plan()
     assert dialog.plan.prompts == ("Disabling quota will delete all the quota configuration. Do you want to continue?",)
     app.finish(app.agree(dialog))
-    app.wait(lambda: section.place.showing() == "empty", "quotas to be off")
+    app.wait(lambda: section.stack.showing() == "empty", "quotas to be off")
     assert "Quota is disabled" in gluster_list(cluster)
     app.workspace.services["gluster"].show_table()
     app.do(VolumeAction.STOP, "data")

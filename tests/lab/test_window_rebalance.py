@@ -119,7 +119,7 @@ def open_section(app: MonitoredApp) -> RebalanceSection:
     """Open the rebalance section, as the menu would."""
     app.page("gluster")
     app.workspace.services["gluster"].open_volume(NAME, "rebalancing")
-    found = app.workspace.services["gluster"].view.section()
+    found = app.workspace.services["gluster"].volume_page.section()
     assert isinstance(found, RebalanceSection)
     app.wait(found.isVisible, "the section", 10)
     return found
@@ -168,7 +168,7 @@ def test_rebalance_shows_progress_per_node_until_done(app: MonitoredApp, cluster
     assert sum(len(set(counts)) > 2 for counts in seen.values()) == 2  # only the two full nodes have files to migrate
     assert any(text.startswith("about") for text in estimates)
     app.wait(lambda: "The last rebalance completed successfully" in titles(section), "what it did")
-    assert section.stop.isHidden()
+    assert not section.stop.isEnabled()
     spread = files_per_brick(cluster)
     assert sum(spread) == FILES
     assert min(spread) > FILES / 8

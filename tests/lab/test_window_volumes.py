@@ -8,8 +8,8 @@ import pytest
 
 from nasclustergui.local.audit_reader import verify_log
 from nasclustergui.local.paths import audit_file
+from nasclustergui.subsystems.gluster.actions import VolumeAction
 from nasclustergui.subsystems.gluster.model import TaskState, VolumeStatus, VolumeType
-from nasclustergui.subsystems.gluster.page.actions import VolumeAction
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from tests.lab.app import App
 from tests.lab.cluster import Lab

@@ -21,7 +21,7 @@ import pytest
 
 from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.subsystems.etcd.changes.feed import HEARTBEAT_SUFFIX, ChangeKind, KeyChange
-from nasclustergui.subsystems.etcd.changes.view.section import ChangesSection
+from nasclustergui.subsystems.etcd.changes.view.navigation import ChangeViews
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 from tests.lab.app import App, pause
 from tests.lab.cluster import Lab
@@ -85,7 +85,7 @@ class Writer(threading.Thread):
 class FeedRecorder:
     """Records the rows of the live feed in the order in which they appear."""
 
-    section: ChangesSection
+    section: ChangeViews
     changes: list[KeyChange] = field(default_factory=list)
     live: list[bool] = field(default_factory=list)
 
@@ -105,11 +105,11 @@ class FeedRecorder:
         self.changes += reversed(new)
 
 
-def live_section(app: App) -> ChangesSection:
+def live_section(app: App) -> ChangeViews:
     app.page("config")
     app.workspace.services["etcd"].run_action("config.changes:")
-    section = app.workspace.services["etcd"].section("changes")
-    assert isinstance(section, ChangesSection)
+    section = app.workspace.services["etcd"].change_views
+    assert isinstance(section, ChangeViews)
     app.wait(lambda: section.live.feed.status.is_live, "the live feed")
     section.live.heartbeats_checkbox.setChecked(True)
     return section
@@ -128,7 +128,7 @@ def leader(cluster: Lab) -> int:
     raise AssertionError(told)
 
 
-def watched_node(section: ChangesSection, cluster: Lab) -> int:
+def watched_node(section: ChangeViews, cluster: Lab) -> int:
     return member_numbers(cluster)[section.live.feed.status.endpoint.partition("://")[2]]
 
 

@@ -8,8 +8,8 @@ from nasclustergui.machines.model import NodeState
 from nasclustergui.subsystems.balancer.subsystem import BALANCER
 from nasclustergui.subsystems.docker.subsystem import DOCKER
 from nasclustergui.subsystems.etcd.keys.view.section import KeysSection
+from nasclustergui.subsystems.gluster.actions import VolumeAction
 from nasclustergui.subsystems.gluster.model import TaskState, Volume, VolumeType
-from nasclustergui.subsystems.gluster.page.actions import VolumeAction
 from tests.lab.files import POINT, Mount
 from tests.tour.guide import TourGuide
 

@@ -41,6 +41,8 @@ class Etcd(Subsystem[EtcdState, EtcdService]):
     impact = staticmethod(impact)
     critical_node_sets = staticmethod(critical_node_sets)
     topology_rows = lazy_hook("topology")
+    search_items = lazy_hook("search")
+    search_sources = lazy_hook("search")
 
     def connect(self, cluster: Cluster) -> EtcdService:
         return EtcdService(cluster)

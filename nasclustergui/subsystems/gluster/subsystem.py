@@ -48,6 +48,8 @@ class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
     status_json = lazy_hook("status_text")
     print_status = lazy_hook("status_text")
     drifts = lazy_hook("drift")
+    search_items = lazy_hook("search")
+    search_sources = lazy_hook("search")
 
     def connect(self, cluster: Cluster) -> GlusterManager:
         """Create the manager. This and the following hooks are documented in `Subsystem`."""

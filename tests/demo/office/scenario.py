@@ -10,8 +10,8 @@ from nasclustergui.cluster.drift.report import read_drift
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.docker.subsystem import DOCKER
+from nasclustergui.subsystems.gluster.actions import VolumeAction
 from nasclustergui.subsystems.gluster.model import TaskState, Volume
-from nasclustergui.subsystems.gluster.page.actions import VolumeAction
 from nasclustergui.subsystems.scaling.subsystem import SCALING
 from tests.demo.office.containers import THUMBNAILS, WIKI, docker
 from tests.demo.office.monitoring import plan_scaling_policy, run_queries

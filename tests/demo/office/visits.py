@@ -8,8 +8,8 @@ from PySide6.QtWidgets import QApplication, QDialog
 
 from nasclustergui.cluster.nodes.actions import node_actions
 from nasclustergui.cluster.nodes.machine.tabs import MACHINE_TABS
-from nasclustergui.subsystems.gluster.page.actions import VolumeAction, disabled_reasons
-from nasclustergui.subsystems.gluster.page.section_registry import pool_sections, volume_sections
+from nasclustergui.subsystems.gluster.actions import VolumeAction, disabled_reasons
+from nasclustergui.subsystems.gluster.sections import pool_sections, volume_sections
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from tests.demo.office.containers import THUMBNAILS
 from tests.lab.app import App, pause

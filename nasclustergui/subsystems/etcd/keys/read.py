@@ -17,6 +17,7 @@ from nasclustergui.local import files
 from nasclustergui.remote.etcd.client import read_page
 from nasclustergui.remote.etcd.types import KeyValue, Listing, decoded, prefix_end, visible
 from nasclustergui.remote.etcd.users import own_name, readable_ranges
+from nasclustergui.subsystems.etcd.keys.previews import has_secret_content, has_secret_name
 from nasclustergui.subsystems.etcd.keys.values import MAX_VALUE_BYTES
 from nasclustergui.subsystems.etcd.store import Store
 
@@ -152,10 +153,12 @@ def list_keys(
     return keys, False
 
 
-def read_pages(store: Store, span: KeyRange, values: bool, job: Job, limit: int = 0) -> Iterator[Listing]:
+def read_pages(
+    store: Store, span: KeyRange, values: bool, job: Job, limit: int = 0, max_page_size: int = MAX_PAGE_SIZE
+) -> Iterator[Listing]:
     """Yield the range's keys, at most `limit` if it is positive, in pages that fit into a gRPC reply."""
     start_key = span.start
-    page_size = FIRST_PAGE_SIZE if values else MAX_PAGE_SIZE
+    page_size = FIRST_PAGE_SIZE if values else max_page_size
     while True:
         page, page_size = read_fitting_page(
             store, start_key, span.end, limit=min(limit, page_size) if limit > 0 else page_size, values=values, job=job
@@ -167,7 +170,7 @@ def read_pages(store: Store, span: KeyRange, values: bool, job: Job, limit: int 
         limit = limit - len(page.items)
         if values:  # adapt the page size to the size of the values
             page_bytes = sum(len(kv.value) for kv in page.items)
-            page_size = max(1, min(MAX_PAGE_SIZE, _PAGE_BYTES * len(page.items) // max(1, page_bytes)))
+            page_size = max(1, min(max_page_size, _PAGE_BYTES * len(page.items) // max(1, page_bytes)))
 
 
 def read_fitting_page(
@@ -228,10 +231,14 @@ _EXCERPT_CONTEXT = 30  # characters shown on each side of a match
 
 
 class SearchHit(NamedTuple):
-    """A matching key, without its value. `excerpt` shows the match in the value, or is "" if the name matched."""
+    """A matching key, without its value. `excerpt` shows the match in the value, or is "" if the name matched.
+
+    `is_secret` is set if the excerpt may reveal a credential.
+    """
 
     kv: KeyValue
     excerpt: str = ""
+    is_secret: bool = False
 
 
 class SearchProgress(NamedTuple):
@@ -306,7 +313,8 @@ def _match(kv: KeyValue, needle: str, in_values: bool) -> SearchHit | None:
     if position < 0:
         return None
     part = value[max(0, position - _EXCERPT_CONTEXT) : position + len(needle) + _EXCERPT_CONTEXT]
-    return SearchHit(without_value, visible(" ".join(part.split())))
+    is_secret = has_secret_name(kv.key) or has_secret_content(kv.value)
+    return SearchHit(without_value, visible(" ".join(part.split())), is_secret)
 
 
 class KeyRange(NamedTuple):

@@ -1,12 +1,12 @@
-"""The etcd page: one tab per section and a shared filter field."""
+"""The etcd page, with one tab for each section."""
 
 from __future__ import annotations
 
+from functools import cached_property, partial
 from importlib import import_module
+from typing import TYPE_CHECKING, cast
 
-from PySide6.QtCore import Qt
-from PySide6.QtGui import QShowEvent
-from PySide6.QtWidgets import QVBoxLayout, QWidget
+from PySide6.QtWidgets import QWidget
 
 from nasclustergui.core.cluster_lock import LockStatus
 from nasclustergui.core.errors import NasError
@@ -14,25 +14,22 @@ from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import short_time
 from nasclustergui.subsystems.etcd.model import EtcdState, hidden_info_text
 from nasclustergui.subsystems.etcd.page.section import EtcdReader, EtcdSection, EtcdView
+from nasclustergui.subsystems.etcd.sections import tab_titles
+from nasclustergui.ui.pages.layout import PageLayout
 from nasclustergui.ui.pages.page import ServicePage
-from nasclustergui.ui.pages.section import tab_bar
-from nasclustergui.ui.widgets.fields import SearchField
-from nasclustergui.ui.widgets.parts import Panel, Separator, col, row
-from nasclustergui.ui.widgets.scrolling import PageStack
+from nasclustergui.ui.pages.tabs import Tab
 
-ACTION_PREFIX = "config."  # for action IDs such as "config.keys:/cluster/config/smb/workgroup"
-FEATURES_PACKAGE = "nasclustergui.subsystems.etcd"
+if TYPE_CHECKING:
+    from nasclustergui.subsystems.etcd.changes.view.navigation import ChangeViews
 
-
-def section_specs() -> dict[str, tuple[str, str]]:
-    """Return {section ID: (translated title, "module:Class")} in tab order. Modules are imported on first use."""
-    return {
-        "keys": (_("Keys"), "keys.view.section:KeysSection"),
-        "changes": (_("Changes"), "changes.view.section:ChangesSection"),
-        "coordination": (_("Coordination"), "coordination.view.section:CoordinationSection"),
-        "members": (_("Members"), "members.view.section:MembersSection"),
-        "access": (_("Access"), "access.view.section:AccessSection"),
-    }
+# The sections are imported on first use. Those that are not listed here belong to `ChangeViews`.
+_SECTION_CLASSES = {
+    "keys": "KeysSection",
+    "members": "MembersSection",
+    "coordination": "CoordinationSection",
+    "access": "AccessSection",
+}
+_ACTION_ALIASES = {"etcd.open": "config.keys", "etcd.open-members": "config.members"}
 
 
 class ConfigurationPage(ServicePage):
@@ -43,57 +40,45 @@ class ConfigurationPage(ServicePage):
     def __init__(self, reader: EtcdReader, parent: QWidget | None = None) -> None:
         super().__init__(parent)
         self.reader = reader
-        self.sections: dict[str, EtcdSection] = {}
-        self._specs = section_specs()
-        self._names = tuple(self._specs)
         self._view = EtcdView()
-        self.tabs = tab_bar(_("Configuration sections"), (title for title, _where in self._specs.values()))
-        self.filter = SearchField(_("Filter"), 240)
-        self._pages = PageStack()
-        tools = row(self.tabs, None, self.filter, gap=8, margins=(8, 8, 12, 6))
-        layout = QVBoxLayout(self)
-        layout.setContentsMargins(24, 4, 24, 12)
-        layout.addWidget(Panel(col(tools, Separator(), (self._pages, 1), gap=0, margins=(1, 1, 1, 8))))
-        self.tabs.currentChanged.connect(lambda _index: self._show_current())
-        self.filter.textChanged.connect(lambda _text: self._show_current())
-        self.filter.down_pressed.connect(self._focus_section)
+        tabs = [Tab(tab_id, title, partial(self._create_section, tab_id)) for tab_id, title in tab_titles().items()]
+        self.set_page_layout(PageLayout(_("etcd views"), tabs))
+        self.tabs = self.page_layout.tabs
         self.set_subtitle(_("Cluster-wide configuration, stored in etcd"))
-        self._shown = False
 
-    def showEvent(self, event: QShowEvent) -> None:
-        """Create the first section when the page is first shown."""
-        super().showEvent(event)
-        if not self._shown:
-            self._shown = True
-            self._show_current()
+    @cached_property
+    def change_views(self) -> ChangeViews:
+        from nasclustergui.subsystems.etcd.changes.view.navigation import ChangeViews
 
-    def section(self, name: str) -> EtcdSection:
-        """Return the section with this ID, creating it if necessary. Raises KeyError."""
-        module, _colon, class_name = self._specs[name][1].partition(":")
-        if name not in self.sections:
-            section = getattr(import_module(f"{FEATURES_PACKAGE}.{module}"), class_name)(self.reader)
-            section.plan_proposed.connect(self.plan_proposed)
-            section.notice.connect(self.notice)
-            section.command.connect(self.command)
-            section.set_view(self._view)
-            self.sections[name] = section
-            self._pages.addWidget(section)
-        return self.sections[name]
+        return ChangeViews(self.reader, self.tabs.show_tab, self)
 
-    def current(self) -> EtcdSection | None:
-        return self.sections.get(self._names[self.tabs.currentIndex()])
+    def _create_section(self, tab_id: str) -> EtcdSection:
+        section: EtcdSection
+        if tab_id in _SECTION_CLASSES:
+            module = import_module(f"nasclustergui.subsystems.etcd.{tab_id}.view.section")
+            section = getattr(module, _SECTION_CLASSES[tab_id])(self.reader)
+        else:
+            section = self.change_views.by_tab[tab_id]
+        section.plan_proposed.connect(self.plan_proposed)
+        section.notice.connect(self.notice)
+        section.command.connect(self.command)
+        section.set_view(self._view)
+        return section
 
-    def _show_current(self) -> None:
-        section = self.section(self._names[self.tabs.currentIndex()])
-        self._pages.setCurrentWidget(section)
-        self.filter.setVisible(bool(section.filter_hint))
-        self.filter.setPlaceholderText(_(section.filter_hint))
-        section.set_filter(self.filter.text())
+    def section(self, tab_id: str) -> EtcdSection:
+        """Return the section of this tab, creating it if necessary. Raises KeyError."""
+        return cast(EtcdSection, self.tabs.content(tab_id))
+
+    def current(self) -> EtcdSection:
+        return self.section(self.tabs.current_id)
+
+    def _created_sections(self) -> list[EtcdSection]:
+        return [self.section(tab_id) for tab_id in self.tabs.created]
 
     def set_state(self, state: EtcdState | None, error: NasError | None = None) -> None:
         """Show the last state that was read. `error` is why it could not be refreshed since."""
         self._view = EtcdView(state, error)
-        for section in self.sections.values():
+        for section in self._created_sections():
             section.set_view(self._view)
         if state is not None and error is not None:
             text = ngettext("{n} member, as of {time}", "{n} members, as of {time}", len(state.members))
@@ -113,29 +98,29 @@ class ConfigurationPage(ServicePage):
         self.reader.changed.emit()
 
     def shut_down(self) -> None:
-        for section in self.sections.values():
+        for section in self._created_sections():
             section.shut_down()
 
     def run_action(self, action: str) -> bool:
-        """Handle "config.SECTION:ITEM" by opening the section and selecting the item."""
-        verb, _colon, item = action.partition(":")
-        name = verb.removeprefix(ACTION_PREFIX)
-        if not verb.startswith(ACTION_PREFIX) or name not in self._names:
+        """Handle "config.TAB:ITEM" by opening the tab and selecting the item.
+
+        "etcd.open:KEY" shows a key, and "config.TAB-new" starts the tab's primary action.
+        """
+        action_id, _colon, item = action.partition(":")
+        page_id, _dot, verb = _ACTION_ALIASES.get(action_id, action_id).partition(".")
+        tab_id = verb.removesuffix("-new")
+        if page_id != self.page_id or tab_id not in self.tabs.ids:
             return False
-        self.tabs.setCurrentIndex(self._names.index(name))
-        self._show_current()
+        if tab_id == "changes" and item:
+            self.change_views.select(item)
+            return True
+        self.tabs.show_tab(tab_id)
         if item:
-            self.section(name).select(item)
+            self.tabs.filter.clear()
+            self.current().select(item)
+        if verb != tab_id:
+            self.create_new()
         return True
 
-    def _focus_section(self) -> None:
-        if (section := self.current()) is not None:
-            section.setFocus()
-
-    def focus_filter(self) -> None:
-        if self.filter.isVisible():
-            self.filter.setFocus(Qt.FocusReason.ShortcutFocusReason)
-
     def create_new(self) -> None:
-        if (section := self.current()) is not None:
-            section.create_new()
+        self.current().create_new()

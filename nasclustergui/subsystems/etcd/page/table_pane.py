@@ -1,4 +1,4 @@
-"""A table with a toolbar, shared by the Coordination and Access tabs."""
+"""A table with its empty state, shared by the Coordination and Access tabs."""
 
 from __future__ import annotations
 
@@ -18,31 +18,23 @@ from nasclustergui.ui.widgets.parts import (
     row,
 )
 
-Buttons = Sequence[Button]
-
 
 class TablePane(EtcdSection):
-    """A table with a toolbar: buttons that create items on the left, buttons for the selected row on the right."""
+    """A table with a note above it, or a placeholder if it has no rows."""
 
     selection_changed = Signal()
 
     def __init__(
-        self,
-        reader: EtcdReader,
-        tree: Tree,
-        empty: tuple[str, str, str],
-        create_buttons: Buttons = (),
-        row_buttons: Buttons = (),
+        self, reader: EtcdReader, tree: Tree, empty: tuple[str, str, str], row_buttons: Sequence[Button] = ()
     ) -> None:
-        """`empty` is the (icon, title, text) shown when there are no rows."""
+        """`empty` is the (icon, title, text) shown when there are no rows. `row_buttons` fill the context menu."""
         super().__init__(reader)
         self.tree = tree
         self.note = Label("", "caption", "text2", wrap=True)
-        self.note.hide()
         self._empty = EmptyPlaceholder(*empty)
-        tools = box(row(*create_buttons, None, *row_buttons, gap=8, margins=(12, 8, 12, 4)))
-        tools.setVisible(bool(create_buttons or row_buttons))
-        self.setLayout(col(tools, row((self.note, 1), margins=(12, 0, 12, 0)), (tree, 1), (self._empty, 1), gap=0))
+        self._note_row = box(row((self.note, 1), margins=(12, 6, 12, 6)))
+        self._note_row.hide()
+        self.setLayout(col(self._note_row, (tree, 1), (self._empty, 1), gap=0))
         self.setFocusProxy(tree)
         tree.row_changed.connect(lambda _key: self.selection_changed.emit())
         tree.set_menu(lambda _row: self.row_menu(row_buttons))
@@ -53,7 +45,7 @@ class TablePane(EtcdSection):
         self.tree.setVisible(bool(rows))
         self._empty.setVisible(not rows)
         self.note.set_text(note)
-        self.note.setVisible(bool(note))
+        self._note_row.setVisible(bool(note))
         self.selection_changed.emit()
 
     def set_empty_message(self, icon: str, title: str, text: str) -> None:

@@ -22,6 +22,7 @@ PHASE_PREFIX = re.compile(
     r"^(?:Pre Validation|Post Validation|Staging|Brick op|Commit) failed on (\S+?)\.(?:\s+Error:)?\s+(?=\S)"
 )
 HEAL_LAUNCH_PREFIX = re.compile(r"^(?:Launching heal operation|Gathering .*) .* has been unsuccessful:\s*(?=\S)")
+LVM_MISSING = "LVM commands not found"
 PHASE_WITHOUT_REASON = re.compile(
     r"^(Pre Validation|Post Validation|Staging|Brick op|Commit) failed on (\S+?)\.? *(Please check .*)?$"
 )
@@ -375,7 +376,7 @@ RULES: tuple[tuple[str, str, str], ...] = (
     (r"Bitrot is already enabled", N_("bitrot detection is already enabled"), ""),
     (r"Bitrot is not enabled", N_("bitrot detection is disabled for this volume"), N_("Enable it first.")),
     (
-        r"LVM commands not found",
+        LVM_MISSING,
         N_("snapshots are unavailable because LVM is not installed there"),
         N_("Snapshots require the lvm2 package on all nodes, and every brick on a thin logical volume."),
     ),

@@ -41,6 +41,11 @@ class ClientMount:
         return "_netdev" + (f",backup-volfile-servers={others}" if others else "")
 
     @property
+    def mount_command(self) -> str:
+        """The command that mounts the volume until the client reboots."""
+        return shlex.join(("mount", "-t", "glusterfs", self.source, self.mount_point))
+
+    @property
     def fstab_line(self) -> str:
         """The fstab line. Nothing needs escaping, because `validate_mount_point` rejects white space."""
         return f"{self.source} {self.mount_point} glusterfs defaults,{self.options} 0 0"

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import NamedTuple
 
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import count
@@ -13,14 +12,7 @@ from nasclustergui.subsystems.gluster.model import Brick, Peer, TaskKind, TaskSt
 from nasclustergui.subsystems.gluster.quorum_rules import Access, set_access, volume_access
 from nasclustergui.subsystems.gluster.safety import tolerated_failures
 from nasclustergui.subsystems.gluster.space import fullest_set
-
-
-class GlusterBadge(NamedTuple):
-    """A status badge: a theme state, a label of at most 16 characters, and optional detail text."""
-
-    state: str
-    label: str
-    detail: str = ""
+from nasclustergui.ui.theme.status_badge import StatusBadge
 
 
 @dataclass(frozen=True)
@@ -119,69 +111,69 @@ def set_outlook_text(health: SetHealth) -> str:
     )
 
 
-def set_badge(volume: Volume, health: SetHealth) -> GlusterBadge:
+def set_badge(volume: Volume, health: SetHealth) -> StatusBadge:
     if health.unknown_count:
-        return GlusterBadge("unknown", _("Unknown"))
+        return StatusBadge("unknown", _("Unknown"))
     if health.offline_nodes:
         up, total = online_replicas(volume, volume.sets[health.number])
         label = _("{up} of {n} fragments") if volume.disperse else _("{up} of {n} replicas")
         label = label.format(up=up, n=total) if up < total else _("Arbiter offline")
-        return GlusterBadge(health.severity, label)
+        return StatusBadge(health.severity, label)
     if health.pending:
-        return GlusterBadge("busy", _("Healing"))
-    return GlusterBadge("ok", _("Healthy"))
+        return StatusBadge("busy", _("Healing"))
+    return StatusBadge("ok", _("Healthy"))
 
 
-def brick_badge(brick: Brick, started: bool) -> GlusterBadge:
+def brick_badge(brick: Brick, started: bool) -> StatusBadge:
     """Return a brick's badge. Bricks of a stopped volume are shown as stopped rather than offline."""
     if not started:
-        return GlusterBadge("stopped", _("Stopped"))
+        return StatusBadge("stopped", _("Stopped"))
     if brick.online is None:
-        return GlusterBadge("unknown", _("Unknown"))
+        return StatusBadge("unknown", _("Unknown"))
     if brick.hung:
-        return GlusterBadge("critical", _("Not responding"))
+        return StatusBadge("critical", _("Not responding"))
     if brick.orphaned:
-        return GlusterBadge("warn", _("Orphaned"))
+        return StatusBadge("warn", _("Orphaned"))
     if not brick.online:
-        return GlusterBadge("critical", _("Offline"))
+        return StatusBadge("critical", _("Offline"))
     if brick.split_brain:
-        return GlusterBadge("critical", _("Split-brain"))
-    return GlusterBadge("ok", _("Online"))
+        return StatusBadge("critical", _("Split-brain"))
+    return StatusBadge("ok", _("Online"))
 
 
-def removal_badge(volume: Volume, brick: Brick) -> GlusterBadge | None:
+def removal_badge(volume: Volume, brick: Brick) -> StatusBadge | None:
     """Return the badge of a brick that is being removed, which only the volume's tasks reveal, or else None."""
     for task in volume.tasks:
         if task.kind is TaskKind.REMOVE_BRICK and brick.name in task.bricks:
             done = task.state is TaskState.COMPLETED and not any(n.failures or n.skipped for n in task.nodes)
-            return GlusterBadge("drain", _("Emptied") if done else _("Removing"))
+            return StatusBadge("drain", _("Emptied") if done else _("Removing"))
     return None
 
 
-def volume_badge(volume: Volume, peers: Sequence[Peer]) -> GlusterBadge:
+def volume_badge(volume: Volume, peers: Sequence[Peer]) -> StatusBadge:
     """Return a volume's badge, which reflects its most severe condition."""
     if volume.status is not VolumeStatus.STARTED:
         label = _("Stopped") if volume.status is VolumeStatus.STOPPED else _("Never started")
-        return GlusterBadge("stopped", label)
+        return StatusBadge("stopped", label)
     return (
         _failure_badge(volume, peers)
         or _unknown_badge(volume)
         or _activity_badge(volume)
-        or GlusterBadge("ok", _("Healthy"))
+        or StatusBadge("ok", _("Healthy"))
     )
 
 
-def _failure_badge(volume: Volume, peers: Sequence[Peer]) -> GlusterBadge | None:
+def _failure_badge(volume: Volume, peers: Sequence[Peer]) -> StatusBadge | None:
     if all(brick.online is None for brick in volume.bricks):
-        return GlusterBadge("unknown", _("Unknown"))
+        return StatusBadge("unknown", _("Unknown"))
     down = [n for n, group in enumerate(volume.sets) if any(brick.online is False for brick in group)]
     degraded = [set_health(volume, n, peers) for n in down]
     if degraded:
         worst = min(degraded, key=lambda health: (health.accessible, health.tolerated_failures))
-        return GlusterBadge(worst.severity, _access_label(volume), _failure_detail(volume, worst))
+        return StatusBadge(worst.severity, _access_label(volume), _failure_detail(volume, worst))
     split = sum(max((b.split_brain or 0 for b in group), default=0) for group in volume.sets)
     if split:
-        return GlusterBadge(
+        return StatusBadge(
             "critical", _("Split-brain"), ngettext("{n} file", "{n} files", split).format(n=count(split))
         )
     return None
@@ -197,10 +189,10 @@ def _access_label(volume: Volume) -> str:
     return _("Partly offline") if len(volume.sets) > 1 else _("Read-only")
 
 
-def _unknown_badge(volume: Volume) -> GlusterBadge | None:
+def _unknown_badge(volume: Volume) -> StatusBadge | None:
     """Return an "Unknown" badge if any brick status is unknown, as that never counts as healthy."""
     n = sum(brick.online is None for brick in volume.bricks)
-    return GlusterBadge("unknown", _("Unknown"), ngettext("{n} brick", "{n} bricks", n).format(n=n)) if n else None
+    return StatusBadge("unknown", _("Unknown"), ngettext("{n} brick", "{n} bricks", n).format(n=n)) if n else None
 
 
 def _failure_detail(volume: Volume, health: SetHealth) -> str:
@@ -210,7 +202,7 @@ def _failure_detail(volume: Volume, health: SetHealth) -> str:
     return text.format(set=health.number + 1, up=health.up, n=health.total)
 
 
-def _activity_badge(volume: Volume) -> GlusterBadge | None:
+def _activity_badge(volume: Volume) -> StatusBadge | None:
     names = {
         TaskKind.REBALANCE: _("rebalance"),
         TaskKind.FIX_LAYOUT: _("fix-layout"),
@@ -219,17 +211,17 @@ def _activity_badge(volume: Volume) -> GlusterBadge | None:
     for task in volume.tasks:
         if task.state in (TaskState.FAILED, TaskState.STALE):
             label = _("Task failed") if task.state is TaskState.FAILED else _("Task stalled")
-            return GlusterBadge("warn", label, names[task.kind])
+            return StatusBadge("warn", label, names[task.kind])
     for task in volume.tasks:
         if task.state is TaskState.RUNNING:
             labels = {TaskKind.REMOVE_BRICK: _("Migrating data"), TaskKind.FIX_LAYOUT: _("Fixing layout")}
-            return GlusterBadge("busy", labels.get(task.kind, _("Rebalancing")))
+            return StatusBadge("busy", labels.get(task.kind, _("Rebalancing")))
     if any(task.kind is TaskKind.REMOVE_BRICK for task in volume.tasks):
-        return GlusterBadge("wait", _("Removal pending"))  # the activity column gives the reason
+        return StatusBadge("wait", _("Removal pending"))  # the activity column gives the reason
     if pending := volume.heal_pending:
-        return GlusterBadge("busy", _("Healing"), ngettext("{n} file", "{n} files", pending).format(n=count(pending)))
+        return StatusBadge("busy", _("Healing"), ngettext("{n} file", "{n} files", pending).format(n=count(pending)))
     usage = fullest_set(volume)
-    return GlusterBadge("warn", _("Nearly full"), usage.brick.name) if usage is not None and usage.nearly_full else None
+    return StatusBadge("warn", _("Nearly full"), usage.brick.name) if usage is not None and usage.nearly_full else None
 
 
 def used_fraction(size: int | None, free: int | None) -> float | None:

@@ -15,6 +15,7 @@ from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
+from nasclustergui.subsystems.gluster.actions import VolumeAction
 from nasclustergui.subsystems.gluster.brick_paths.plans import with_rename_steps
 from nasclustergui.subsystems.gluster.brick_paths.read import inspect_brick_paths
 from nasclustergui.subsystems.gluster.bricks import plans as removal_plans
@@ -31,7 +32,6 @@ from nasclustergui.subsystems.gluster.disk_replacement.read import diagnose_volu
 from nasclustergui.subsystems.gluster.layout import BrickSpec, VolumeSpec
 from nasclustergui.subsystems.gluster.model import GlusterState, PeerState, Volume
 from nasclustergui.subsystems.gluster.mounting.dialogs import MountDialog
-from nasclustergui.subsystems.gluster.page.actions import VolumeAction
 from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.peers.plans import plan_restart_glusterd
 from nasclustergui.subsystems.gluster.placement import brick_on_disk, pool_host_name

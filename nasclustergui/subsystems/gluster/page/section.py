@@ -4,15 +4,22 @@ snapshots).
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
+from functools import partial
+from importlib import import_module
+from typing import cast
 
+from PySide6.QtCore import Signal
 from PySide6.QtWidgets import QWidget
 
+from nasclustergui.core.events import Problem
 from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
 from nasclustergui.subsystems.gluster.page.context import StorageContext
+from nasclustergui.subsystems.gluster.sections import SectionSpec
 from nasclustergui.ui.pages import section
+from nasclustergui.ui.pages.tabs import Tab
 
 
 @dataclass(frozen=True)
@@ -24,12 +31,14 @@ class SectionData:
         volume: The selected volume; None in sections about the whole pool.
         stale: A label such as "Last seen 03:02:17" if the brick status is stale, or else "".
         unreadable: Why no changes are possible now, or "".
+        problem: The volume's most urgent problem, if it has one.
     """
 
     state: GlusterState
     volume: Volume | None = None
     stale: str = ""
     unreadable: str = ""
+    problem: Problem | None = None
 
 
 class StorageSection(section.Section):
@@ -37,7 +46,12 @@ class StorageSection(section.Section):
 
     Attributes:
         view: The data set last, or None.
+
+    Signals:
+        filter_reset_requested: The filter hides a row that is to be selected.
     """
+
+    filter_reset_requested = Signal()
 
     reader: StorageContext
 
@@ -67,3 +81,13 @@ class StorageSection(section.Section):
         if self.view is not None:
             state = self.view.state
             self.propose(lambda: planner(*args, state, self.reader.cluster))
+
+
+def section_tabs(specs: Sequence[SectionSpec], context: StorageContext) -> list[Tab]:
+    """Return a tab for each section, which creates the section when it is first shown."""
+    return [Tab(spec.id, spec.title, partial(_create_section, spec, context)) for spec in specs]
+
+
+def _create_section(spec: SectionSpec, context: StorageContext) -> StorageSection:
+    module, _colon, name = spec.location.partition(":")
+    return cast(StorageSection, getattr(import_module(f"nasclustergui.subsystems.gluster.{module}"), name)(context))

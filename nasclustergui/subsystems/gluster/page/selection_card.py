@@ -1,32 +1,23 @@
-"""The card below a section's table that shows the selected item, its status and its actions."""
+"""The details of the selected row of a section, together with the actions on that row."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from functools import partial
 from typing import NamedTuple
 
 from PySide6.QtCore import Signal
 from PySide6.QtWidgets import QWidget
 
-from nasclustergui.subsystems.gluster.page.labels import GlusterBadge
-from nasclustergui.ui.pages.section import MenuEntry
-from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import (
-    Badge,
-    Button,
-    CopyLine,
-    ElidedLabel,
-    Label,
-    OverflowButtonRow,
-    Panel,
-    button,
-    col,
-    row,
-)
+from nasclustergui.core.i18n import _
+from nasclustergui.ui.pages.detail_page import DetailsPane
+from nasclustergui.ui.pages.section import tool_button
+from nasclustergui.ui.theme.status_badge import StatusBadge
+from nasclustergui.ui.widgets.parts import Button, CopyLine, Label, col
 
 
 class CardAction(NamedTuple):
-    """A button of the card: its action ID, text, icon and style."""
+    """An action on a row: its action ID, text, icon and button style."""
 
     action: str
     text: str
@@ -34,11 +25,12 @@ class CardAction(NamedTuple):
     kind: str = "normal"
 
 
-class SelectionCard(Panel):
-    """A card with a name, badge, summary, note, a command to copy, and buttons.
+class SelectionCard(DetailsPane):
+    """Shows a name, badge, summary, note and a command to copy.
 
     Attributes:
-        buttons: The buttons by action ID.
+        buttons: The button of each action, by its ID. The section puts them into its action bar and menus. They are
+            disabled while they do not apply to the item.
 
     Signals:
         action_requested: The action ID of the clicked button.
@@ -46,70 +38,50 @@ class SelectionCard(Panel):
 
     action_requested = Signal(str)
 
-    def __init__(self, actions: Sequence[CardAction], parent: QWidget | None = None) -> None:
-        self._name = ElidedLabel("", "heading")
-        self._badge = Badge(DisplayState.OK, label="")
-        self._facts = ElidedLabel("", "caption", "text3")
+    def __init__(self, actions: Sequence[CardAction], parent: QWidget, below: Sequence[QWidget] = ()) -> None:
+        self._facts = Label("", "caption", "text3", wrap=True)
         self.note = Label("", "body", "text2", wrap=True)
         self.command_line = CopyLine("")
-        self.buttons: dict[str, Button] = {card_action.action: self._button(card_action) for card_action in actions}
-        self.button_row = OverflowButtonRow(list(self.buttons.values()))
-        head = row((row(self._name, self._badge, (self._facts, 1), gap=8), 1), self.button_row, gap=8)
-        super().__init__(
-            col(head, self.note, self.command_line, gap=8, margins=(16, 12, 16, 12)), fill="inset", radius=8
-        )
+        super().__init__(col(self._facts, self.note, self.command_line, *below, None, gap=8))
         self.setParent(parent)
-        self.hide()
-
-    def _button(self, card_action: CardAction) -> Button:
-        return button(
-            card_action.text,
-            card_action.kind,
-            card_action.icon,
-            small=True,
-            on_click=lambda: self.action_requested.emit(card_action.action),
-        )
+        self.buttons = {
+            action: tool_button(text, icon, partial(self.action_requested.emit, action), kind)
+            for action, text, icon, kind in actions
+        }
+        self._disabled_reasons: Mapping[str, str] = {}
+        self.clear()
 
     def relevant_buttons(self) -> list[Button]:
-        """Return the buttons that apply to the current item, including those in the overflow menu."""
-        return [action_button for action, action_button in self.buttons.items() if action in self._shown]
+        """Return the buttons that apply to the current item."""
+        return [action_button for action, action_button in self.buttons.items() if action in self._disabled_reasons]
 
-    def menu_entries(self) -> list[MenuEntry]:
-        """Return the same actions as entries for the row's context menu."""
-        return [
-            MenuEntry(
-                action_button.icon_name,
-                action_button.text(),
-                action_button.click,
-                "" if action_button.isEnabled() else action_button.toolTip(),
-            )
-            for action_button in self.relevant_buttons()
-        ]
+    def clear(self) -> None:
+        """Hide the card and disable the actions, because no row is selected."""
+        self._set_actions({})
+        self.hide()
 
     def show_item(
         self,
         name: str,
-        badge: GlusterBadge | None,
+        badge: StatusBadge | None,
         facts: str,
         note: str,
         actions: Mapping[str, str],
         command: str = "",
     ) -> None:
         """Show an item. `actions` maps each relevant action ID to the reason why it is disabled, or to ""."""
-        self._name.set_text(name)
-        self._badge.setVisible(badge is not None)
-        if badge is not None:
-            self._badge.set_state(badge.state, badge.label, badge.state not in ("ok", "stopped"))
-        self._facts.set_text(facts)
-        self.note.set_text(note)
-        self.note.setVisible(bool(note))
-        self.command_line.set_text(command)
-        self.command_line.setVisible(bool(command))
-        self._shown = frozenset(actions)
-        for action, action_button in self.buttons.items():
-            self.button_row.set_present(action_button, action in actions)
-            reason = actions.get(action, "")
-            action_button.set_enabled(not reason, reason)
+        if badge is None:
+            self.set_title(name)
+        else:
+            self.set_title(name, badge.state, badge.label)
+        for widget, text in ((self._facts, facts), (self.note, note), (self.command_line, command)):
+            widget.set_text(text)
+            widget.setVisible(bool(text))
+        self._set_actions(actions)
         self.show()
 
-    _shown: frozenset[str] = frozenset()
+    def _set_actions(self, disabled_reasons: Mapping[str, str]) -> None:
+        self._disabled_reasons = disabled_reasons
+        for action, action_button in self.buttons.items():
+            reason = disabled_reasons.get(action, _("This does not apply to the selected row."))
+            action_button.set_enabled(not reason, reason)

@@ -10,7 +10,6 @@ from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import count
 from nasclustergui.subsystems.gluster.model import Brick, Peer, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.page.labels import (
-    GlusterBadge,
     brick_badge,
     removal_badge,
     set_badge,
@@ -18,6 +17,7 @@ from nasclustergui.subsystems.gluster.page.labels import (
     set_outlook_text,
 )
 from nasclustergui.ui.theme import manager as theme
+from nasclustergui.ui.theme.status_badge import StatusBadge
 from nasclustergui.ui.widgets.parts import badge_width, draw_badge
 
 _ALIGN_LEFT = Qt.AlignmentFlag.AlignVCenter
@@ -151,20 +151,20 @@ class SetsDiagram(QWidget):
         available_width = int(top.width() - theme.text_width(title, "strong") - 12)
         painter.drawText(top, _ALIGN_RIGHT, painter.fontMetrics().elidedText(caption, _ELIDE_RIGHT, available_width))
 
-    def _brick_badge(self, brick: Brick, number: int) -> GlusterBadge:
+    def _brick_badge(self, brick: Brick, number: int) -> StatusBadge:
         """Return a slot's badge: the brick's status, or its role in a heal."""
         volume = self._volume
         assert volume is not None
         running = volume.status is VolumeStatus.STARTED
         badge = brick_badge(brick, running)
         if self._stale and running:
-            return GlusterBadge("stale", self._stale)
+            return StatusBadge("stale", self._stale)
         if badge.state == "ok" and (removal := removal_badge(volume, brick)) is not None:
             return removal
         is_heal_source = bool(brick.heal_pending) and bool(set_health(volume, number, self._peers).offline_nodes)
-        return GlusterBadge("ok", _("Source")) if badge.state == "ok" and is_heal_source else badge
+        return StatusBadge("ok", _("Source")) if badge.state == "ok" and is_heal_source else badge
 
-    def _paint_slot(self, painter: QPainter, rect: QRectF, brick: Brick, badge: GlusterBadge) -> None:
+    def _paint_slot(self, painter: QPainter, rect: QRectF, brick: Brick, badge: StatusBadge) -> None:
         bad = badge.state == "critical"
         fill, line = (
             (theme.state_tint("critical"), theme.state_color("critical"))
@@ -193,7 +193,7 @@ class SetsDiagram(QWidget):
         )
         self._paint_backlog(painter, rect, brick, badge)
 
-    def _paint_backlog(self, painter: QPainter, rect: QRectF, brick: Brick, badge: GlusterBadge) -> None:
+    def _paint_backlog(self, painter: QPainter, rect: QRectF, brick: Brick, badge: StatusBadge) -> None:
         if not brick.heal_pending:
             return
         text = ngettext("{n} file", "{n} files", brick.heal_pending).format(n=count(brick.heal_pending))

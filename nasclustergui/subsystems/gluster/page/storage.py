@@ -1,33 +1,28 @@
-"""The GlusterFS page: a volume tree with details of the selection, and the pool's sections."""
+"""The GlusterFS page: the volume tree, the pool's sections, and the page of one volume."""
 
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from functools import partial
 
-from PySide6.QtCore import Qt
-from PySide6.QtGui import QGuiApplication, QResizeEvent
-from PySide6.QtWidgets import QBoxLayout, QHBoxLayout, QMenu, QVBoxLayout, QWidget
+from PySide6.QtWidgets import QMenu, QWidget
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.disks import Disk
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.events import Problem, Severity
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.profile import Profile
+from nasclustergui.core.units import short_time
+from nasclustergui.subsystems.gluster.actions import MOUNT_ACTION, VolumeAction, disabled_reasons
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
-from nasclustergui.subsystems.gluster.page.actions import VolumeAction, disabled_reasons
 from nasclustergui.subsystems.gluster.page.context import StorageContext
-from nasclustergui.subsystems.gluster.page.detail_card import (
-    MOUNT_ACTION,
-    VolumeActionMenu,
-    VolumeDetailCard,
-    add_section_items,
-    last_seen_label,
-)
 from nasclustergui.subsystems.gluster.page.progress import VolumeProgress
 from nasclustergui.subsystems.gluster.page.proposals import VolumeProposals
-from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection
-from nasclustergui.subsystems.gluster.page.section_registry import create_section, pool_sections, volume_sections
+from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection, section_tabs
+from nasclustergui.subsystems.gluster.page.volume_details import VolumeDetailsPane
+from nasclustergui.subsystems.gluster.page.volume_menu import volume_action_groups
+from nasclustergui.subsystems.gluster.page.volume_page import VolumePage
 from nasclustergui.subsystems.gluster.page.volume_rows import (
     RowContext,
     VolumeRowCache,
@@ -37,20 +32,21 @@ from nasclustergui.subsystems.gluster.page.volume_rows import (
     volume_tree,
 )
 from nasclustergui.subsystems.gluster.page.volume_stack import StaleVolumesBanner, VolumeStack
-from nasclustergui.subsystems.gluster.page.volume_view import VolumeView
+from nasclustergui.subsystems.gluster.sections import pool_sections, volume_sections
 from nasclustergui.ui.dialogs.errors import show_error
+from nasclustergui.ui.pages.action_bar import ActionBar
+from nasclustergui.ui.pages.detail_page import SUMMARY_TAB
+from nasclustergui.ui.pages.layout import PageLayout
+from nasclustergui.ui.pages.menus import MenuEntry, MenuItem, build_row_menu
 from nasclustergui.ui.pages.page import ServicePage
-from nasclustergui.ui.pages.section import tab_bar
+from nasclustergui.ui.pages.section import tool_button
+from nasclustergui.ui.pages.tabs import Tab, TableTab
 from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.fields import SearchField
-from nasclustergui.ui.widgets.parts import Panel, Separator, box, button, col, row
-from nasclustergui.ui.widgets.scrolling import PageStack
+from nasclustergui.ui.widgets.parts import Button, button
 
-SIDE_BY_SIDE_WIDTH = 1690  # from this page width (a 1920 px window) the details are beside the table
-VOLUMES_TAB = 0
-FIRST_SECTION_TAB = 1
+VOLUMES_TAB = "volumes"
 
 
 class StoragePage(ServicePage):
@@ -74,14 +70,13 @@ class StoragePage(ServicePage):
         self._disks: tuple[Disk, ...] | None = None
         self._auto_expanded: set[str] = set()
         self._silenced: set[str] = set()
-        self._pool_sections: dict[str, StorageSection] = {}
+        self._problems: dict[str, Problem] = {}  # the most urgent one of each volume, by its name
         self._progress = VolumeProgress(self.context.task_history, self.context.heal_history)
         self.row_cache = VolumeRowCache()
         self.proposals = VolumeProposals(self.context, self)
         self.proposals.proposed.connect(self.plan_proposed)
         self.proposals.refused.connect(lambda error: show_error(self.window(), error))
         self._make_widgets()
-        self._compose()
         self._connect()
 
     # ---- Construction
@@ -89,64 +84,52 @@ class StoragePage(ServicePage):
     def _make_widgets(self) -> None:
         self.create_button = button(_("Create volume…"), "primary", "plus", on_click=self.create_new)
         self.create_button.set_enabled(False, _("Reading volumes…"))
-        titles = (_("Volumes"), *(spec.title for spec in pool_sections()))
-        self.tabs = tab_bar(_("Distributed storage views"), titles)
-        self.filter = SearchField(_("Filter volumes and bricks"), 240)
         self.tree = volume_tree()
         self.volume_stack = VolumeStack(self.tree)
-        self.detail = VolumeDetailCard()
-        self.detail.hide()
-        self.view = VolumeView(self.context)
+        self.details = VolumeDetailsPane()
+        self.details.hide()
+        self.open_button = self._volume_button(_("Open"), "arrow-right", "open")
+        self.options_button = self._volume_button(_("Options"), "sliders-horizontal", "options")
+        self.mount_button = self._volume_button(_("Show mount instructions"), "link", MOUNT_ACTION)
+        self._row_buttons = (self.open_button, self.options_button, self.mount_button)
+        self.action_bar = ActionBar(self._row_buttons, menu=self._menu_groups)
+        mount_button = self._volume_button(_("Show mount instructions"), "link", MOUNT_ACTION)
+        self.volume_page = VolumePage(self.context, [mount_button], self._menu_groups)
         self.banner = StaleVolumesBanner(lambda: self.command.emit("gluster.read"))
+        volumes = TableTab(
+            self.tree, N_("Filter volumes and bricks"), self.action_bar, details=self.details, body=self.volume_stack
+        )
+        tabs = [Tab(VOLUMES_TAB, _("Volumes"), volumes), *section_tabs(pool_sections(), self.context)]
+        self.set_page_layout(PageLayout(_("GlusterFS views"), tabs, banners=[self.banner]))
+        self.tabs = self.page_layout.tabs
+        self.volume_page.setParent(self)
+        self.volume_page.hide()
 
-    def _compose(self) -> None:
-        self._pages = PageStack()
-        self._pages.addWidget(self.volume_stack)
-        tools = row(self.tabs, None, self.filter, gap=8, margins=(8, 8, 12, 6))
-        self._table = Panel(col(tools, Separator(), (self._pages, 1), gap=0, margins=(1, 1, 1, 8)))
-        self._table.setMinimumHeight(theme.px(200))
-        self._split: QBoxLayout = QVBoxLayout()
-        self._split.setContentsMargins(0, 0, 0, 0)
-        self._split.setSpacing(12)
-        self._split.addWidget(self._table, 1)
-        self._split.addWidget(self.detail, 0)
-        self._views = PageStack()
-        self._views.addWidget(box(self._split))
-        self._views.addWidget(self.view)
-        self.setLayout(col(self.banner, (self._views, 1), gap=12, margins=(24, 4, 24, 12)))
+    def _volume_button(self, text: str, icon: str, verb: str) -> Button:
+        return tool_button(text, icon, partial(self._run_on_volume, verb))
 
     def _connect(self) -> None:
-        self.tabs.currentChanged.connect(self._on_tab)
-        self.filter.textChanged.connect(self._on_filter)
-        self.filter.down_pressed.connect(lambda: (self._current_section() or self.tree).setFocus())
         self.volume_stack.create_requested.connect(self.create_new)
         self.volume_stack.retry.connect(lambda: self.command.emit("gluster.read"))
-        self.tree.row_changed.connect(lambda _key: self._show_detail())
-        self.tree.row_activated.connect(self._on_activated)
+        self.tree.row_changed.connect(lambda _key: self._show_details())
+        self.tree.row_activated.connect(lambda _key: self.open_button.click())
+        self.tree.properties_requested.connect(lambda _key: self.open_button.click())
         self.tree.delete_requested.connect(self._on_delete)
-        self.tree.properties_requested.connect(self._on_properties)
         self.tree.set_menu(self._context_menu)
-        self.detail.action_requested.connect(self._on_action_requested)
-        self.detail.section_requested.connect(self._on_opened)
-        self.view.closed.connect(self.show_table)
-        self.view.mount_requested.connect(lambda name: self.command.emit(f"gluster.{MOUNT_ACTION}:{name}"))
-        self.view.section_created.connect(self._connect_section)
+        self.details.banner.action_requested.connect(self.command)
+        self.tabs.content_created.connect(self._on_pool_section_created)
+        self.volume_page.tabs.content_created.connect(self._connect_section)
+
+    def _on_pool_section_created(self, section: StorageSection) -> None:
+        self._connect_section(section)
+        section.filter_reset_requested.connect(self.tabs.filter.clear)
+        if self._state is not None:
+            section.set_view(self._section_data(volume=None))
 
     def _connect_section(self, section: StorageSection) -> None:
         section.plan_proposed.connect(self.plan_proposed)
         section.notice.connect(self.notice)
         section.command.connect(self.command)
-
-    def resizeEvent(self, event: QResizeEvent) -> None:
-        wide = self.width() >= theme.px(SIDE_BY_SIDE_WIDTH)
-        direction = QHBoxLayout.Direction.LeftToRight if wide else QVBoxLayout.Direction.TopToBottom
-        if self._split.direction() != direction:
-            self._split.setDirection(direction)
-            self._split.setStretch(0, 2 if wide else 1)
-            self._split.setStretch(1, 1 if wide else 0)
-            self.detail.set_side_by_side(wide)
-        self.detail.set_page_height(self.height())
-        super().resizeEvent(event)
 
     # ---- Called by the window
 
@@ -178,12 +161,17 @@ class StoragePage(ServicePage):
         self._update_volume_stack()
 
     def set_problems(self, problems: Sequence[Problem]) -> None:
-        """Update the badge, which counts unhealthy volumes except those whose problems are all silenced."""
+        """Update the volumes' banners, and the badge, which leaves out volumes whose problems are all silenced."""
         active = {problem.subject for problem in problems if not problem.quiet and problem.severity > Severity.INFO}
         silenced = {problem.subject for problem in problems if problem.quiet} - active
         if silenced != self._silenced:
             self._silenced = silenced
             self._show_badge()
+        most_urgent = _most_urgent_by_volume(problems)
+        if most_urgent != self._problems:
+            self._problems = most_urgent
+            self._show_details()
+            self._update_sections()
 
     def reload_data(self) -> None:
         self.context.changed.emit()
@@ -199,70 +187,89 @@ class StoragePage(ServicePage):
         if self._state is None:
             self.volume_stack.show_loading(text)
 
-    def focus_filter(self) -> None:
-        self.filter.setFocus(Qt.FocusReason.ShortcutFocusReason)
-
     def create_new(self) -> None:
         if self.create_button.isEnabled():
             self.proposals.create_volume(self.window())
 
     def run_action(self, action: str) -> bool:
-        """Run an action such as "gluster.create" or "gluster.heal:data", or open a section
-        ("gluster.options:data").
+        """Run an action such as "gluster.create" or "gluster.heal:data", or open a tab.
+
+        "gluster.open:data" opens the page of a volume, "gluster.options:data" one of its tabs, and
+        "gluster.options:data/auth.allow" also selects an item there.
         """
-        head, _colon, name = action.partition(":")
+        head, _colon, subject = action.partition(":")
         subsystem, _dot, verb = head.partition(".")
-        state = self._state
-        pool_section_ids = [spec.id for spec in pool_sections()]
         if subsystem != self.page_id:
             return False
         if verb == "create":
             self.create_new()
-        elif verb in pool_section_ids:
-            self._open_tab(FIRST_SECTION_TAB + pool_section_ids.index(verb), name)
-        elif state is None:
+        elif verb in self.tabs.ids:
+            self._open_tab(verb, subject)
+        elif self._state is None:
             return False
         elif verb == "restart-glusterd":
-            self.proposals.restart_glusterd(name)
-        elif verb == MOUNT_ACTION and name:
-            self.proposals.show_mounting(name, self.window())
-        elif (volume := state.volume(name)) is None:
-            return False
+            self.proposals.restart_glusterd(subject)
+        elif verb == "add-peer":
+            self._open_tab("peers")
+            self.pool_section("peers").create_new()
+        elif verb == MOUNT_ACTION and subject:
+            self.proposals.show_mounting(subject, self.window())
+        else:
+            name, _slash, item = subject.partition("/")
+            volume = self._state.volume(name)
+            return volume is not None and self._run_for_volume(verb, volume, item)
+        return True
+
+    def _run_for_volume(self, verb: str, volume: Volume, item: str) -> bool:
+        if verb == "open":
+            self.open_volume(volume.name)
         elif verb in (spec.id for spec in volume_sections()):
             self.open_volume(volume.name, verb)
-        elif verb == "show" or verb in set(VolumeAction):
-            self.show_table()
-            self.tabs.setCurrentIndex(VOLUMES_TAB)
-            self.filter.clear()
-            self.tree.select_key(name)
-            if verb != "show":
-                self._run_volume_action(VolumeAction(verb), volume)
+            if item:
+                self.volume_page.section().select(item)
+        elif verb == "show":
+            self._select_volume(volume.name)
+        elif verb in set(VolumeAction):
+            if self.volume() is not volume or (self.page_layout.detail is None and self.tabs.current_id != VOLUMES_TAB):
+                self._select_volume(volume.name)
+            self._run_volume_action(VolumeAction(verb), volume)
         else:
             return False
         return True
 
-    def open_volume(self, name: str, section: str = "") -> None:
-        """Show one volume on the whole page, with the given section open."""
-        self.view.open(name, section)
-        self._update_sections()
-        self._views.setCurrentWidget(self.view)
-        self.view.tabs.setFocus()
+    def open_volume(self, name: str, tab_id: str = SUMMARY_TAB) -> None:
+        """Open the page of a volume. Going back leads to its row."""
+        volume = self._state.volume(name) if self._state is not None else None
+        if volume is None:
+            return
+        if self.page_layout.detail is not None and name != self.volume_page.volume:
+            self.show_table()  # so that the previous tab is not loaded for the new volume
+        self.tabs.show_tab(VOLUMES_TAB)
+        if volume_of_key(self.tree.current_key()) != name:
+            self.tree.select_key(name)
+        self.volume_page.open(self._section_data(volume), tab_id)
+        self.page_layout.open_detail(self.volume_page)
 
     def show_table(self) -> None:
-        if self._views.currentWidget() is self.view:
-            self._views.setCurrentIndex(0)
-            self.tree.setFocus()
+        self.page_layout.close_detail()
 
-    def _open_tab(self, index: int, selection: str) -> None:
+    def pool_section(self, section_id: str) -> StorageSection:
+        """Return a section about the whole pool, creating it if necessary."""
+        section = self.tabs.content(section_id)
+        assert isinstance(section, StorageSection)
+        return section
+
+    def _select_volume(self, name: str) -> None:
+        self._open_tab(VOLUMES_TAB)
+        self.tabs.filter.clear()
+        self.tree.select_key(name)
+
+    def _open_tab(self, tab_id: str, selection: str = "") -> None:
         self.show_table()
-        self.tabs.setCurrentIndex(index)
-        if (section := self._current_section()) is not None and selection:
-            section.select(selection)
-
-    def _current_section(self) -> StorageSection | None:
-        """Return the visible pool section, or None if the volume table is shown."""
-        shown = self._pages.currentWidget()
-        return shown if isinstance(shown, StorageSection) else None
+        self.tabs.show_tab(tab_id)
+        if selection and tab_id != VOLUMES_TAB:
+            self.tabs.filter.clear()
+            self.pool_section(tab_id).select(selection)
 
     # ---- Display
 
@@ -279,22 +286,27 @@ class StoragePage(ServicePage):
         self._show_badge()
         if self.tree.rows.shown_count() and not self.tree.current_key():
             self.tree.setCurrentIndex(self.tree.rows.index(0, 0))
-        self._show_detail()
+        self._show_details()
         self._update_sections()
 
     def _update_sections(self) -> None:
-        """Pass the latest reading to the volume view and the pool sections. Close the view of a deleted volume."""
-        state = self._state
-        if state is None:
+        """Pass the latest reading to the volume's page and the pool sections. Close the page of a deleted volume."""
+        if self._state is None:
             return
-        volume = state.volume(self.view.volume)
-        if volume is not None:
-            self.view.set_view(SectionData(state, volume, self.stale(), self._unreadable_reason()))
-        elif self._views.currentWidget() is self.view:
-            self.notice.emit(DisplayState.INFO, _("Volume {volume} no longer exists.").format(volume=self.view.volume))
+        name = self.volume_page.volume
+        if (volume := self._state.volume(name)) is not None:
+            self.volume_page.set_view(self._section_data(volume))
+        elif self.page_layout.detail is not None:
+            self.notice.emit(DisplayState.INFO, _("Volume {volume} no longer exists.").format(volume=name))
             self.show_table()
-        for section in self._pool_sections.values():
-            section.set_view(SectionData(state, volume=None, stale=self.stale(), unreadable=self._unreadable_reason()))
+        for section in self.tabs.created.values():
+            if isinstance(section, StorageSection):
+                section.set_view(self._section_data(volume=None))
+
+    def _section_data(self, volume: Volume | None) -> SectionData:
+        assert self._state is not None
+        problem = self._problems.get(volume.name) if volume is not None else None
+        return SectionData(self._state, volume, self.stale(), self._unreadable_reason(), problem)
 
     def _unreadable_reason(self) -> str:
         return _("The volumes are currently unavailable.") if self._error else ""
@@ -310,8 +322,9 @@ class StoragePage(ServicePage):
     def stale(self) -> str:
         """Return a label such as "Last seen 03:02:17" if the brick status is stale, or else ""."""
         state = self._state
-        is_stale = state is not None and (self._error or state.status_error)
-        return last_seen_label(state.status_at) if state is not None and is_stale else ""
+        if state is None or not (self._error or state.status_error):
+            return ""
+        return _("Last seen {time}").format(time=short_time(state.status_at)) if state.status_at else _("Not read")
 
     def _update_volume_stack(self) -> None:
         if self._state is None:
@@ -332,18 +345,22 @@ class StoragePage(ServicePage):
         self.badge_changed.emit(len(unhealthy), min(unhealthy, key=lambda state: theme.SEVERITY[state], default="ok"))
 
     def volume(self) -> Volume | None:
-        key = self.tree.current_key()
-        return self._state.volume(volume_of_key(key)) if key and self._state is not None else None
+        """Return the volume whose page is open, or else that of the selected row."""
+        is_open = self.page_layout.detail is not None
+        name = self.volume_page.volume if is_open else volume_of_key(self.tree.current_key())
+        return self._state.volume(name) if self._state is not None else None
 
-    def _show_detail(self) -> None:
-        volume = self.volume()
-        state = self._state
-        visible = (
-            volume is not None and self.tabs.currentIndex() == VOLUMES_TAB and self.volume_stack.showing() == "rows"
-        )
-        self.detail.setVisible(visible)
-        if volume is not None and state is not None:
-            self.detail.show_volume(volume, state, self.stale(), self._disabled_reasons(volume))
+    def _show_details(self) -> None:
+        key = self.tree.current_key()
+        volume = self._state.volume(volume_of_key(key)) if self._state is not None else None
+        self.details.setVisible(volume is not None)
+        self.action_bar.setVisible(self.volume_stack.showing() == "rows")
+        assert self.action_bar.actions_button is not None
+        for row_button in (*self._row_buttons, self.action_bar.actions_button):
+            row_button.set_enabled(volume is not None, _("Select a volume."))
+        if volume is not None:
+            brick = next((brick for brick in volume.bricks if brick.name == brick_of_key(key)), None)
+            self.details.show_volume(self._section_data(volume), brick)
 
     def _disabled_reasons(self, volume: Volume) -> Mapping[VolumeAction, str]:
         assert self._state is not None
@@ -351,50 +368,13 @@ class StoragePage(ServicePage):
 
     # ---- Actions
 
-    def _on_tab(self, index: int) -> None:
-        self._pages.setCurrentWidget(self._tab_page(index))
-        section = self._current_section()
-        hint = _(section.filter_hint) if section is not None else _("Filter volumes and bricks")
-        self.filter.setVisible(bool(hint))
-        self.filter.setPlaceholderText(hint)
-        self.filter.setAccessibleName(hint)
-        self._on_filter(self.filter.text())
-        self._show_detail()
-
-    def _tab_page(self, index: int) -> QWidget:
-        """Return a tab's widget, creating its section on first use."""
-        if index < FIRST_SECTION_TAB:
-            return self.volume_stack
-        spec = pool_sections()[index - FIRST_SECTION_TAB]
-        if spec.id not in self._pool_sections:
-            section = self._pool_sections[spec.id] = create_section(spec, self.context)
-            self._pages.addWidget(section)
-            self._connect_section(section)
-            self._update_sections()
-        return self._pool_sections[spec.id]
-
-    def _on_filter(self, text: str) -> None:
-        (self._current_section() or self.tree).set_filter(text)
-
-    def _on_activated(self, _key: str) -> None:
-        index = self.tree.currentIndex().siblingAtColumn(0)
-        self.tree.setExpanded(index, not self.tree.isExpanded(index))
-
-    def _on_properties(self, key: str) -> None:
-        if (volume := self.volume()) is not None and key:
-            self.open_volume(volume.name)
-
-    def _on_opened(self, section: str) -> None:
+    def _run_on_volume(self, verb: str) -> None:
         if (volume := self.volume()) is not None:
-            self.command.emit(f"gluster.{section}:{volume.name}")
+            self.run_action(f"gluster.{verb}:{volume.name}")
 
     def _on_delete(self, key: str) -> None:
         if (volume := self.volume()) is not None and key == volume.name:
             self._run_volume_action(VolumeAction.DELETE, volume)
-
-    def _on_action_requested(self, action: VolumeAction) -> None:
-        if (volume := self.volume()) is not None:
-            self._run_volume_action(action, volume)
 
     def _run_volume_action(self, action: VolumeAction, volume: Volume, brick: str = "") -> None:
         if reason := self._disabled_reasons(volume)[action]:
@@ -402,17 +382,25 @@ class StoragePage(ServicePage):
         else:
             self.proposals.propose(action, volume, self.window(), brick)
 
-    def _context_menu(self, entry: Row) -> QMenu | None:
-        volume = entry.data
-        if not isinstance(volume, Volume):
-            return None
-        brick = brick_of_key(entry.key)
-        menu = VolumeActionMenu(
-            tuple(VolumeAction), lambda action: self._run_volume_action(action, volume, brick), self.tree
-        )
-        menu.set_availability(self._disabled_reasons(volume))
-        menu.addSeparator()
-        add_section_items(menu, lambda section: self.command.emit(f"gluster.{section}:{volume.name}"))
-        copy = self.tree.copy_text
-        menu.addAction(theme.icon("copy"), _("Copy row"), lambda: QGuiApplication.clipboard().setText(copy()))
-        return menu
+    def _menu_groups(self) -> list[list[MenuItem]]:
+        """Return the actions on the current volume. Those on a brick start with the selected one."""
+        volume = self.volume()
+        if volume is None:
+            return []
+        brick = brick_of_key(self.tree.current_key()) if self.page_layout.detail is None else ""
+        run = partial(self._run_volume_action, volume=volume, brick=brick)
+        snapshots = MenuEntry("camera", _("Snapshots"), partial(self._run_on_volume, "snapshots"))
+        return [[snapshots], *volume_action_groups(self._disabled_reasons(volume), run)]
+
+    def _context_menu(self, _row: Row) -> QMenu | None:
+        groups = self._menu_groups()
+        return build_row_menu(self.tree, [[*self._row_buttons, *groups[0]], *groups[1:]]) if groups else None
+
+
+def _most_urgent_by_volume(problems: Sequence[Problem]) -> dict[str, Problem]:
+    """Return the problem of each volume that the Overview ranks first."""
+    most_urgent: dict[str, Problem] = {}
+    for problem in sorted(problems, key=lambda problem: (-problem.severity, -problem.urgency)):
+        if problem.key.startswith(f"gluster/{problem.subject}/"):
+            most_urgent.setdefault(problem.subject, problem)
+    return most_urgent

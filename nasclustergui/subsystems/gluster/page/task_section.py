@@ -9,7 +9,7 @@ from typing import Any
 
 from PySide6.QtCore import QEvent, QObject, Qt, Signal
 from PySide6.QtGui import QResizeEvent
-from PySide6.QtWidgets import QFrame, QScrollArea, QStackedWidget, QTabBar, QVBoxLayout, QWidget
+from PySide6.QtWidgets import QComboBox, QFrame, QScrollArea, QStackedWidget, QVBoxLayout, QWidget
 
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.gluster.heal import findings as heal
@@ -17,13 +17,12 @@ from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection
 from nasclustergui.subsystems.gluster.rebalance import findings as rebalance
 from nasclustergui.ui.accessibility import announce
-from nasclustergui.ui.pages.section import build_tabs
+from nasclustergui.ui.pages.view_switcher import View, ViewSwitcher
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.parts import (
     Button,
     EmptyPlaceholder,
     Panel,
-    Separator,
     box,
     button,
     clear_layout,
@@ -38,14 +37,14 @@ ActionLabels = Mapping[Any, tuple[str, str, str]]
 
 
 class TaskSection(StorageSection):
-    """A section with a summary at the top, findings beside charts, and tabs with details and buttons below.
+    """A section with a summary at the top, findings beside charts, and a choice of tables with buttons below.
 
     Attributes:
-        tabs: The tabs of the details.
+        view_selector: Selects the table.
         not_applicable_placeholder: The placeholder for volumes to which the task doesn't apply.
     """
 
-    tabs: QTabBar
+    view_selector: QComboBox
     not_applicable_placeholder: EmptyPlaceholder
 
     def compose(
@@ -57,11 +56,11 @@ class TaskSection(StorageSection):
         name: str,
         *buttons: Button,
     ) -> None:
-        """Build the layout. `details` maps tab titles to pages, and `name` is the tab bar's accessible name."""
-        self.tabs, self._pages = build_tabs(name, details)
-        tools = row((self.tabs, 1), *buttons, gap=8, margins=(8, 4, 12, 4))
+        """Build the layout. `details` maps titles to tables, and `name` is the accessible name of their selector."""
+        self._switcher = ViewSwitcher(name, [View(title, widget, buttons) for title, widget in details.items()])
+        self.view_selector = self._switcher.selector
         self._upper = box(row((findings, 1), (charts, 1), gap=12))
-        lower = Panel(col(tools, Separator(), (self._pages, 1), gap=0, margins=(1, 1, 1, 8)))
+        lower = Panel(col(self._switcher, margins=(1, 1, 1, 8)))
         self._content = box(col(summary, (self._upper, 5), (lower, 6), gap=12, margins=(16, 10, 16, 4)))
         self._stack = QStackedWidget()
         self._stack.addWidget(self._content)
@@ -71,7 +70,7 @@ class TaskSection(StorageSection):
 
     def restyle(self) -> None:
         self._upper.setMinimumHeight(theme.px(168))
-        self._pages.setMinimumHeight(theme.px(140))  # keeps a placeholder message from enlarging the window
+        self._switcher.setMinimumHeight(theme.px(184))  # keeps a placeholder message from enlarging the window
 
     def set_view(self, view: SectionData) -> None:
         super().set_view(view)

@@ -15,8 +15,10 @@ from nasclustergui.subsystems.gluster.space import NEARLY_FULL_FRACTION, combine
 from nasclustergui.ui.tables.cell import EMPTY_CELL, Cell, CellKind, Row
 from nasclustergui.ui.tables.tree import Tree
 from nasclustergui.ui.theme.states import DisplayState
+from nasclustergui.ui.theme.status_badge import StatusBadge
 
 STATUS_COLUMN = 2
+USAGE_COLUMN = 5
 EXPANDED_STATES = ("critical", "warn")  # rows in these states are expanded when they first appear
 
 
@@ -77,14 +79,14 @@ def volume_row(volume: Volume, context: RowContext) -> Row:
         _status_cell(badge),
         _progress_cell(context.progress(volume, None), stale),
         _online_count_cell(volume.bricks, started, context.stale),
-        _usage_cell(volume.usable, volume.available, stale) if started else Cell(DASH, role="text3"),
+        *_space_cells(volume.usable, volume.available if started else None, stale),
         _size_cell(capacity, stale),
     )
     if volume.set_size == 1:
         children = tuple(_brick_row(volume, brick, health=None, context=context) for brick in volume.bricks)
     else:
         children = tuple(_set_row(volume, number, context) for number in range(len(volume.sets)))
-    sort = _sort_keys(volume.name, cells, labels.used_fraction(volume.usable, volume.available), capacity)
+    sort = _sort_keys(volume.name, cells, capacity, volume.available)
     return Row(
         key=volume.name,
         cells=cells,
@@ -96,21 +98,26 @@ def volume_row(volume: Volume, context: RowContext) -> Row:
 
 
 def _sort_keys(
-    name: str, cells: tuple[Cell, ...], used: float | None, total: int | None
+    name: str, cells: tuple[Cell, ...], total: int | None, free: int | None
 ) -> tuple[float | str | None, ...]:
     """Return the sort keys of a row. Text columns sort by their text."""
-    return name, *(cell.text for cell in cells[1:5]), used, total
+    texts = (cell.text for cell in cells[1:USAGE_COLUMN])
+    return name, *texts, labels.used_fraction(total, free), _used_bytes(total, free), free, total
 
 
-def displayed_volume_badge(volume: Volume, stale: str, peers: Sequence[Peer]) -> labels.GlusterBadge:
+def _used_bytes(total: int | None, free: int | None) -> int | None:
+    return None if total is None or free is None else total - free
+
+
+def displayed_volume_badge(volume: Volume, stale: str, peers: Sequence[Peer]) -> StatusBadge:
     """Return the volume's badge, which is marked as stale if the brick status is."""
     badge = labels.volume_badge(volume, peers)
     if stale and volume.status is VolumeStatus.STARTED:
-        return labels.GlusterBadge("stale", stale, badge.label)
+        return StatusBadge("stale", stale, badge.label)
     return badge
 
 
-def _status_cell(badge: labels.GlusterBadge) -> Cell:
+def _status_cell(badge: StatusBadge) -> Cell:
     """Return the status cell. A stale one shows its age, and moves the last known status to the tooltip."""
     if badge.state == "stale":
         return Cell(
@@ -128,7 +135,7 @@ def _set_row(volume: Volume, number: int, context: RowContext) -> Row:
     started = volume.status is VolumeStatus.STARTED
     state = EMPTY_CELL
     if started:
-        badge = labels.GlusterBadge("stale", context.stale) if context.stale else labels.set_badge(volume, health)
+        badge = StatusBadge("stale", context.stale) if context.stale else labels.set_badge(volume, health)
         state = Cell(badge.label, CellKind.STATE, state=badge.state)
     fresh = started and not context.stale and not health.unknown_count
     known = [b.size for b in bricks if b.size is not None and not b.arbiter]
@@ -143,6 +150,8 @@ def _set_row(volume: Volume, number: int, context: RowContext) -> Row:
         state,
         _backlog_cell(health, bool(context.stale)) if started else EMPTY_CELL,
         _online_count_cell(bricks, started, context.stale),
+        EMPTY_CELL,
+        EMPTY_CELL,
         EMPTY_CELL,
         _size_cell(min(known) * volume.data_brick_count if known else None, bool(context.stale)),
     )
@@ -177,17 +186,17 @@ def _brick_row(volume: Volume, brick: Brick, health: labels.SetHealth | None, co
     if badge.state == "ok":
         badge = labels.removal_badge(volume, brick) or badge
     if context.stale and started:
-        badge = labels.GlusterBadge("stale", context.stale)
+        badge = StatusBadge("stale", context.stale)
     cells = (
         Cell(brick.node or brick.host, CellKind.NAME, "hard-drive", sub=brick.path, stale=is_stale, tip=brick.name),
         EMPTY_CELL,
         Cell(badge.label, CellKind.STATE, state=badge.state, sub=_("arbiter") if brick.arbiter else ""),
         _brick_activity_cell(volume, brick, health, context, known=known),
         EMPTY_CELL,
-        _usage_cell(total, free, is_stale) if started else Cell(DASH, role="text3"),
+        *_space_cells(total, free if started else None, is_stale),
         _size_cell(total, is_stale),
     )
-    sort = _sort_keys(brick.name, cells, labels.used_fraction(total, free), total)
+    sort = _sort_keys(brick.name, cells, total, free)
     return Row(key=f"{volume.name}/{brick.name}", cells=cells, children=(), sort=sort, data=volume)
 
 
@@ -229,6 +238,12 @@ def _online_count_cell(bricks: tuple[Brick, ...], started: bool, stale: str) -> 
     return Cell(_("{up} of {n} up").format(up=up, n=len(bricks)), stale=bool(stale) and started)
 
 
+def _space_cells(total: int | None, free: int | None, is_stale: bool) -> tuple[Cell, Cell, Cell]:
+    """Return the cells of the usage bar, the used bytes and the free bytes."""
+    used = _used_bytes(total, free)
+    return _usage_cell(total, free, is_stale), _size_cell(used, is_stale), _size_cell(free, is_stale)
+
+
 def _usage_cell(total: int | None, free: int | None, is_stale: bool) -> Cell:
     fraction = labels.used_fraction(total, free)
     if fraction is None:
@@ -249,15 +264,17 @@ def volume_tree() -> Tree:
     return Tree(
         [
             (_("Volume"), -1),
-            (_("Type"), 198),
-            (_("Status"), 182),
-            (_("Activity"), 240),
+            (_("Type"), 190),
+            (_("Status"), 176),
+            (_("Activity"), 196),
             (_("Bricks"), 84),
-            (_("Used"), 112),
-            (_("Size"), 84),
+            (_("Usage"), 112),
+            (_("Used"), 80),
+            (_("Free"), 80),
+            (_("Size"), 80),
         ],
-        right_aligned=(6,),
-        hide_below={1: 1120, 3: 900, 4: 760},
+        right_aligned=(6, 7, 8),
+        hide_below={4: 1260, 8: 1150, 6: 980, 3: 900},
         name=_("Volumes, their sets and bricks"),
     )
 

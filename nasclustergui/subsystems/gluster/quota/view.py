@@ -5,9 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import partial
 
-from PySide6.QtWidgets import QMenu
-
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.gluster.drivers import Pool
@@ -20,16 +18,13 @@ from nasclustergui.subsystems.gluster.quota.dialogs import QuotaLimitDialog, Quo
 from nasclustergui.subsystems.gluster.quota.model import SETTINGS, DirectoryQuota, VolumeQuota, is_enabled
 from nasclustergui.subsystems.gluster.quota.read import read_directories, read_quota
 from nasclustergui.subsystems.gluster.volumes.plans import plan_start
+from nasclustergui.ui.pages.action_bar import ActionBar
+from nasclustergui.ui.pages.menus import MenuEntry, MenuItem
 from nasclustergui.ui.pages.section import build_table, tool_button
-from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import (
     Banner,
     ContentStack,
-    ElidedLabel,
-    OverflowButtonRow,
-    Panel,
-    Row,
     box,
     button,
     col,
@@ -41,24 +36,28 @@ READ_TIMEOUT_MS = 90_000  # while a node is offline, gluster takes ten seconds f
 
 
 class QuotaSection(StorageSection):
+    filter_hint = N_("Filter directories")
+
     def __init__(self, context: StorageContext) -> None:
         super().__init__(context)
         self.tree = build_table(_("Directories with limits"), quota_text.quota_columns(), severity_first=False)
         self.tree.set_width(1, state_column_width([word for _state, word in quota_text.status_labels().values()]))
         self._make_buttons()
-        self._summary = ElidedLabel("", "caption", "text3")
         self.banner = Banner(DisplayState.WARNING, title="", text="", buttons=[self.start_daemon_button])
         self.list_stack = ContentStack(self.tree, loading="")
-        buttons = OverflowButtonRow([self.refresh_button, self.limit_button, self.settings_button, self.disable_button])
-        tools = row((self._summary, 1), buttons, gap=8)
-        limits = Panel(col((self.list_stack, 1), margins=(1, 1, 1, 8)))
-        self.place = ContentStack(box(col(tools, self.banner, (limits, 1), gap=8)), _("Loading quotas…"))
-        self.setLayout(col(self.place, gap=0, margins=(12, 8, 12, 4)))
+        self.action_bar: ActionBar = ActionBar(
+            [self.refresh_button, self.limit_button],
+            menu=lambda: [[self.limit_button, *self._row_actions()], [self.settings_button, self.disable_button]],
+        )
+        self._banner_row = box(row((self.banner, 1), margins=(12, 8, 12, 8)))
+        content = box(col(self.action_bar, self._banner_row, (self.list_stack, 1), gap=0))
+        self.stack = ContentStack(content, _("Loading quotas…"))
+        self.setLayout(col(self.stack, gap=0))
         self.tree.row_activated.connect(lambda _key: self.open_limit_dialog(self.selected_item(DirectoryQuota)))
         self.tree.delete_requested.connect(lambda _key: self.remove_limit())
-        self.tree.set_menu(self._menu)
+        self.tree.set_menu(lambda _row: self.row_menu(self._row_actions()))
         # Not refreshed automatically: listing holds the volume lock, which makes other clients' commands fail.
-        self.reading = self.add_query(self._read_quota, self._show, self.place, timeout_ms=READ_TIMEOUT_MS)
+        self.reading = self.add_query(self._read_quota, self._show, self.stack, timeout_ms=READ_TIMEOUT_MS)
         self.setFocusProxy(self.tree)
 
     def _make_buttons(self) -> None:
@@ -70,7 +69,7 @@ class QuotaSection(StorageSection):
         self.refresh_button = self.read_button()
         self.settings_button = tool_button(_("Settings…"), "settings", self.change_settings, "quiet")
         self.enable_button = button(_("Enable quotas…"), "primary", "gauge", on_click=enable)
-        self.disable_button = tool_button(_("Disable…"), icon="", callback=disable, kind="danger-quiet")
+        self.disable_button = tool_button(_("Disable…"), icon="power", callback=disable, kind="danger-quiet")
         self.start_daemon_button = tool_button(
             _("Start daemon…"), "play", lambda: self.propose_with_state(start, self.volume)
         )
@@ -112,17 +111,17 @@ class QuotaSection(StorageSection):
             action_button.set_enabled(not blocker, blocker)
         if not started or not is_enabled(volume.options):
             title, text = _unavailable_text(started)
-            self.place.show_empty("gauge", title.format(volume=volume.name), text, [self.enable_button])
+            self.stack.show_empty("gauge", title.format(volume=volume.name), text, [self.enable_button])
             self.enable_button.setVisible(started)
         elif quota is not None and quota.enabled:
             if not is_stale:
-                self.place.show_content()
+                self.stack.show_content()
             self._show_limits(quota, volume, is_stale)
         elif not is_stale:
-            self.place.show_loading()
+            self.stack.show_loading()
 
     def _show_limits(self, quota: VolumeQuota, volume: Volume, is_stale: bool) -> None:
-        self._summary.set_text(quota_text.summary_line(quota, volume.options))
+        self.action_bar.set_status(quota_text.summary_line(quota, volume.options))
         self.tree.update_rows(quota_text.quota_rows(quota, is_stale))
         if quota.limits:
             self.list_stack.show_content()
@@ -130,22 +129,21 @@ class QuotaSection(StorageSection):
             text = _("Any directory can grow until the volume is full.")
             self.list_stack.show_empty("gauge", _("No limits yet"), text, [self.first_limit_button])
         problem = quota_text.worst_problem(quota) if not is_stale else None
-        self.banner.setVisible(problem is not None)
+        self._banner_row.setVisible(problem is not None)
         if problem is not None:
             self.banner.set_message(problem.state, problem.title, problem.text)
             self.start_daemon_button.setVisible(problem.can_start_daemon)
 
-    def _menu(self, entry: Row) -> QMenu | None:
-        limit = entry.data
-        if not isinstance(limit, DirectoryQuota):
-            return None
-        menu = QMenu(self.tree)
-        menu.addAction(theme.icon("pencil"), _("Edit limit…"), lambda: self.open_limit_dialog(limit))
+    def _row_actions(self) -> list[MenuItem]:
+        limit = self.selected_item(DirectoryQuota)
+        if limit is None:
+            return []
+        entries: list[MenuItem] = [MenuEntry("pencil", _("Edit limit…"), partial(self.open_limit_dialog, limit))]
         if limit.size is not None:
-            menu.addAction(theme.icon("x"), _("Remove size limit…"), lambda: self.remove_limit(False))
+            entries.append(MenuEntry("x", _("Remove size limit…"), partial(self.remove_limit, objects=False)))
         if limit.objects is not None:
-            menu.addAction(theme.icon("x"), _("Remove file count limit…"), lambda: self.remove_limit(True))
-        return menu
+            entries.append(MenuEntry("x", _("Remove file count limit…"), partial(self.remove_limit, objects=True)))
+        return entries
 
     # ---- Actions
 

@@ -19,9 +19,9 @@ def test_member_card_is_stale_while_etcd_is_unavailable(qapp: QApplication, qtbo
     qtbot.addWidget(card)
     member = Member(1, "node1", "node1", healthy=True, version="3.4.23", revision=9)
     card.show_member(member, EtcdState((member,)), "")
-    assert card._badge.state != "stale"
+    assert card.title.badge.state != "stale"
     card.show_member(member, EtcdState((member,)), str(StoreError("No etcd endpoint is reachable.")))
-    assert card._badge.state == "stale"
+    assert card.title.badge.state == "stale"
 
 
 def test_rejected_watch_has_a_well_formed_message() -> None:

@@ -24,7 +24,8 @@ from nasclustergui.subsystems.etcd.page.section import EtcdReader, EtcdSection
 from nasclustergui.subsystems.etcd.page.table_pane import TablePane
 from nasclustergui.subsystems.etcd.store import Store
 from nasclustergui.ui.dialogs.frame import DialogFrame
-from nasclustergui.ui.pages.section import PlanProducingDialog, build_table, build_tabs, tool_button
+from nasclustergui.ui.pages.section import PlanProducingDialog, build_table, tool_button
+from nasclustergui.ui.pages.view_switcher import View, ViewSwitcher
 from nasclustergui.ui.tables.columns import build_rows
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import (
@@ -44,11 +45,11 @@ from nasclustergui.ui.widgets.parts import (
 
 REFRESH_INTERVAL_MS = 10_000
 CERTIFICATE_REFRESH_INTERVAL = 300.0  # seconds; certificates rarely change
-_TAB_IDS = ("users", "roles", "certificates")
+_VIEW_IDS = ("users", "roles", "certificates")
 
 
 class AccessSection(EtcdSection):
-    filter_hint = N_("Filter access")
+    filter_hint = N_("Filter")
 
     def __init__(self, reader: EtcdReader, parent: QWidget | None = None) -> None:
         super().__init__(reader, parent)
@@ -56,10 +57,7 @@ class AccessSection(EtcdSection):
         self._tls_read_at = 0.0
         self.header = AccessHeader(self)
         self._make_views()
-        tabs = box(row(self.tabs, None, margins=(8, 4, 8, 4)))
-        self.stack = ContentStack(
-            box(col(self.header, Separator(), tabs, Separator(), (self._pages, 1), gap=0)), _("Reading etcd…")
-        )
+        self.stack = ContentStack(box(col(self.header, Separator(), (self._switcher, 1), gap=0)), _("Reading etcd…"))
         self.setLayout(col(self.stack, gap=0))
         self.access_query = self.add_query(read_access, self._show, self.stack, REFRESH_INTERVAL_MS)
         self.stack.show_loading(_("Waiting for etcd"))
@@ -84,7 +82,6 @@ class AccessSection(EtcdSection):
             reader=self.reader,
             tree=tree,
             empty=("users", unread, ""),
-            create_buttons=[self.add_button],
             row_buttons=self.user_buttons,
         )
         self.add_role_button = tool_button(
@@ -98,17 +95,23 @@ class AccessSection(EtcdSection):
             reader=self.reader,
             tree=tree,
             empty=("shield", unread, ""),
-            create_buttons=[self.add_role_button],
             row_buttons=role_buttons,
         )
         self.recheck_button = tool_button(_("Check again"), "refresh-cw", self.read_certificates)
         empty = ("shield", _("No certificates read yet"), _("The certificates are being read from the endpoints."))
         tree = build_table(_("etcd certificates"), rows.certificate_columns(0.0), flat=True)
-        self.certificates = TablePane(self.reader, tree, empty, [self.recheck_button])
+        self.certificates = TablePane(self.reader, tree, empty)
         self._views = (self.users, self.roles, self.certificates)
-        titles = (_("Users"), _("Roles"), _("Certificates"))
-        self.tabs, self._pages = build_tabs(_("Access views"), dict(zip(titles, self._views, strict=True)))
-        self.setFocusProxy(self._pages)
+        self._switcher = ViewSwitcher(
+            _("Access views"),
+            [
+                View(_("Users"), self.users, [self.add_button, *self.user_buttons]),
+                View(_("Roles"), self.roles, [self.add_role_button, *role_buttons]),
+                View(_("Certificates"), self.certificates, [self.recheck_button]),
+            ],
+        )
+        self.view_selector = self._switcher.selector
+        self.setFocusProxy(self._switcher)
         self.users.selection_changed.connect(self._update_buttons)
         self.roles.selection_changed.connect(self._update_buttons)
         self.users.tree.delete_requested.connect(lambda _key: self.delete_button.click())
@@ -134,13 +137,13 @@ class AccessSection(EtcdSection):
         name, _colon, subject = key.partition(":")
         if name == "sign-in":
             self.sign_in()
-        elif name in _TAB_IDS:
-            self.tabs.setCurrentIndex(_TAB_IDS.index(name))
+        elif name in _VIEW_IDS:
+            self.view_selector.setCurrentIndex(_VIEW_IDS.index(name))
             if subject:
-                self._views[_TAB_IDS.index(name)].tree.select_key(subject)
+                self._views[_VIEW_IDS.index(name)].tree.select_key(subject)
 
     def create_new(self) -> None:
-        (self.add_role_button if self._pages.currentWidget() is self.roles else self.add_button).click()
+        (self.add_role_button if self._switcher.current_widget() is self.roles else self.add_button).click()
 
     # ---- Display
 

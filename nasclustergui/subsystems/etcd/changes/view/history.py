@@ -7,7 +7,7 @@ from PySide6.QtGui import QRegularExpressionValidator
 from PySide6.QtWidgets import QLineEdit, QWidget
 
 from nasclustergui.core.errors import NasError
-from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.i18n import N_, _, ngettext
 from nasclustergui.core.units import count
 from nasclustergui.remote.etcd.types import decoded, to_bytes
 from nasclustergui.subsystems.etcd.changes.model import KeyDifference, KeyHistory, KeyVersion, PrefixComparison
@@ -17,15 +17,18 @@ from nasclustergui.subsystems.etcd.changes.view import widgets
 from nasclustergui.subsystems.etcd.changes.view.live import DEFAULT_PREFIX
 from nasclustergui.subsystems.etcd.changes.view.widgets import DiffView, input_field
 from nasclustergui.subsystems.etcd.page.section import EtcdReader, EtcdSection
+from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.section import build_splitter, build_table, tool_button
 from nasclustergui.ui.tables.columns import build_rows
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.fields import set_invalid
-from nasclustergui.ui.widgets.parts import ContentStack, ElidedLabel, Tree, button, col, label, row
+from nasclustergui.ui.widgets.parts import ContentStack, ElidedLabel, Tree, button, col, label
 
 
 class KeyHistoryView(EtcdSection):
     """Lists a key's versions. One selected version is compared with its predecessor, two with each other."""
+
+    filter_hint = N_("Filter versions")
 
     def __init__(self, reader: EtcdReader, parent: QWidget | None = None) -> None:
         super().__init__(reader, parent)
@@ -43,17 +46,15 @@ class KeyHistoryView(EtcdSection):
         columns = widgets.version_columns(None)
         self.tree = build_table(_("Key versions"), columns, flat=True, severity_first=False, multi_select=True)
         self.tree.selectionModel().selectionChanged.connect(lambda *_both: self._show_detail())
-        self.diff = DiffView(self.restore_button)
+        self.diff = DiffView(with_title=True)
         show = tool_button(_("Show"), "history", self._on_key)
-        margins = (12, 4, 12, 6)
-        tools = row(
-            self.key_edit, show, 4, (self.status_label, 100), None, self.older_versions_button, gap=8, margins=margins
-        )
+        leading = [self.key_edit, show, self.status_label, self.older_versions_button]
+        self.action_bar = ActionBar([self.restore_button], leading=leading)
         self.stack = ContentStack(
             build_splitter({self.tree: 3, self.diff: 4}, horizontal=True), _("Reading the history…")
         )
         self.stack.retry.connect(self.read)
-        self.setLayout(col(tools, (self.stack, 1), gap=0))
+        self.setLayout(col(self.action_bar, (self.stack, 1), gap=0))
         self.setFocusProxy(self.key_edit)
         self._show()
 
@@ -106,6 +107,7 @@ class KeyHistoryView(EtcdSection):
             text = _("Enter a key, or choose “History…” on a key or a change.")
             self.status_label.set_text("")
             self.stack.show_empty("history", _("Key history"), text)
+            self._show_detail()
             return
         self.status_label.set_text(history_summary(history))
         if not history.versions:
@@ -196,6 +198,8 @@ MAX_LISTED = 5_000  # rows in the table; the count includes all differences
 class CompareView(EtcdSection):
     """Compares the keys under a prefix at two revisions."""
 
+    filter_hint = N_("Filter keys")
+
     history_requested = Signal(object)
 
     def __init__(self, reader: EtcdReader, parent: QWidget | None = None) -> None:
@@ -214,19 +218,22 @@ class CompareView(EtcdSection):
         self.tree = build_table(_("Differences"), columns, flat=True, severity_first=False, multi_select=True)
         self.tree.selectionModel().selectionChanged.connect(lambda *_both: self._show_detail())
         self.tree.row_activated.connect(lambda _key: self._on_history())
-        self.diff = DiffView(self.history_button, self.restore_button)
+        self.diff = DiffView(with_title=True)
         since = label(_("from revision"), "body", "text2")
         until = label(_("to"), "body", "text2")
-        inputs = row(self.prefix_edit, since, self.from_edit, until, self.to_edit, self.compare_button, gap=8)
-        tools = row(inputs, 4, (self.status_label, 100), None, gap=8, margins=(12, 4, 12, 6))
+        inputs = [self.prefix_edit, since, self.from_edit, until, self.to_edit, self.compare_button, self.status_label]
+        row_buttons = [self.history_button, self.restore_button]
+        self.action_bar = ActionBar(row_buttons, leading=inputs)
+        self.tree.set_menu(lambda _row: self.row_menu(row_buttons))
         self.stack = ContentStack(build_splitter({self.tree: 3, self.diff: 1}), _("Comparing…"))
         self.stack.retry.connect(self.read)
-        self.setLayout(col(tools, (self.stack, 1), gap=0))
+        self.setLayout(col(self.action_bar, (self.stack, 1), gap=0))
         self.setFocusProxy(self.from_edit)
         text = _(
             "Enter the revision to compare with. You can find revisions in the live feed and in the history of a key."
         )
         self.stack.show_empty("git-compare", _("Compare two revisions"), text)
+        self._show_detail()
 
     def _revision_field(self, name: str) -> QLineEdit:
         edit = input_field(name, 0, self._on_compare)

@@ -6,7 +6,7 @@ from PySide6.QtCore import QTimer, Signal
 from PySide6.QtWidgets import QCheckBox, QWidget
 
 from nasclustergui.core.errors import NasError
-from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.i18n import N_, _, ngettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.units import count, short_time
 from nasclustergui.remote.etcd.types import to_bytes
@@ -16,6 +16,7 @@ from nasclustergui.subsystems.etcd.changes.view import widgets
 from nasclustergui.subsystems.etcd.changes.view.widgets import DiffView, input_field
 from nasclustergui.subsystems.etcd.page.section import EtcdReader, EtcdSection
 from nasclustergui.subsystems.etcd.store import Store
+from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.section import build_splitter, build_table, tool_button
 from nasclustergui.ui.tables.columns import build_rows
 from nasclustergui.ui.theme.states import DisplayState
@@ -33,6 +34,8 @@ class LiveFeedView(EtcdSection):
         compare_requested: (prefix, revision)
         restore_requested: (key, revision to restore)
     """
+
+    filter_hint = N_("Filter changes")
 
     history_requested = Signal(object)
     compare_requested = Signal(object, int)
@@ -81,24 +84,23 @@ class LiveFeedView(EtcdSection):
         )
         change_buttons = (self.history_button, self.restore_button, self.compare_button)
         self.tree.set_menu(lambda _row: self.row_menu(change_buttons))
-        self.diff = DiffView(self.compare_button, self.history_button, self.restore_button)
+        self.diff = DiffView(with_title=True)
         self.diff.hide()
         listed = box(col((self.tree, 1), row((self.summary_label, 100), None, margins=(12, 4, 12, 4)), gap=0))
         body = box(col(row(self.banner, margins=(12, 0, 12, 6)), (build_splitter({listed: 3, self.diff: 1}), 1), gap=0))
-        prefix_row = row(self.prefix_edit, tool_button(_("Watch"), "eye", self._on_prefix), 4, self.badge)
-        options_row = row(self.heartbeats_checkbox, self.pause_button, clear)
+        watch_button = tool_button(_("Watch"), "eye", self._on_prefix)
+        self.action_bar = ActionBar(
+            [self.pause_button, self.history_button],
+            menu=lambda: [change_buttons, [self.pause_button, clear]],
+            leading=[self.prefix_edit, watch_button, self.heartbeats_checkbox, self.badge, self.status_label],
+        )
         self.stack = ContentStack(body, _("Connecting to etcd…"))
         self.stack.retry.connect(self.open)
-        self.setLayout(
-            col(
-                row(prefix_row, (self.status_label, 100), None, options_row, margins=(12, 4, 12, 6)),
-                (self.stack, 1),
-                gap=0,
-            )
-        )
+        self.setLayout(col(self.action_bar, (self.stack, 1), gap=0))
+        self._show_detail()
         self.setFocusProxy(self.tree)
 
-    # ---- Called by the section
+    # ---- Called by the page
 
     def on_shown(self) -> None:
         if self._watch is None and self._open_job is None and not self._closed:

@@ -10,7 +10,7 @@ from PySide6.QtCore import Signal
 from PySide6.QtWidgets import QCheckBox, QFileDialog, QWidget
 
 from nasclustergui.core.errors import NasError
-from nasclustergui.core.i18n import _, ngettext, pgettext
+from nasclustergui.core.i18n import N_, _, ngettext, pgettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.units import count, short_time, size
 from nasclustergui.remote.etcd.types import KeyValue, printable, to_bytes
@@ -28,6 +28,7 @@ from nasclustergui.subsystems.etcd.changes.view.live import DEFAULT_PREFIX
 from nasclustergui.subsystems.etcd.changes.view.widgets import DiffView, input_field
 from nasclustergui.subsystems.etcd.page.section import EtcdReader, EtcdSection
 from nasclustergui.subsystems.etcd.store import Store
+from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.section import build_splitter, build_table, tool_button
 from nasclustergui.ui.tables.cell import Cell, CellKind
 from nasclustergui.ui.tables.columns import Column, ColumnKind, build_rows
@@ -54,6 +55,8 @@ FILE_FILTER = "*.json *.yaml *.yml"
 class PrefixView(EtcdSection):
     """Export, import and deletion of a prefix. `stats` is the latest count, or None before the first."""
 
+    filter_hint = N_("Filter keys")
+
     def __init__(self, reader: EtcdReader, parent: QWidget | None = None) -> None:
         super().__init__(reader, parent)
         self.stats: PrefixStats | None = None
@@ -78,20 +81,21 @@ class PrefixView(EtcdSection):
         self.stack.retry.connect(self._refresh_preview)
         text = _("Select an export file to preview its changes before importing.")
         self.stack.show_empty("upload", _("No import in progress"), text)
-        tools = row(
-            (self.prefix_edit, 1), self.count_button, 4, self.cancel_button, None, self.export_button,
-            self.import_button, self.delete_button, gap=8,
-        )  # fmt: skip
+        self.action_bar = ActionBar(
+            [self.export_button, self.import_button],
+            menu=lambda: [[self.export_button, self.import_button, self.delete_button]],
+            leading=[self.prefix_edit, self.count_button, self.cancel_button],
+        )
         backups = row(label(_("Backup folder"), "caption", "text3"), self.folder, self.folder_button, None, gap=6)
         facts = Panel(
             col(self.status_label, self.examples_label, backups, gap=4, margins=(14, 10, 14, 8)), fill="inset", radius=8
         )
-        top = box(col(tools, facts, gap=8, margins=(12, 4, 12, 8)))
-        self.setLayout(col(top, Separator(), (self.stack, 1), gap=0))
+        top = box(col(facts, margins=(12, 8, 12, 8)))
+        self.setLayout(col(self.action_bar, top, Separator(), (self.stack, 1), gap=0))
         self.setFocusProxy(self.prefix_edit)
         self._show()
 
-    # ---- Called by the section
+    # ---- Called by the page
 
     def start_action(self, prefix: str, action: str) -> None:
         """Start the action "export", "import" or "delete" for a prefix."""

@@ -25,7 +25,7 @@ from nasclustergui.ui.tables.cell import Cell, CellKind
 from nasclustergui.ui.tables.columns import Column, ColumnKind
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import Button, ElidedLabel, OutputView, Separator, box, col, row, state_column_width
+from nasclustergui.ui.widgets.parts import ElidedLabel, OutputView, Separator, box, col, row, state_column_width
 
 _MAX_LINE_LENGTH = 4_000  # longer lines are truncated, because Qt can take minutes to lay them out
 _HIGHLIGHT_COLORS = {DiffMark.REMOVED: "critical_bg", DiffMark.ADDED: "ok_bg", DiffMark.CHANGED: "warn_bg"}
@@ -34,7 +34,7 @@ _HIGHLIGHT_COLORS = {DiffMark.REMOVED: "critical_bg", DiffMark.ADDED: "ok_bg", D
 class DiffView(QWidget):
     """Two values side by side, scrolling together. Differences are marked by a sign as well as a colour."""
 
-    def __init__(self, *buttons: Button) -> None:
+    def __init__(self, with_title: bool = False) -> None:
         super().__init__()
         self.title = ElidedLabel("", "strong", "text", middle=True)
         self.diff_rows: tuple[DiffRow, ...] = ()
@@ -43,7 +43,7 @@ class DiffView(QWidget):
         self.sides = (OutputView(_("Before")), OutputView(_("After")))
         columns = [box(col(head, (side, 1), gap=4)) for head, side in zip(self._headings, self.sides, strict=True)]
         both = row((columns[0], 1), Separator(vertical=True), (columns[1], 1), gap=8)
-        head = [row((self.title, 100), None, *buttons, gap=6)] if buttons else []
+        head = [row((self.title, 100), None)] if with_title else []
         self.setLayout(col(*head, (box(both), 1), gap=6, margins=(12, 8, 12, 0)))
         for one, other in (self.sides, self.sides[::-1]):
             one.verticalScrollBar().valueChanged.connect(other.verticalScrollBar().setValue)

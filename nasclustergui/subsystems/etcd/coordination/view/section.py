@@ -23,7 +23,8 @@ from nasclustergui.subsystems.etcd.model import partial_leases_text
 from nasclustergui.subsystems.etcd.page.section import EtcdReader, EtcdSection
 from nasclustergui.subsystems.etcd.page.table_pane import TablePane
 from nasclustergui.subsystems.etcd.store import Store
-from nasclustergui.ui.pages.section import PlanProducingDialog, build_table, build_tabs, tool_button
+from nasclustergui.ui.pages.section import PlanProducingDialog, build_table, tool_button
+from nasclustergui.ui.pages.view_switcher import View, ViewSwitcher
 from nasclustergui.ui.tables.columns import build_rows
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import (
@@ -36,11 +37,11 @@ from nasclustergui.ui.widgets.parts import (
 )
 
 REFRESH_INTERVAL_MS = 2000
-_TAB_IDS = ("locks", "leases", "heartbeats", "services")
+_VIEW_IDS = ("locks", "leases", "heartbeats", "services")
 
 
 class CoordinationSection(EtcdSection):
-    filter_hint = N_("Filter coordination")
+    filter_hint = N_("Filter")
 
     def __init__(self, reader: EtcdReader, parent: QWidget | None = None) -> None:
         super().__init__(reader, parent)
@@ -53,9 +54,8 @@ class CoordinationSection(EtcdSection):
         self._holdings_label = Label("", "caption", "text2", wrap=True)
         self._holdings_label.hide()
         held = row((self._holdings_label, 1), margins=(16, 4, 16, 0))
-        self.stack = ContentStack(box(col((self._pages, 1), held, gap=0)), _("Reading etcd…"))
-        tabs = box(row(self.tabs, None, margins=(8, 0, 8, 4)))
-        self.setLayout(col(self.lock_status, Separator(), 4, tabs, Separator(), (self.stack, 1), gap=0))
+        self.stack = ContentStack(box(col((self._switcher, 1), held, gap=0)), _("Reading etcd…"))
+        self.setLayout(col(self.lock_status, Separator(), (self.stack, 1), gap=0))
         self.reading = self.add_query(read_with_holdings, self._show, self.stack, REFRESH_INTERVAL_MS)
         reader.lock_changed.connect(lambda: self.lock_status.set_view(reader.lock_status))
         self.lock_status.set_view(reader.lock_status)
@@ -70,12 +70,10 @@ class CoordinationSection(EtcdSection):
         self.revoke_button = tool_button(_("Revoke…"), "trash-2", self._revoke, "danger-quiet")
         text = _("Locks that clients hold in etcd appear here, for example from etcdctl lock.")
         empty = ("lock", _("No locks or elections"), text)
-        new = (self.acquire_button, self.elect_button)
         self.queues = TablePane(
             reader=self.reader,
             tree=rows.queue_tree(),
             empty=empty,
-            create_buttons=new,
             row_buttons=[self.release_button],
         )
         empty = ("hourglass", _("No leases"), _("A lease expires unless it is renewed, which deletes its keys."))
@@ -84,7 +82,6 @@ class CoordinationSection(EtcdSection):
             reader=self.reader,
             tree=tree,
             empty=empty,
-            create_buttons=[self.grant_button],
             row_buttons=[self.keep_button, self.revoke_button],
         )
         text = _("Heartbeats let etcd detect that a node has failed.")
@@ -94,9 +91,19 @@ class CoordinationSection(EtcdSection):
         tree = build_table(_("Services"), rows.service_columns(), flat=True, severity_first=False)
         self.services = TablePane(self.reader, tree, ("boxes", _("No services are registered"), text))
         self._views = (self.queues, self.leases, self.heartbeats, self.services)
-        titles = (_("Locks and elections"), _("Leases"), _("Heartbeats"), _("Services"))
-        self.tabs, self._pages = build_tabs(_("Coordination views"), dict(zip(titles, self._views, strict=True)))
-        self.setFocusProxy(self._pages)
+        self._switcher = ViewSwitcher(
+            _("Coordination views"),
+            [
+                View(
+                    _("Locks and elections"), self.queues, [self.acquire_button, self.elect_button, self.release_button]
+                ),
+                View(_("Leases"), self.leases, [self.grant_button, self.keep_button, self.revoke_button]),
+                View(_("Heartbeats"), self.heartbeats),
+                View(_("Services"), self.services),
+            ],
+        )
+        self.view_selector = self._switcher.selector
+        self.setFocusProxy(self._switcher)
         self.queues.selection_changed.connect(self._update_buttons)
         self.leases.selection_changed.connect(self._update_buttons)
 
@@ -107,17 +114,17 @@ class CoordinationSection(EtcdSection):
             view.set_filter(text)
 
     def select(self, key: str) -> None:
-        """Select a tab or a lock by its key: "operation", "locks", "leases", "heartbeats", "services" or
+        """Select a view or a lock by its key: "operation", "locks", "leases", "heartbeats", "services" or
         "locks:NAME".
         """
         name, _colon, subject = key.partition(":")
-        if name in _TAB_IDS:
-            self.tabs.setCurrentIndex(_TAB_IDS.index(name))
+        if name in _VIEW_IDS:
+            self.view_selector.setCurrentIndex(_VIEW_IDS.index(name))
         if subject:
             self.queues.tree.select_key(f"queue:{subject}")
 
     def create_new(self) -> None:
-        (self.grant_button if self._pages.currentWidget() is self.leases else self.acquire_button).click()
+        (self.grant_button if self._switcher.current_widget() is self.leases else self.acquire_button).click()
 
     def _show(self) -> None:
         if self.reading.value is None:

@@ -1,8 +1,8 @@
 """The context menus of keys and prefixes.
 
-To add an action, add a line to `key_actions`. It then appears in the row's menu and under "More" in the editor panel.
+To add an action, add a line to `key_actions`. It then appears in the row's menu and under "Actions".
 Choosing it emits the section's `command` signal with "ACTION_ID:KEY". For example, "config.changes:history:/a/b" opens
-the Changes tab and calls its `select`. Prefixes end in "/".
+the key's history. Prefixes end in "/".
 """
 
 from __future__ import annotations
@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import NamedTuple
 
 from PySide6.QtGui import QGuiApplication
-from PySide6.QtWidgets import QFileDialog, QMenu
+from PySide6.QtWidgets import QFileDialog
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
@@ -26,7 +26,7 @@ from nasclustergui.subsystems.etcd.keys.read import read_value_file, require_key
 from nasclustergui.subsystems.etcd.keys.view.editor import KeyEditor
 from nasclustergui.subsystems.etcd.page.section import EtcdSection
 from nasclustergui.subsystems.etcd.store import Store
-from nasclustergui.ui.theme import manager as theme
+from nasclustergui.ui.pages.menus import MenuEntry
 from nasclustergui.ui.theme.states import DisplayState
 
 
@@ -54,7 +54,7 @@ def key_actions() -> tuple[KeyAction, ...]:
 
 
 class KeyMenus:
-    """Fills the context menus of the Keys tab and opens the dialogs of their entries."""
+    """Describes the menus of the Keys tab and opens the dialogs of their entries."""
 
     def __init__(self, section: EtcdSection, editor: KeyEditor, reload_folder: Callable[[bytes], object]) -> None:
         self._section = section
@@ -65,36 +65,36 @@ class KeyMenus:
 
     # ---- Menus
 
-    def fill_for_key(self, menu: QMenu, key: bytes, with_delete: bool = True) -> None:
-        menu.clear()
-        _add_entry(menu, "copy", _("Copy key"), partial(QGuiApplication.clipboard().setText, decoded(key)))
-        _add_entry(menu, "plus", _("New sibling key…"), partial(self.new_key, key[: key.rfind(b"/") + 1]))
-        _add_entry(menu, "copy", _("Duplicate…"), partial(self.duplicate_key, key))
-        _add_entry(menu, "pencil", _("Rename…"), partial(self.rename_key, key))
-        menu.addSeparator()
-        _add_entry(menu, "download", _("Save value to file…"), partial(self.save_to_file, key))
-        _add_entry(menu, "upload", _("Load value from file…"), partial(self.load_from_file, key))
-        self._add_key_actions(menu, key, prefix=False)
-        if with_delete:
-            menu.addSeparator()
-            _add_entry(menu, "trash-2", _("Delete…"), partial(self._editor.propose_delete, key), danger=True)
+    def key_groups(self, key: bytes) -> list[list[MenuEntry]]:
+        folder = key[: key.rfind(b"/") + 1]
+        return [
+            [
+                MenuEntry("copy", _("Copy key"), partial(QGuiApplication.clipboard().setText, decoded(key))),
+                MenuEntry("plus", _("New sibling key…"), partial(self.new_key, folder)),
+                MenuEntry("copy", _("Duplicate…"), partial(self.duplicate_key, key)),
+                MenuEntry("pencil", _("Rename…"), partial(self.rename_key, key)),
+            ],
+            [
+                MenuEntry("download", _("Save value to file…"), partial(self.save_to_file, key)),
+                MenuEntry("upload", _("Load value from file…"), partial(self.load_from_file, key)),
+            ],
+            [self._entry(action, key) for action in key_actions() if action.for_keys],
+            [MenuEntry("trash-2", _("Delete…"), partial(self._editor.propose_delete, key), destructive=True)],
+        ]
 
-    def fill_for_folder(self, menu: QMenu, prefix: bytes) -> None:
-        menu.clear()
-        _add_entry(menu, "copy", _("Copy prefix"), partial(QGuiApplication.clipboard().setText, decoded(prefix)))
-        _add_entry(menu, "plus", _("New key here…"), partial(self.new_key, prefix))
-        _add_entry(menu, "refresh-cw", _("Refresh"), partial(self._reload_folder, prefix))
-        self._add_key_actions(menu, prefix, prefix=True)
+    def folder_groups(self, prefix: bytes) -> list[list[MenuEntry]]:
+        return [
+            [
+                MenuEntry("copy", _("Copy prefix"), partial(QGuiApplication.clipboard().setText, decoded(prefix))),
+                MenuEntry("plus", _("New key here…"), partial(self.new_key, prefix)),
+                MenuEntry("refresh-cw", _("Refresh"), partial(self._reload_folder, prefix)),
+            ],
+            [self._entry(action, prefix) for action in key_actions() if action.for_prefixes],
+        ]
 
-    def _add_key_actions(self, menu: QMenu, path: bytes, prefix: bool) -> None:
-        actions = [action for action in key_actions() if (action.for_prefixes if prefix else action.for_keys)]
-        for danger in (False, True):
-            group = [action for action in actions if action.danger is danger]
-            if group:
-                menu.addSeparator()
-            for action in group:
-                run = partial(self._section.command.emit, f"{action.id}:{decoded(path)}")
-                _add_entry(menu, action.icon, action.title, run, danger=danger)
+    def _entry(self, action: KeyAction, path: bytes) -> MenuEntry:
+        run = partial(self._section.command.emit, f"{action.id}:{decoded(path)}")
+        return MenuEntry(action.icon, action.title, run, destructive=action.danger)
 
     # ---- Creating, renaming and duplicating keys
 
@@ -201,10 +201,3 @@ class KeyMenus:
             )
 
         self._reader.read(self._section, work, self._editor.load_draft, self._section.report_error)
-
-
-def _add_entry(menu: QMenu, icon: str, title: str, run: Callable[[], object], danger: bool = False) -> None:
-    entry = menu.addAction(theme.icon(icon, "critical" if danger else "text2"), title)
-    entry.setToolTip(title)
-    entry.setProperty("kind", "danger-quiet" if danger else "normal")
-    entry.triggered.connect(lambda _checked=False: run())

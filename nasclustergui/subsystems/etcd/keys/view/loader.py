@@ -1,4 +1,4 @@
-"""Loads the pages and key counts of the tree as they scroll into view, and watches the keys for changes."""
+"""Loads the tree's pages, key counts and values as they scroll into view, and watches the keys for changes."""
 
 from __future__ import annotations
 
@@ -18,7 +18,8 @@ from nasclustergui.remote.etcd.types import WatchEvent, WatchKind, WatchState
 from nasclustergui.remote.etcd.watch import KeyWatch
 from nasclustergui.subsystems.etcd.keys import read, schema
 from nasclustergui.subsystems.etcd.keys.read import KeyRange, LevelPage, ReadableRanges, read_readable_ranges
-from nasclustergui.subsystems.etcd.keys.view.items import ItemKind, TreeItem
+from nasclustergui.subsystems.etcd.keys.view.items import ItemKind, ItemMark, TreeItem
+from nasclustergui.subsystems.etcd.keys.view.preview_cache import PreviewCache
 from nasclustergui.subsystems.etcd.keys.view.table import KeyTable
 from nasclustergui.subsystems.etcd.keys.view.tree import KeyTree
 from nasclustergui.subsystems.etcd.page.section import EtcdReader
@@ -38,16 +39,19 @@ class KeyTreeLoader(QObject):
     loaded = Signal()
     page_failed = Signal()
 
-    def __init__(self, reader: EtcdReader, tree: KeyTree, table: KeyTable) -> None:
+    def __init__(self, reader: EtcdReader, tree: KeyTree, table: KeyTable, previews: PreviewCache) -> None:
         super().__init__(table)
         self._reader = reader
         self._tree = tree
         self._table = table
+        self._previews = previews
         self.readable_ranges: ReadableRanges | None = None
         self._reading_ranges = self._counting = False
         self._generation = 0
         self._timer = single_shot_timer(self, _DEBOUNCE_MS, self._load_visible)
         table.visible_rows_changed.connect(self.load_visible_soon)
+        previews.changed.connect(table.viewport().update)
+        previews.changed.connect(self.load_visible_soon)
 
     def load_visible_soon(self) -> None:
         """Schedule loading whatever is visible and still unknown."""
@@ -66,6 +70,7 @@ class KeyTreeLoader(QObject):
         self._generation += 1
         self.readable_ranges = readable
         self._tree.clear()
+        self._previews.clear()
         self.ranges_read.emit()
         self.load(self._tree.root)
 
@@ -126,11 +131,14 @@ class KeyTreeLoader(QObject):
     # ---- Visible rows
 
     def _load_visible(self) -> None:
+        self._table.columns.measure()
         visible = self._table.visible_items()
         for entry in visible:
             if entry.kind is ItemKind.PLACEHOLDER and entry.parent is not None and entry.parent.error is None:
                 self.load(entry.parent)
         self._count([entry.path for entry in visible if entry.folder and entry.key_count is None])
+        if not any(entry.parent is not None and entry.parent.loading for entry in visible):  # names come first
+            self._previews.request(entry.kv for entry in visible if entry.kv and entry.mark is not ItemMark.DELETED)
 
     def _count(self, prefixes: list[bytes]) -> None:
         if self._counting or self.readable_ranges is None or not prefixes:

@@ -7,7 +7,7 @@ from collections.abc import Callable
 
 from PySide6.QtCore import Signal
 from PySide6.QtGui import QKeySequence, QShortcut
-from PySide6.QtWidgets import QComboBox, QMenu, QPlainTextEdit, QStackedWidget, QWidget
+from PySide6.QtWidgets import QComboBox, QPlainTextEdit, QStackedWidget, QWidget
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _, ngettext
@@ -23,7 +23,7 @@ from nasclustergui.ui.dialogs.errors import describe_error
 from nasclustergui.ui.pages.section import tool_button
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.timers import single_shot_timer
-from nasclustergui.ui.widgets.buttons import Button, OverflowButtonRow, button
+from nasclustergui.ui.widgets.buttons import OverflowButtonRow, button
 from nasclustergui.ui.widgets.parts import (
     Badge,
     Banner,
@@ -43,9 +43,7 @@ from nasclustergui.ui.widgets.parts import (
 class KeyPanel(QWidget):
     """Displays the KeyEditor's selected key, or the selected folder, and forwards the buttons to the editor."""
 
-    def __init__(
-        self, key_editor: KeyEditor, fill_menu: Callable[[QMenu], None], create_new: Callable[[], None]
-    ) -> None:
+    def __init__(self, key_editor: KeyEditor, create_new: Callable[[], None]) -> None:
         """`create_new` opens the dialog for a new key in the displayed folder."""
         super().__init__()
         self.key_editor = key_editor
@@ -62,7 +60,7 @@ class KeyPanel(QWidget):
         self.banner.hide()
         self.value_editor = ValueEditor()
         self.save_status_label = ElidedLabel("", "caption", "text2")
-        self._make_buttons(fill_menu)
+        self._make_buttons()
         text = _("Select a key in the tree, or type part of its name above.")
         self._no_selection = EmptyPlaceholder("key-round", _("No key selected"), text)
         self._folder_page = EmptyPlaceholder(
@@ -83,20 +81,10 @@ class KeyPanel(QWidget):
         shortcut.activated.connect(self.save_button.click)  # has no effect while the button is disabled
         self.refresh()
 
-    def _make_buttons(self, fill_menu: Callable[[QMenu], None]) -> None:
-        def delete() -> None:
-            if (key := self.key_editor.key) is not None:
-                self.key_editor.propose_delete(key)
-
+    def _make_buttons(self) -> None:
         self.save_button = tool_button(_("Save…"), "save", self.key_editor.save, "primary")
         self.discard_button = tool_button(_("Discard changes"), "undo-2", self.key_editor.discard, "quiet")
-        self.delete_button = tool_button(_("Delete…"), "trash-2", delete, "danger-quiet")
-        self.more_button = Button(_("More"), "quiet", menu=True, small=True)
-        self.menu = QMenu(self)
-        self.menu.setToolTipsVisible(True)
-        self.menu.aboutToShow.connect(lambda: fill_menu(self.menu))
-        self.more_button.setMenu(self.menu)
-        self.buttons = OverflowButtonRow([self.discard_button, self.more_button, self.delete_button, self.save_button])
+        self.buttons = OverflowButtonRow([self.discard_button, self.save_button])
 
     # ---- Display
 
@@ -193,9 +181,7 @@ class KeyPanel(QWidget):
         edited = key_editor.key in key_editor.drafts
         problem = self.value_editor.validation_error if edited else _("Nothing to save")
         self.save_button.set_enabled(edited and not problem, problem)
-        self.buttons.set_present(self.discard_button, edited)
-        exists = key_editor.details is not None and key_editor.details.kv is not None
-        self.buttons.set_present(self.delete_button, exists)
+        self.discard_button.set_enabled(edited, _("Nothing to save"))
         save_status = _("Cannot be saved") if problem else _("Unsaved changes")
         self.save_status_label.set_text(save_status if edited else "")
 

@@ -2,14 +2,17 @@
 
 from __future__ import annotations
 
-from PySide6.QtCore import QTimer, Signal, SignalInstance
-from PySide6.QtWidgets import QCheckBox, QWidget
+from collections.abc import Sequence
+
+from PySide6.QtCore import QPoint, QTimer, Signal, SignalInstance
+from PySide6.QtWidgets import QCheckBox
 
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.units import count, size
 from nasclustergui.remote.etcd.types import printable
+from nasclustergui.subsystems.etcd.keys.previews import MASK
 from nasclustergui.subsystems.etcd.keys.read import (
     MAX_SEARCH_BYTES,
     MAX_SEARCH_HITS,
@@ -18,17 +21,20 @@ from nasclustergui.subsystems.etcd.keys.read import (
     SearchProgress,
     search_keys,
 )
+from nasclustergui.subsystems.etcd.keys.view.preview_cache import PreviewCache
 from nasclustergui.subsystems.etcd.page.section import EtcdReader, EtcdSection
 from nasclustergui.subsystems.etcd.store import Store
 from nasclustergui.ui.pages.section import build_table, tool_button
 from nasclustergui.ui.tables.cell import CellKind
 from nasclustergui.ui.tables.columns import Column, ColumnKind, build_rows
+from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.timers import single_shot_timer
-from nasclustergui.ui.widgets.parts import Banner, Cell, ElidedLabel, Separator, box, col, row
+from nasclustergui.ui.widgets.parts import Banner, Cell, ElidedLabel, Row, Separator, box, col, row
 
 _DEBOUNCE_MS = 350  # delay after the last keystroke
 _PROGRESS_INTERVAL_MS = 120
+_PREVIEW_DELAY_MS = 60  # delay after scrolling
 
 
 class KeySearchView(EtcdSection):
@@ -37,8 +43,10 @@ class KeySearchView(EtcdSection):
     key_selected = Signal(object)
     key_activated = Signal(object)
 
-    def __init__(self, reader: EtcdReader, parent: QWidget | None = None) -> None:
-        super().__init__(reader, parent)
+    def __init__(self, reader: EtcdReader, previews: PreviewCache) -> None:
+        super().__init__(reader)
+        self._previews = previews
+        self._rows: dict[SearchHit, Row] = {}
         self.text = ""
         self.progress = SearchProgress(done=True)
         self._ranges: tuple[KeyRange, ...] = ()
@@ -49,7 +57,7 @@ class KeySearchView(EtcdSection):
         self.status_label = ElidedLabel("", "caption", "text2")
         self.stop_button = tool_button(_("Stop"), "x", self.stop, "quiet")
         self.stop_button.hide()
-        self.tree = build_table(_("Search results"), _columns(), flat=True)
+        self.tree = build_table(_("Search results"), self._columns(), flat=True)
         self.banner = Banner(DisplayState.CRITICAL, title="")
         self._banner_row = box(row((self.banner, 1), margins=(8, 4, 8, 4)))
         self._banner_row.hide()
@@ -58,6 +66,11 @@ class KeySearchView(EtcdSection):
         self.tree.row_changed.connect(lambda _key: self._emit_current_key(self.key_selected))
         self.tree.row_activated.connect(lambda _key: self._emit_current_key(self.key_activated))
         self._debounce = single_shot_timer(self, _DEBOUNCE_MS, self.start)
+        self._preview_timer = single_shot_timer(self, _PREVIEW_DELAY_MS, self._show_previews)
+        previews.changed.connect(self._preview_timer.start)
+        scroll_bar = self.tree.verticalScrollBar()
+        for signal in (scroll_bar.valueChanged, scroll_bar.rangeChanged, self.tree.rows.layoutChanged):
+            signal.connect(lambda *_args: self._preview_timer.start())
         self._progress_timer = QTimer(self)
         self._progress_timer.setInterval(_PROGRESS_INTERVAL_MS)
         self._progress_timer.timeout.connect(self._show_progress)
@@ -123,25 +136,44 @@ class KeySearchView(EtcdSection):
     def _show(self, progress: SearchProgress) -> None:
         self.progress = progress
         self.status_label.set_text(_progress_text(progress))
-        self.tree.update_rows(build_rows(_columns(), progress.hits, lambda hit: repr(hit.kv.key)))
+        rows = self._build_rows(progress.hits)
+        self._rows = dict(zip(progress.hits, rows, strict=True))
+        self.tree.update_rows(rows)
+        self._preview_timer.start()
+
+    def _build_rows(self, hits: Sequence[SearchHit]) -> list[Row]:
+        return build_rows(self._columns(), hits, lambda hit: repr(hit.kv.key))
+
+    def _show_previews(self) -> None:
+        """Show the previews that have arrived for the visible hits, and request the missing ones."""
+        if not self.text:
+            return
+        hits = self._visible_hits()
+        self._rows.update(zip(hits, self._build_rows(hits), strict=True))
+        self.tree.update_rows(list(self._rows.values()))
+        self._previews.request(hit.kv for hit in hits if not hit.excerpt)
+
+    def _visible_hits(self) -> list[SearchHit]:
+        positions = range(0, self.tree.viewport().height() + theme.size("row"), theme.size("row"))
+        rows = (self.tree.rows.row(self.tree.indexAt(QPoint(1, y))) for y in positions)
+        return [row.data for row in rows if row is not None and row.data in self._rows]
+
+    def _columns(self) -> list[Column[SearchHit]]:
+        def value(hit: SearchHit) -> Cell:
+            return Cell(MASK if hit.is_secret else hit.excerpt or self._previews.text(hit.kv), CellKind.MONO)
+
+        def revision(hit: SearchHit) -> Cell:
+            return Cell(count(hit.kv.mod_revision), CellKind.NUMBER, role="text3")
+
+        return [
+            Column(_("Key"), lambda hit: Cell(printable(hit.kv.key), CellKind.NAME, "key-round"), width=-1),
+            Column(_("Value"), value, width=240),
+            Column(title=_("Revision"), value=revision, kind=ColumnKind.NUMBER, width=96, hide_below=760),
+        ]
 
     def _emit_current_key(self, signal: SignalInstance) -> None:
         if (hit := self.selected_item(SearchHit)) is not None:
             signal.emit(hit.kv.key)
-
-
-def _columns() -> list[Column[SearchHit]]:
-    def key(hit: SearchHit) -> Cell:
-        sub = _("in the value: {excerpt}").format(excerpt=hit.excerpt) if hit.excerpt else ""
-        return Cell(printable(hit.kv.key), CellKind.NAME, "key-round", sub)
-
-    def revision(hit: SearchHit) -> Cell:
-        return Cell(count(hit.kv.mod_revision), CellKind.NUMBER, role="text3")
-
-    return [
-        Column(_("Key"), key, width=-1),
-        Column(title=_("Revision"), value=revision, kind=ColumnKind.NUMBER, width=96, hide_below=560),
-    ]
 
 
 def _progress_text(progress: SearchProgress) -> str:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from PySide6.QtCore import QModelIndex, QPoint, QSignalBlocker, Qt, QTimer
-from PySide6.QtWidgets import QMenu, QStackedWidget, QWidget
+from PySide6.QtWidgets import QStackedWidget, QWidget
 
 from nasclustergui.core.clock import live_label
 from nasclustergui.core.i18n import N_, _
@@ -15,16 +15,21 @@ from nasclustergui.subsystems.etcd.keys.view.editor import KeyEditor
 from nasclustergui.subsystems.etcd.keys.view.items import ItemKind, TreeItem, ancestors
 from nasclustergui.subsystems.etcd.keys.view.loader import KeyTreeLoader, KeyWatcher
 from nasclustergui.subsystems.etcd.keys.view.panel import KeyPanel
+from nasclustergui.subsystems.etcd.keys.view.preview_cache import PreviewCache
 from nasclustergui.subsystems.etcd.keys.view.search import KeySearchView
 from nasclustergui.subsystems.etcd.keys.view.table import KeyTable
 from nasclustergui.subsystems.etcd.keys.view.table_model import KeyTableModel
 from nasclustergui.subsystems.etcd.page.section import EtcdReader, EtcdSection
+from nasclustergui.ui.pages.action_bar import ActionBar
+from nasclustergui.ui.pages.menus import MenuEntry, build_menu
 from nasclustergui.ui.pages.section import build_splitter, tool_button
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import Badge, ContentStack, ElidedLabel, button, col, row
+from nasclustergui.ui.widgets.parts import Badge, ContentStack, button, col
 
 FADE_MS = 500
-_INITIALLY_EXPANDED = (b"/cluster/", b"/cluster/config/")  # the cluster's own keys are expanded initially
+_CONFIG_PREFIX = b"/cluster/config/"
+_MAX_EXPANDED_SECTIONS = 8
+_INITIALLY_EXPANDED = (b"/cluster/", _CONFIG_PREFIX)  # the cluster's own keys are expanded initially
 
 
 class KeysSection(EtcdSection):
@@ -35,18 +40,20 @@ class KeysSection(EtcdSection):
         self.model = KeyTableModel(self)
         self.model.tree.is_quiet = schema.is_heartbeat_key
         self.table = KeyTable(self.model)
-        self.loader = KeyTreeLoader(reader, self.model.tree, self.table)
+        self.previews = PreviewCache(reader, self)
+        self.model.value_text = self.previews.text
+        self.loader = KeyTreeLoader(reader, self.model.tree, self.table, self.previews)
         self.watcher = KeyWatcher(reader, self)
         self.key_editor = KeyEditor(self)
         self.menus = KeyMenus(self, self.key_editor, self.reload_folder)
         self.model.unsaved_keys = self.key_editor.drafts
-        self.panel = KeyPanel(self.key_editor, self._fill_more_menu, self.create_new)
-        self.search = KeySearchView(reader)
+        self.panel = KeyPanel(self.key_editor, self.create_new)
+        self.search = KeySearchView(reader, self.previews)
         self.live_badge = Badge(DisplayState.UNKNOWN, _("Connecting"), tint=False)
-        self.status_label = ElidedLabel("", "caption", "text3")
         self.new_button = tool_button(_("New key…"), "plus", self.create_new)
         self._compose()
         self._to_expand: list[bytes] = list(_INITIALLY_EXPANDED)  # folders to expand once they are loaded
+        self._sections_expanded = False
         self._target_key: bytes | None = None  # a key to select once its row is loaded
         self._fade_timer = QTimer(self)
         self._fade_timer.setInterval(FADE_MS)
@@ -58,19 +65,13 @@ class KeysSection(EtcdSection):
         self.left_pane.addWidget(self.table)
         self.left_pane.addWidget(self.search)
         self.stack = ContentStack(
-            build_splitter({self.left_pane: 2, self.panel: 3}, horizontal=True), _("Reading the keys…")
+            build_splitter({self.left_pane: 6, self.panel: 5}, horizontal=True), _("Reading the keys…")
         )
         refresh_button = tool_button(_("Refresh"), "refresh-cw", self.loader.restart, "quiet")
-        tools = row(
-            self.new_button,
-            refresh_button,
-            None,
-            (self.status_label, 100),
-            self.live_badge,
-            gap=10,
-            margins=(12, 8, 12, 4),
+        self.action_bar: ActionBar = ActionBar(
+            [refresh_button, self.new_button], menu=self._menu_groups, leading=[self.live_badge]
         )
-        self.setLayout(col(tools, (self.stack, 1), gap=0))
+        self.setLayout(col(self.action_bar, (self.stack, 1), gap=0))
         self.setFocusProxy(self.table)
 
     def _connect(self) -> None:
@@ -91,6 +92,7 @@ class KeysSection(EtcdSection):
         self.watcher.missed.connect(self._on_missed)
         self.watcher.state_changed.connect(self._show_state)
         self.search.key_selected.connect(key_editor.select)
+        self.search.tree.set_menu(lambda _row: build_menu(self._menu_groups(), self))
         self.search.key_activated.connect(self.go_to)
         key_editor.changed.connect(self.table.viewport().update)
         panel.value_editor.edited.connect(self.table.viewport().update)
@@ -131,7 +133,7 @@ class KeysSection(EtcdSection):
     def create_new(self) -> None:
         """Ask for a new key in the selected folder."""
         entry = self.table.current()
-        path = b"/cluster/config/" if entry is None else entry.path
+        path = _CONFIG_PREFIX if entry is None else entry.path
         self.menus.new_key(path[: path.rfind(b"/") + 1])
 
     def go_to(self, key: bytes) -> None:
@@ -166,7 +168,18 @@ class KeysSection(EtcdSection):
                 self._to_expand.remove(prefix)
                 if not folder.expanded:
                     self._toggle(folder)
+        self._expand_config_sections()
         self._reveal_target()
+
+    def _expand_config_sections(self) -> None:
+        """Expand the first few folders of the cluster's configuration once, so that its values are in view."""
+        config = self.model.tree.folder(_CONFIG_PREFIX)
+        if self._sections_expanded or config is None or config.children is None:
+            return
+        self._sections_expanded = True
+        for folder in [child for child in config.children if child.folder][:_MAX_EXPANDED_SECTIONS]:
+            if not folder.expanded:
+                self._toggle(folder)
 
     def _show_stack(self) -> None:
         """Show the tree, or the empty state if there are no keys."""
@@ -224,6 +237,7 @@ class KeysSection(EtcdSection):
     # ---- Watch events
 
     def _on_events(self, events: tuple[WatchEvent, ...]) -> None:
+        self.previews.apply_events(events)
         self.model.tree.apply_events(events)
         if any(event.kv.key == self.key_editor.key for event in events):
             self.key_editor.refresh_soon()
@@ -255,7 +269,7 @@ class KeysSection(EtcdSection):
         if readable is not None and not readable.unrestricted:
             shown = ", ".join(printable(span.start) for span in readable.ranges)
             notice = _("User {user} may read only {keys}").format(user=readable.user, keys=shown)
-        self.status_label.set_text(notice)
+        self.action_bar.set_status(notice)
 
     # ---- Selection and menus
 
@@ -268,16 +282,17 @@ class KeysSection(EtcdSection):
         self.panel.show_folder(folder)
         self.key_editor.select(entry.path if entry is not None and entry.kind is ItemKind.KEY else None)
 
-    def _on_menu(self, entry: TreeItem, position: QPoint) -> None:
-        menu = QMenu(self)
+    def _on_menu(self, _entry: TreeItem, position: QPoint) -> None:
+        menu = build_menu(self._menu_groups(), self)
+        self.table.table_menu.add_to(menu)
         menu.setAttribute(Qt.WidgetAttribute.WA_DeleteOnClose)
-        menu.setToolTipsVisible(True)
-        if entry.folder:
-            self.menus.fill_for_folder(menu, entry.path)
-        else:
-            self.menus.fill_for_key(menu, entry.path)
         menu.popup(position)
 
-    def _fill_more_menu(self, menu: QMenu) -> None:
+    def _menu_groups(self) -> list[list[MenuEntry]]:
+        """Return the actions on the selected key or folder."""
+        entry = self.table.current()
         if self.key_editor.key is not None:
-            self.menus.fill_for_key(menu, self.key_editor.key, with_delete=False)
+            return self.menus.key_groups(self.key_editor.key)
+        if entry is not None and entry.folder and self.left_pane.currentWidget() is self.table:
+            return self.menus.folder_groups(entry.path)
+        return [[MenuEntry("plus", _("New key…"), self.create_new)]]

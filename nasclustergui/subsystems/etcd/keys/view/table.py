@@ -2,25 +2,28 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from typing import cast
 
 from PySide6.QtCore import QItemSelectionModel, QModelIndex, QPersistentModelIndex, QPoint, QRect, Qt, Signal
-from PySide6.QtGui import QContextMenuEvent, QGuiApplication, QKeyEvent, QKeySequence, QMouseEvent, QPainter
+from PySide6.QtGui import QContextMenuEvent, QGuiApplication, QKeyEvent, QKeySequence, QMouseEvent, QPainter, QShowEvent
 from PySide6.QtWidgets import QAbstractItemView, QStyleOptionViewItem, QWidget
 
 from nasclustergui.core.i18n import _
 from nasclustergui.remote.etcd.types import decoded
 from nasclustergui.subsystems.etcd.keys.view.items import ItemKind, ItemMark, TreeItem
-from nasclustergui.subsystems.etcd.keys.view.table_model import KeyTableModel
+from nasclustergui.subsystems.etcd.keys.view.table_model import REVISION_COLUMN, KeyTableModel
+from nasclustergui.ui.tables.column_manager import ColumnManager, SampledRow
 from nasclustergui.ui.tables.delegate import CellDelegate
 from nasclustergui.ui.tables.flat_table import FlatTable
 from nasclustergui.ui.tables.model import TreeModel
+from nasclustergui.ui.tables.table_menu import TableMenu
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.manager import draw_icon, role_color
 
 Index = QModelIndex | QPersistentModelIndex
-_WIDTHS = (-1, 84, 96)
-_MIN_VIEW_WIDTHS = {2: 560, 1: 300}  # column → view width below which it is hidden
+_WIDTHS = (280, -1, 96)
+_OPTIONAL_COLUMNS = {REVISION_COLUMN: 760}  # See `hide_below` of `Tree`
 _TINTS = {ItemMark.ADDED: "ok_bg", ItemMark.CHANGED: "warn_bg", ItemMark.DELETED: "critical_bg"}
 
 
@@ -91,11 +94,31 @@ class KeyTable(FlatTable):
         self.setVerticalScrollMode(QAbstractItemView.ScrollMode.ScrollPerPixel)
         self.entered.connect(lambda index: self._hover(index.row()))
         self.verticalScrollBar().valueChanged.connect(lambda _value: self.visible_rows_changed.emit())
+        header = self.horizontalHeader()
+        headers = list(zip(model.heads(), _WIDTHS, strict=True))
+        self.columns = ColumnManager(
+            self,
+            header,
+            headers,
+            sample=self._sample_rows,
+            right_aligned=(REVISION_COLUMN,),
+            hide_below=_OPTIONAL_COLUMNS,
+        )
+        self.table_menu = TableMenu(self, header, self.columns, export_rows=model.exported_rows)
         self.restyle()
 
     def restyle(self) -> None:
-        self.title_indent = theme.size("indent") - 6
-        super().restyle()
+        self.set_row_height()
+        self.columns.restyle(title_indent=theme.size("indent") - 6)
+
+    def showEvent(self, event: QShowEvent) -> None:
+        super().showEvent(event)
+        self.columns.load_choices()
+        self.columns.fit()
+
+    def _sample_rows(self) -> Iterator[SampledRow]:
+        for entry in self.visible_items():
+            yield SampledRow(self.key_model.cells(entry), self.indent(entry))
 
     def indent(self, entry: TreeItem) -> int:
         """Return the width in pixels to the left of the item's icon."""
@@ -219,8 +242,6 @@ class KeyTable(FlatTable):
         self._hover(-1)
 
     def resizeEvent(self, event: object) -> None:
-        """Hide the least important columns if the view is narrow."""
         super().resizeEvent(event)  # type: ignore[arg-type]  # a QResizeEvent
-        for column, limit in _MIN_VIEW_WIDTHS.items():
-            self.setColumnHidden(column, self.width() < theme.px(limit))
+        self.columns.fit()
         self.visible_rows_changed.emit()

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-from collections.abc import Container
+from collections.abc import Callable, Container, Iterator
 
 from PySide6.QtCore import QAbstractTableModel, QModelIndex, QObject, QPersistentModelIndex, Qt
 
-from nasclustergui.core.i18n import _, join_sentences, ngettext, pgettext
-from nasclustergui.core.units import DASH, count
+from nasclustergui.core.i18n import _, join_sentences, ngettext
+from nasclustergui.core.units import count
+from nasclustergui.remote.etcd.types import KeyValue, printable
 from nasclustergui.subsystems.etcd.keys.schema import row_note
 from nasclustergui.subsystems.etcd.keys.view.items import ItemKind, ItemMark, TreeItem
 from nasclustergui.subsystems.etcd.keys.view.tree import KeyTree
@@ -30,6 +31,7 @@ class KeyTableModel(QAbstractTableModel):
         super().__init__(parent)
         self.tree = KeyTree(self)
         self.unsaved_keys: Container[bytes] = ()  # keys with an unsaved draft
+        self.value_text: Callable[[KeyValue], str] = lambda _kv: ""  # returns a key's preview
         self._titles = column_titles()
 
     # ---- Called by the tree
@@ -57,7 +59,24 @@ class KeyTableModel(QAbstractTableModel):
 
     def cell(self, index: Index) -> Cell:
         entry = self.entry(index)
-        return item_cell(entry, index.column(), entry.path in self.unsaved_keys) if entry is not None else EMPTY_CELL
+        return self._cell(entry, index.column()) if entry is not None else EMPTY_CELL
+
+    def cells(self, entry: TreeItem) -> tuple[Cell, ...]:
+        return tuple(self._cell(entry, column) for column in range(len(self._titles)))
+
+    def _cell(self, entry: TreeItem, column: int) -> Cell:
+        if column == VALUE_COLUMN and entry.kv is not None and entry.mark is not ItemMark.DELETED:
+            return Cell(self.value_text(entry.kv), CellKind.MONO)
+        return item_cell(entry, column, entry.path in self.unsaved_keys)
+
+    def exported_rows(self) -> Iterator[Row]:
+        """Return the keys of the expanded folders with their full names, for iterating in a worker thread."""
+        keys = [entry.kv for entry in self.tree.rows if entry.kv is not None and entry.mark is not ItemMark.DELETED]
+        return map(self._exported_row, keys)
+
+    def _exported_row(self, kv: KeyValue) -> Row:
+        name = printable(kv.key)
+        return Row(name, (Cell(name), Cell(self.value_text(kv) or _("not loaded")), Cell(str(kv.mod_revision))))
 
     def row(self, _index: Index) -> Row | None:
         """Return None. The delegate uses this only for tooltips about hidden columns."""
@@ -80,7 +99,7 @@ class KeyTableModel(QAbstractTableModel):
             return None
         if role == _ACCESSIBLE and index.column() == 0:
             return accessible_text(entry)
-        return cell_text(item_cell(entry, index.column()))
+        return cell_text(self.cell(index))
 
     def headerData(self, section: int, orientation: Qt.Orientation, role: int = _DISPLAY) -> object:
         """Return the column titles, aligned like their values."""
@@ -89,26 +108,26 @@ class KeyTableModel(QAbstractTableModel):
         if role in (_DISPLAY, _ACCESSIBLE):
             return self._titles[section]
         if role == _ALIGNMENT:
-            return _LEFT if section == NAME_COLUMN else _RIGHT
+            return _RIGHT if section == REVISION_COLUMN else _LEFT
         return None
 
 
-NAME_COLUMN, COUNT_COLUMN, REVISION_COLUMN = range(3)
+NAME_COLUMN, VALUE_COLUMN, REVISION_COLUMN = range(3)
 _STATES = {ItemMark.ADDED: "ok", ItemMark.CHANGED: "info", ItemMark.DELETED: "critical"}
 
 
 def column_titles() -> tuple[str, str, str]:
-    return _("Key"), pgettext("how many", "Keys"), _("Revision")
+    return _("Key"), _("Value"), _("Revision")
 
 
 def item_cell(entry: TreeItem, column: int, unsaved: bool = False) -> Cell:
-    """Return the cell of an item's column. `unsaved` marks a key with a draft."""
+    """Return the cell of an item's column, except for a key's value. `unsaved` marks a key with a draft."""
     if column == NAME_COLUMN:
         return _name_cell(entry, unsaved)
-    if column == COUNT_COLUMN:
-        if not entry.folder:
-            return Cell()
-        return Cell(count(entry.key_count) if entry.key_count is not None else DASH, CellKind.NUMBER, role="text2")
+    if column == VALUE_COLUMN:
+        if entry.key_count is None:
+            return EMPTY_CELL
+        return Cell(ngettext("{n} key", "{n} keys", entry.key_count).format(n=count(entry.key_count)), role="text3")
     if entry.kind is ItemKind.KEY and entry.kv is not None:
         return Cell(count(entry.kv.mod_revision), CellKind.NUMBER, role="text3")
     return Cell()

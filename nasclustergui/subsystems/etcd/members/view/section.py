@@ -6,7 +6,7 @@ from collections.abc import Callable
 from enum import Enum, auto
 
 from PySide6.QtCore import Signal
-from PySide6.QtWidgets import QHBoxLayout, QWidget
+from PySide6.QtWidgets import QWidget
 
 from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.job import Job
@@ -26,18 +26,16 @@ from nasclustergui.subsystems.etcd.members.view.rows import (
 from nasclustergui.subsystems.etcd.model import EtcdState, Member, unknown_leader_reason
 from nasclustergui.subsystems.etcd.page.section import EtcdReader, EtcdSection, EtcdView
 from nasclustergui.subsystems.etcd.store import Store
+from nasclustergui.ui.pages.action_bar import ActionBar
+from nasclustergui.ui.pages.detail_page import DetailsPane
 from nasclustergui.ui.pages.section import PlanProducingDialog, build_table, tool_button
-from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
+from nasclustergui.ui.widgets.facts import Fact, FactGrid
 from nasclustergui.ui.widgets.parts import (
-    Badge,
     Banner,
     Button,
     ContentStack,
-    ElidedLabel,
     Label,
-    OverflowButtonRow,
-    Panel,
     box,
     button,
     col,
@@ -65,16 +63,19 @@ class MembersSection(EtcdSection):
         super().__init__(reader, parent)
         self._pending_selection = ""
         self.tree = build_table(_("etcd members"), member_columns(EtcdState()), flat=True)
-        self.card = MemberCard()
+        self.details_pane = self.card = MemberCard(self)
+        self.card.hide()
         self._make_buttons()
-        self._status_label = ElidedLabel("", "caption", "text3")
         self.banner = Banner(DisplayState.CRITICAL, title="")
         self.banner.hide()
-        tools = row(*self.buttons, None, (self._status_label, 100), gap=8, margins=(12, 8, 12, 4))
-        self._banner_row = box(row((self.banner, 1), margins=(12, 4, 12, 4)))
+        self.action_bar: ActionBar = ActionBar(
+            [self.add_button, self.snapshot_button, self.card.make_leader_button],
+            menu=lambda: [self.card.applicable_buttons, self.buttons],
+        )
+        self._banner_row = box(row((self.banner, 1), margins=(12, 8, 12, 8)))
         self._banner_row.hide()
-        card = row((self.card, 1), margins=(12, 8, 12, 4))
-        self.stack = ContentStack(box(col(tools, self._banner_row, (self.tree, 1), card, gap=0)), _("Reading etcd…"))
+        content = box(col(self.action_bar, self._banner_row, (self.tree, 1), gap=0))
+        self.stack = ContentStack(content, _("Reading etcd…"))
         self.setLayout(col(self.stack, gap=0))
         self.stack.retry.connect(lambda: self.command.emit("etcd.read"))
         self.tree.row_changed.connect(lambda _key: self._show_card())
@@ -88,7 +89,7 @@ class MembersSection(EtcdSection):
         self.add_button = tool_button(_("Add member…"), "plus", lambda: self._open_dialog(AddMemberDialog))
         self.compact_button = tool_button(_("Compact…"), "combine", lambda: self._open_dialog(CompactDialog))
         self.defragment_button = tool_button(
-            _("Defragment…"), "combine", lambda: self.propose_from_state(plans.plan_defragment)
+            _("Defragment all members…"), "combine", lambda: self.propose_from_state(plans.plan_defragment)
         )
         self.snapshot_button = tool_button(_("Save snapshot…"), "download", lambda: self._open_dialog(SnapshotDialog))
         self.buttons = (self.add_button, self.compact_button, self.defragment_button, self.snapshot_button)
@@ -125,9 +126,19 @@ class MembersSection(EtcdSection):
         self._show(state)
 
     def select(self, key: str) -> None:
-        """Select a member by node, name or ID. The request is deferred until the members have been read."""
+        """Select a member by node, name or ID, or start an action such as "action:compact".
+
+        The request is deferred until the members have been read.
+        """
         state = self.view.state
         self._pending_selection = "" if state else key
+        action_buttons = {
+            "action:compact": self.compact_button,
+            "action:defragment": self.defragment_button,
+            "action:snapshot": self.snapshot_button,
+        }
+        if state and key in action_buttons:
+            action_buttons[key].click()
         for member in state.members if state else ():
             if key in (member.label, member.node, member.name, f"{member.id:x}"):
                 self.tree.select_key(f"{member.id:x}")
@@ -140,7 +151,7 @@ class MembersSection(EtcdSection):
     def _show(self, state: EtcdState) -> None:
         tolerance = plans.fault_tolerance_text(state)
         read_at = short_time(state.read_at)
-        self._status_label.set_text(_("{votes} · as of {time}").format(votes=tolerance, time=read_at))
+        self.action_bar.set_status(_("{votes} · as of {time}").format(votes=tolerance, time=read_at))
         blocker = self._refresh_error()
         for widget in self.buttons:
             reason = blocker or ("" if widget is self.snapshot_button else unknown_leader_reason(state))
@@ -163,6 +174,8 @@ class MembersSection(EtcdSection):
         self.card.setVisible(member is not None)
         if member is not None and state is not None:
             self.card.show_member(member, state, self._refresh_error())
+        else:
+            self.card.set_applicable(())
 
     def selected_member(self) -> Member | None:
         key = self.tree.current_key()
@@ -202,21 +215,16 @@ class MembersSection(EtcdSection):
         self.reader.read(self, work, self.plan_proposed.emit, self.report_error)
 
 
-_FACT_COUNT = 6
-_LABEL_WIDTH = 104  # pixels
+class MemberCard(DetailsPane):
+    """The details of one member, and the buttons of the actions on it, which the section places.
 
-
-class MemberCard(Panel):
-    """The details of one member.
-
-    `applicable_buttons` are the buttons that currently apply, including those in the overflow menu.
+    Attributes:
+        applicable_buttons: The buttons that apply to the member.
     """
 
     action_requested = Signal(MemberAction)
 
-    def __init__(self) -> None:
-        self._name = ElidedLabel("", "heading")
-        self._badge = Badge(DisplayState.OK, label="")
+    def __init__(self, parent: QWidget | None = None) -> None:
         self.note = Label("", "body", "text2", wrap=True)
         self.make_leader_button = self._button(_("Make leader…"), MemberAction.MAKE_LEADER, "crown")
         self.promote_button = self._button(_("Promote learner…"), MemberAction.PROMOTE, "check")
@@ -227,24 +235,9 @@ class MemberCard(Panel):
         )
         self.remove_button = self._button(_("Remove…"), MemberAction.REMOVE, "unplug", "danger-quiet")
         self.applicable_buttons: tuple[Button, ...] = ()
-        self.buttons = OverflowButtonRow(
-            [
-                self.make_leader_button,
-                self.promote_button,
-                self.defragment_button,
-                self.recover_button,
-                self.force_button,
-                self.remove_button,
-            ]
-        )
-        self._facts = [
-            (ElidedLabel("", "caption", "text3"), ElidedLabel("", "mono", "text")) for _n in range(_FACT_COUNT)
-        ]
-        lines = [_fact_row(caption, value) for caption, value in self._facts]
-        half = _FACT_COUNT // 2
-        facts = row((col(*lines[:half], gap=6), 1), (col(*lines[half:], gap=6), 1), gap=24)
-        head = row((row(self._name, self._badge, None, gap=8), 1), self.buttons, gap=8)
-        super().__init__(col(head, self.note, facts, gap=8, margins=(16, 12, 16, 12)), fill="inset", radius=8)
+        self._facts = FactGrid()
+        super().__init__(col(self.note, self._facts, None, gap=8))
+        self.setParent(parent)
 
     def _button(self, text: str, action: MemberAction, icon: str, variant: str = "normal") -> Button:
         return button(text, variant, icon, small=True, on_click=lambda: self.action_requested.emit(action))
@@ -252,18 +245,16 @@ class MemberCard(Panel):
     def show_member(self, member: Member, state: EtcdState, disabled_reason: str = "") -> None:
         """Show a member. If a reason is given, all actions are disabled with it."""
         status = member_status(member, state)
-        self._name.set_text(member.label)
-        self._badge.set_state(
-            DisplayState.STALE if disabled_reason else status.state,
-            status.label,
-            bool(disabled_reason) or status.state != "ok",
-        )
+        self.set_title(member.label, DisplayState.STALE if disabled_reason else status.state, status.label)
         self.note.set_text(status.explanation)
         self.note.setVisible(bool(status.explanation))
-        for labels, texts in zip(self._facts, card_facts(member, state), strict=True):
-            for widget, text in zip(labels, texts, strict=True):
-                widget.set_text(text)
+        self._facts.show_facts([Fact(*fact) for fact in card_facts(member, state)], stale=bool(disabled_reason))
         self._update_buttons(member, state, disabled_reason)
+
+    def set_applicable(self, buttons: tuple[Button, ...]) -> None:
+        self.applicable_buttons = buttons
+        if self.make_leader_button not in buttons:  # the only one that stays visible
+            self.make_leader_button.set_enabled(False, _("Select an online follower."))
 
     def _update_buttons(self, member: Member, state: EtcdState, disabled_reason: str) -> None:
         no_leader_now = not state.has_leader and bool(state.members)
@@ -277,9 +268,7 @@ class MemberCard(Panel):
             self.force_button: no_leader_now and member.healthy and not member.learner,
             self.remove_button: not no_leader_now,
         }
-        for widget, shown in applicable.items():
-            self.buttons.set_present(widget, shown)
-        self.applicable_buttons = tuple(widget for widget, shown in applicable.items() if shown)
+        self.set_applicable(tuple(widget for widget, applies in applicable.items() if applies))
         reasons = {
             self.make_leader_button: why_not_make_leader(state, member),
             self.promote_button: _refusal_reason(assess_promote(state.members, member)) if member.learner else "",
@@ -288,12 +277,6 @@ class MemberCard(Panel):
         for widget in self.applicable_buttons:
             blocker = disabled_reason or reasons.get(widget, "")
             widget.set_enabled(not blocker, blocker)
-
-
-def _fact_row(caption: QWidget, value: QWidget) -> QHBoxLayout:
-    head = box(row(caption, None))
-    head.setFixedWidth(theme.px(_LABEL_WIDTH))
-    return row(head, (value, 100), None, gap=12)
 
 
 def _refusal_reason(assessment: QuorumAssessment) -> str:

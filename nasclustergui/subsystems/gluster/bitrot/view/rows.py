@@ -5,10 +5,10 @@ from __future__ import annotations
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import count
 from nasclustergui.subsystems.gluster.bitrot.model import CorruptedFile, NodeScrubStatus, ScrubStatus
-from nasclustergui.subsystems.gluster.page.labels import GlusterBadge
 from nasclustergui.ui.tables.cell import EMPTY_CELL, Cell, CellKind, Row
 from nasclustergui.ui.tables.columns import Column, ColumnKind, build_rows
 from nasclustergui.ui.theme.states import DisplayState
+from nasclustergui.ui.theme.status_badge import StatusBadge
 
 
 def bitrot_columns() -> tuple[Column[NodeScrubStatus], ...]:
@@ -49,29 +49,29 @@ def bitrot_rows(scrub: ScrubStatus, stale: bool = False) -> list[Row]:
     ]
 
 
-def node_badge(node: NodeScrubStatus) -> GlusterBadge:
+def node_badge(node: NodeScrubStatus) -> StatusBadge:
     """Return the status badge for a node's last scrub result."""
     if n := max(node.errors, len(node.corrupted)):
         return _corrupted_badge(n)
     return (
-        GlusterBadge("ok", _("None found"))
+        StatusBadge("ok", _("None found"))
         if node.last_run_at is not None
-        else GlusterBadge("unknown", _("Not scrubbed yet"))
+        else StatusBadge("unknown", _("Not scrubbed yet"))
     )
 
 
-def scrub_badge(scrub: ScrubStatus | None) -> GlusterBadge:
+def scrub_badge(scrub: ScrubStatus | None) -> StatusBadge:
     if scrub is None:
-        return GlusterBadge("stopped", _("Disabled"))
+        return StatusBadge("stopped", _("Disabled"))
     if n := max(sum(node.errors for node in scrub.nodes), len(scrub.corrupted)):
         return _corrupted_badge(n)
     if scrub.running:
-        return GlusterBadge("busy", _("Scrubbing"))
-    return GlusterBadge("stopped", _("Paused")) if scrub.paused else GlusterBadge("ok", _("Enabled"))
+        return StatusBadge("busy", _("Scrubbing"))
+    return StatusBadge("stopped", _("Paused")) if scrub.paused else StatusBadge("ok", _("Enabled"))
 
 
-def _corrupted_badge(n: int) -> GlusterBadge:
-    return GlusterBadge("critical", ngettext("{n} corrupted", "{n} corrupted", n).format(n=count(n)))
+def _corrupted_badge(n: int) -> StatusBadge:
+    return StatusBadge("critical", ngettext("{n} corrupted", "{n} corrupted", n).format(n=count(n)))
 
 
 def _file_row(file: CorruptedFile) -> Row:

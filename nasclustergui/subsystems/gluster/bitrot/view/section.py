@@ -19,13 +19,14 @@ from nasclustergui.subsystems.gluster.bitrot.view.rows import bitrot_columns, bi
 from nasclustergui.subsystems.gluster.drivers import Pool
 from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.page.context import StorageContext
-from nasclustergui.subsystems.gluster.page.labels import GlusterBadge
 from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection
 from nasclustergui.subsystems.gluster.page.selection_card import CardAction, SelectionCard
 from nasclustergui.ui.dialogs.errors import show_error
+from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.section import build_table, tool_button
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import Badge, Button, ContentStack, ElidedLabel, OverflowButtonRow, box, col, row
+from nasclustergui.ui.theme.status_badge import StatusBadge
+from nasclustergui.ui.widgets.parts import Badge, Button, ContentStack, box, col
 
 CopiesByFile = Mapping[str, Sequence[FileCopy]]
 
@@ -50,14 +51,16 @@ class BitrotSection(StorageSection):
             "disable": self._button("disable", _("Disable…"), "shield-x", "caution"),
             "heal-all": self._button("heal-all", _("Heal all…"), "heart-pulse", "danger-quiet"),
         }
-        self.buttons = OverflowButtonRow(list(self.action_buttons.values()))
         self._badge = Badge(DisplayState.OK, label="")
-        self._summary = ElidedLabel("", "caption", "text3")
         heal = CardAction("heal", _("Heal this file…"), "heart-pulse", "danger-quiet")
-        self.card = SelectionCard((CardAction("check-copies", _("Check copies again"), "refresh-cw", "quiet"), heal))
-        head = row(self._badge, (self._summary, 1), self.read_button(), self.buttons, gap=8, margins=(12, 8, 12, 6))
-        card = row((self.card, 1), margins=(12, 8, 12, 4))
-        self.stack = ContentStack(box(col(head, (self.tree, 1), card, gap=0)), _("Querying the scrubbers…"))
+        check = CardAction("check-copies", _("Check copies again"), "refresh-cw", "quiet")
+        self.details_pane = self.card = SelectionCard((check, heal), self)
+        self.action_bar: ActionBar = ActionBar(
+            [self.read_button(), self.action_buttons["ondemand"], self.action_buttons["settings"]],
+            menu=lambda: [self.card.relevant_buttons(), self.action_buttons.values()],
+            leading=[self._badge],
+        )
+        self.stack = ContentStack(box(col(self.action_bar, (self.tree, 1), gap=0)), _("Querying the scrubbers…"))
         self.setLayout(col(self.stack, gap=0))
         self.tree.row_changed.connect(lambda _key: self._show_card())
         self.tree.set_menu(
@@ -130,6 +133,8 @@ class BitrotSection(StorageSection):
             self._show_rows()
             return
         started = volume.status is VolumeStatus.STARTED
+        if not (started and is_enabled(volume)):
+            self.card.clear()
         if not is_enabled(volume):
             text = _(
                 "Disabled, so silent data corruption on a disk goes unnoticed. "
@@ -159,14 +164,16 @@ class BitrotSection(StorageSection):
         badge = scrub_badge(scrub)
         self._badge.set_state(badge.state, badge.label, badge.state not in ("ok", "stopped"))
         as_of = _("as of {time}, not refreshed automatically").format(time=short_time(self.reading.at))
-        self._summary.set_text(" · ".join((as_of, *self._summary_parts(scrub, volume))))
-        for action_button in self.action_buttons.values():
-            action_button.set_enabled(not blocker, blocker)
-        if scrub.running and not blocker:
-            self.action_buttons["ondemand"].set_enabled(False, _("A scrub is already running."))
-        self.buttons.set_present(self.action_buttons["pause"], not scrub.paused)
-        self.buttons.set_present(self.action_buttons["resume"], scrub.paused)
-        self.buttons.set_present(self.action_buttons["heal-all"], len(scrub.corrupted) > 1)
+        self.action_bar.set_status(" · ".join((as_of, *self._summary_parts(scrub, volume))))
+        reasons = {
+            "ondemand": _("A scrub is already running.") if scrub.running else "",
+            "pause": _("Scrubbing is already paused.") if scrub.paused else "",
+            "resume": "" if scrub.paused else _("Scrubbing is not paused."),
+            "heal-all": "" if scrub.corrupted else _("No files are corrupted."),
+        }
+        for action, action_button in self.action_buttons.items():
+            reason = blocker or reasons.get(action, "")
+            action_button.set_enabled(not reason, reason)
         if self.tree.rows.shown_count() and not self.tree.current_key():
             first = next(iter(scrub.corrupted), None)
             self.tree.select_key(f"f/{first.gfid}/{first.brick}" if first else f"n/{scrub.nodes[0].node}")
@@ -188,7 +195,7 @@ class BitrotSection(StorageSection):
         file = self.selected_item(CorruptedFile)
         volume = self.volume
         if file is None or volume is None:
-            self.card.hide()
+            self.card.clear()
             return
         key = file.key
         copies = self.copies.get(key)
@@ -205,7 +212,7 @@ class BitrotSection(StorageSection):
             text += f"\n{blocker}" if blocker else ""
         facts = _("on {brick}, GFID {gfid}").format(brick=file.brick, gfid=file.gfid)
         self.card.show_item(
-            file.display_name, badge=GlusterBadge("critical", _("Corrupted")), facts=facts, note=text, actions=offers
+            file.display_name, badge=StatusBadge("critical", _("Corrupted")), facts=facts, note=text, actions=offers
         )
 
     # ---- Actions

@@ -6,7 +6,7 @@ from PySide6.QtWidgets import QCheckBox
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import NasError
-from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.i18n import N_, _, ngettext
 from nasclustergui.core.units import short_time
 from nasclustergui.subsystems.gluster.clients.model import ClientList
 from nasclustergui.subsystems.gluster.clients.read import read_clients
@@ -14,14 +14,17 @@ from nasclustergui.subsystems.gluster.clients.view.rows import client_rows, clie
 from nasclustergui.subsystems.gluster.model import VolumeStatus
 from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection
+from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.section import tool_button
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import Banner, ContentStack, ElidedLabel, col, row
+from nasclustergui.ui.widgets.parts import Banner, ContentStack, box, col, row
 
 MAX_AGE_SECONDS = 20.0  # seconds after which opening the section reads the clients again, which takes the volume lock
 
 
 class ClientsSection(StorageSection):
+    filter_hint = N_("Filter clients")
+
     def __init__(self, context: StorageContext) -> None:
         super().__init__(context)
         self.listing: ClientList | None = None
@@ -31,22 +34,13 @@ class ClientsSection(StorageSection):
         self.daemons_box = QCheckBox(_("Show GlusterFS daemons"))
         self.daemons_box.toggled.connect(lambda _on: self._show())
         self.refresh_button = tool_button(_("Refresh"), "refresh-cw", self.read, "quiet")
-        self._summary = ElidedLabel("", "caption", "text2")
-        self._read_at_label = ElidedLabel("", "caption", "text3")
+        self.action_bar: ActionBar = ActionBar([self.refresh_button], leading=[self.daemons_box])
         self.banner = Banner(DisplayState.WARNING, title="")
-        self.banner.hide()
         self.stack = ContentStack(self.tree, _("Querying the bricks…"))
         self.stack.retry.connect(self.read)
-        tools = row(
-            self._summary,
-            None,
-            self._read_at_label,
-            self.refresh_button,
-            self.daemons_box,
-            gap=12,
-            margins=(14, 8, 14, 6),
-        )
-        self.setLayout(col(tools, row((self.banner, 1), margins=(12, 0, 12, 6)), (self.stack, 1), gap=0))
+        self._banner_row = box(row((self.banner, 1), margins=(12, 8, 12, 8)))
+        self._banner_row.hide()
+        self.setLayout(col(self.action_bar, self._banner_row, (self.stack, 1), gap=0))
         self.setFocusProxy(self.tree)
         context.changed.connect(self._on_changed)
 
@@ -69,8 +63,8 @@ class ClientsSection(StorageSection):
         if volume is None or self._is_reading:
             return
         if volume.status is not VolumeStatus.STARTED:
-            self.banner.hide()
-            self._summary.set_text("")
+            self._banner_row.hide()
+            self.action_bar.set_status("")
             self.stack.show_empty("users", _("The volume is stopped"), _("A stopped volume has no clients."))
             return
         self._is_reading = True
@@ -97,10 +91,10 @@ class ClientsSection(StorageSection):
         if listing is None:
             return
         self.tree.update_rows(client_rows(listing, self.daemons_box.isChecked()))
-        self._summary.set_text(summary(listing))
-        self._read_at_label.set_text(_("As of {time}").format(time=short_time(self.read_at)))
+        as_of = _("as of {time}, not refreshed automatically").format(time=short_time(self.read_at))
+        self.action_bar.set_status(f"{summary(listing)} · {as_of}")
         messages = list(warnings(listing))
-        self.banner.setVisible(bool(messages))
+        self._banner_row.setVisible(bool(messages))
         if messages:
             more = ngettext("{n} more note", "{n} more notes", len(messages) - 1).format(n=len(messages) - 1)
             self.banner.set_message(

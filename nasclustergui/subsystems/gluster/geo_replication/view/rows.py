@@ -7,9 +7,9 @@ from collections.abc import Sequence
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import DASH, count
 from nasclustergui.subsystems.gluster.geo_replication.model import GeoSession, GeoWorker, WorkerStatus
-from nasclustergui.subsystems.gluster.page.labels import GlusterBadge
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
 from nasclustergui.ui.tables.tree import Tree
+from nasclustergui.ui.theme.status_badge import StatusBadge
 
 
 def geo_tree() -> Tree:
@@ -32,37 +32,37 @@ def geo_rows(sessions: Sequence[GeoSession], stale: bool = False) -> list[Row]:
     return [_session_row(session, stale) for session in sessions]
 
 
-def session_badge(session: GeoSession) -> GlusterBadge:
+def session_badge(session: GeoSession) -> StatusBadge:
     """Return the status badge of a session, based on the most significant status of its workers."""
     statuses = session.statuses
     if WorkerStatus.FAULTY in statuses:
         n = sum(worker.status is WorkerStatus.FAULTY for worker in session.workers)
-        return GlusterBadge("critical", _("Faulty"), ngettext("{n} brick", "{n} bricks", n).format(n=n))
+        return StatusBadge("critical", _("Faulty"), ngettext("{n} brick", "{n} bricks", n).format(n=n))
     if not statuses or WorkerStatus.UNKNOWN in statuses:
-        return GlusterBadge("unknown", _("Unknown"))
+        return StatusBadge("unknown", _("Unknown"))
     if WorkerStatus.INITIALIZING in statuses:
-        return GlusterBadge("busy", _("Starting"))
+        return StatusBadge("busy", _("Starting"))
     if WorkerStatus.ACTIVE in statuses:
         idle = statuses & {WorkerStatus.STOPPED, WorkerStatus.CREATED, WorkerStatus.PAUSED}
-        return GlusterBadge("warn", _("Partly syncing")) if idle else GlusterBadge("ok", _("Syncing"))
+        return StatusBadge("warn", _("Partly syncing")) if idle else StatusBadge("ok", _("Syncing"))
     if statuses == {WorkerStatus.PASSIVE}:
-        return GlusterBadge("warn", _("No active worker"))
+        return StatusBadge("warn", _("No active worker"))
     if statuses <= {WorkerStatus.CREATED}:
-        return GlusterBadge("stopped", _("Not started"))
-    return GlusterBadge("stopped", _("Paused") if session.paused else _("Stopped"))
+        return StatusBadge("stopped", _("Not started"))
+    return StatusBadge("stopped", _("Paused") if session.paused else _("Stopped"))
 
 
-def worker_badge(worker: GeoWorker) -> GlusterBadge:
+def worker_badge(worker: GeoWorker) -> StatusBadge:
     badges = {
-        WorkerStatus.ACTIVE: GlusterBadge("ok", _("Active")),
-        WorkerStatus.PASSIVE: GlusterBadge("stopped", _("Passive")),
-        WorkerStatus.FAULTY: GlusterBadge("critical", _("Faulty")),
-        WorkerStatus.INITIALIZING: GlusterBadge("busy", _("Starting")),
-        WorkerStatus.PAUSED: GlusterBadge("stopped", _("Paused")),
-        WorkerStatus.STOPPED: GlusterBadge("stopped", _("Stopped")),
-        WorkerStatus.CREATED: GlusterBadge("stopped", _("Not started")),
+        WorkerStatus.ACTIVE: StatusBadge("ok", _("Active")),
+        WorkerStatus.PASSIVE: StatusBadge("stopped", _("Passive")),
+        WorkerStatus.FAULTY: StatusBadge("critical", _("Faulty")),
+        WorkerStatus.INITIALIZING: StatusBadge("busy", _("Starting")),
+        WorkerStatus.PAUSED: StatusBadge("stopped", _("Paused")),
+        WorkerStatus.STOPPED: StatusBadge("stopped", _("Stopped")),
+        WorkerStatus.CREATED: StatusBadge("stopped", _("Not started")),
     }
-    return badges.get(worker.status) or GlusterBadge("unknown", worker.raw_status or _("Unknown"))
+    return badges.get(worker.status) or StatusBadge("unknown", worker.raw_status or _("Unknown"))
 
 
 def crawl_text(worker: GeoWorker) -> str:
@@ -100,7 +100,7 @@ def _session_row(session: GeoSession, stale: bool) -> Row:
 
 
 def _cells(
-    name: Cell, badge: GlusterBadge, crawl: str, synced: str, workers: Sequence[GeoWorker], stale: bool
+    name: Cell, badge: StatusBadge, crawl: str, synced: str, workers: Sequence[GeoWorker], stale: bool
 ) -> tuple[Cell, ...]:
     failures = [worker.failures for worker in workers if worker.failures is not None]
     return (

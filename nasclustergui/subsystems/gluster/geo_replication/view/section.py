@@ -31,7 +31,8 @@ from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection
 from nasclustergui.subsystems.gluster.page.selection_card import CardAction, SelectionCard
 from nasclustergui.ui.dialogs.errors import show_error
-from nasclustergui.ui.widgets.parts import ContentStack, box, button, col, label, row
+from nasclustergui.ui.pages.action_bar import ActionBar
+from nasclustergui.ui.widgets.parts import ContentStack, box, button, col
 
 PLANNERS = {
     "start": plans.plan_start,
@@ -53,7 +54,7 @@ class GeoReplicationSection(StorageSection):
         make_button = partial(button, _("Create session…"), icon="send", on_click=lambda: self.act("new"))
         self.new_button = make_button(small=True)
         self.empty_state_button = make_button()
-        self.card = SelectionCard(
+        self.details_pane = self.card = SelectionCard(
             (
                 CardAction("start", _("Start…"), "play"),
                 CardAction("resume", _("Resume…"), "play"),
@@ -61,12 +62,14 @@ class GeoReplicationSection(StorageSection):
                 CardAction("stop", _("Stop…"), "circle-stop", "caution"),
                 CardAction("settings", _("Settings…"), "sliders-horizontal"),
                 CardAction("delete", _("Delete…"), "trash-2", "danger-quiet"),
-            )
+            ),
+            self,
         )
-        self._as_of_label = label("", "caption", "text3")
-        tools = row(self.new_button, None, self._as_of_label, self.read_button(), margins=(12, 8, 12, 4))
-        card = row((self.card, 1), margins=(12, 8, 12, 4))
-        self.content_stack = ContentStack(box(col(tools, (self.tree, 1), card, gap=0)), _("Loading sessions…"))
+        self.action_bar: ActionBar = ActionBar(
+            [self.read_button(), self.new_button, self.card.buttons["settings"]],
+            menu=lambda: [[self.new_button], self.card.relevant_buttons()],
+        )
+        self.content_stack = ContentStack(box(col(self.action_bar, (self.tree, 1), gap=0)), _("Loading sessions…"))
         self.setLayout(col(self.content_stack, gap=0))
         self.tree.row_changed.connect(lambda _key: self._show_card())
         self.tree.delete_requested.connect(lambda _key: self.act("delete"))
@@ -109,12 +112,14 @@ class GeoReplicationSection(StorageSection):
         is_stale = self.reading.error is not None
         if is_stale or self.sessions:
             self._show_rows(is_stale)
+        else:
+            self.card.clear()
         if is_stale or volume is None or result is None:
             return
         blocker = self.unreadable()
         if self.sessions:
             self.content_stack.show_content()
-            self._as_of_label.set_text(
+            self.action_bar.set_status(
                 _("as of {time}, not refreshed automatically").format(time=short_time(self.reading.at))
             )
         elif isinstance(result, NotInstalled):
@@ -149,7 +154,7 @@ class GeoReplicationSection(StorageSection):
     def _show_card(self) -> None:
         session = self.selected_session()
         if session is None:
-            self.card.hide()
+            self.card.clear()
             return
         if session.paused:
             actions = ["resume", "stop"]

@@ -8,6 +8,7 @@ from functools import partial
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
+from nasclustergui.subsystems.gluster.actions import VolumeAction, action_labels, disabled_reasons
 from nasclustergui.subsystems.gluster.drivers import Pool
 from nasclustergui.subsystems.gluster.heal.diagnosis import diagnose_heal
 from nasclustergui.subsystems.gluster.heal.findings import HealAction
@@ -17,9 +18,7 @@ from nasclustergui.subsystems.gluster.heal.read import read_probe
 from nasclustergui.subsystems.gluster.heal.view.summary import BacklogChart, HealSummaryBar
 from nasclustergui.subsystems.gluster.heal.view.tables import brick_columns, brick_rows, crawls_view, entries_view
 from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus, VolumeType
-from nasclustergui.subsystems.gluster.page.actions import VolumeAction, disabled_reasons
 from nasclustergui.subsystems.gluster.page.context import StorageContext
-from nasclustergui.subsystems.gluster.page.detail_card import action_labels
 from nasclustergui.subsystems.gluster.page.section import SectionData
 from nasclustergui.subsystems.gluster.page.task_section import FindingsView, TaskSection
 from nasclustergui.subsystems.gluster.volumes import plans
@@ -28,9 +27,9 @@ from nasclustergui.ui.widgets.parts import EmptyPlaceholder
 
 PROBE_MS = 10_000  # interval for probing the bricks' nodes while the section is visible; takes no lock
 PROBE_MAX_AGE = 60.0  # seconds after which a probe is discarded
-BRICKS_TAB = 0
-ENTRIES_TAB = 1
-CRAWLS_TAB = 2
+BRICKS_VIEW = 0
+ENTRIES_VIEW = 1
+CRAWLS_VIEW = 2
 
 
 class HealSection(TaskSection):
@@ -89,7 +88,7 @@ class HealSection(TaskSection):
             case HealAction.ENABLE:
                 self.propose_with_state(plan_enable_self_heal, volume)
             case HealAction.LIST:
-                self.tabs.setCurrentIndex(ENTRIES_TAB)
+                self.view_selector.setCurrentIndex(ENTRIES_VIEW)
                 self.entries.start()
             case _:
                 target = "split-brain" if action is HealAction.SPLIT_BRAIN else VolumeAction.FAILED_DISK

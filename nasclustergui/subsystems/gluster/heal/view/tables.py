@@ -30,13 +30,15 @@ from nasclustergui.subsystems.gluster.heal.read import read_crawl_statistics, re
 from nasclustergui.subsystems.gluster.heal.text import entry_kind_label, entry_state_label, role_label
 from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.page.context import StorageContext
-from nasclustergui.subsystems.gluster.page.labels import GlusterBadge, brick_badge, set_type_label
+from nasclustergui.subsystems.gluster.page.labels import brick_badge, set_type_label
 from nasclustergui.subsystems.gluster.page.on_demand_list import ListSpec, OnDemandList
 from nasclustergui.subsystems.gluster.self_heal import is_daemon_disabled
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
 from nasclustergui.ui.tables.columns import Column, ColumnKind, build_rows
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
+from nasclustergui.ui.theme.status_badge import StatusBadge
+from nasclustergui.ui.widgets.parts import state_column_width
 
 ICONS = {EntryKind.DIRECTORY: "folder", EntryKind.LINK: "link", EntryKind.UNKNOWN: "circle-question-mark"}
 Crawls = tuple[CrawlStatistics, ...]
@@ -45,8 +47,8 @@ Crawls = tuple[CrawlStatistics, ...]
 class BrickHealRow(NamedTuple):
     role: BrickRole
     brick: Brick
-    state: GlusterBadge
-    daemon: GlusterBadge
+    state: StatusBadge
+    daemon: StatusBadge
     free: int | None
 
 
@@ -87,7 +89,7 @@ def brick_columns() -> tuple[Column[BrickHealRow], ...]:
         Column(
             _("Brick"), lambda b: (node_name_of(b.brick), b.brick.path), ColumnKind.NAME, width=-1, icon="hard-drive"
         ),
-        Column(_("Status"), lambda b: b.state, ColumnKind.STATE, width=116),
+        Column(_("Status"), lambda b: b.state, ColumnKind.STATE, width=state_column_width([_("Not responding")])),
         Column(_("Heal role"), role, ColumnKind.STATE, width=196, tip=lambda b: labels[b.role.role][2]),
         Column(_("Entries"), lambda b: b.brick.heal_pending, ColumnKind.COUNT, width=84, tip=pending_tooltip),
         Column(
@@ -131,18 +133,18 @@ def brick_rows(volume: Volume, stale: str, probe: HealProbe | None) -> list[Row]
     return grouped
 
 
-def daemon_badge(volume: Volume, brick: Brick, facts: HealDaemonFacts | None) -> GlusterBadge:
+def daemon_badge(volume: Volume, brick: Brick, facts: HealDaemonFacts | None) -> StatusBadge:
     if volume.status is not VolumeStatus.STARTED:
-        return GlusterBadge("stopped", _("Stopped"))
+        return StatusBadge("stopped", _("Stopped"))
     if is_daemon_disabled(volume):
-        return GlusterBadge("stopped", _("Disabled"))
+        return StatusBadge("stopped", _("Disabled"))
     if facts is not None and facts.suspended:
-        return GlusterBadge("warn", _("Suspended"))
+        return StatusBadge("warn", _("Suspended"))
     known = facts.running if facts is not None else None
     is_running = volume.shd_online.get(node_name_of(brick)) if known is None else known
     if is_running is None:
-        return GlusterBadge("unknown", _("Unknown"))
-    return GlusterBadge("ok", _("Running")) if is_running else GlusterBadge("warn", _("Not running"))
+        return StatusBadge("unknown", _("Unknown"))
+    return StatusBadge("ok", _("Running")) if is_running else StatusBadge("warn", _("Not running"))
 
 
 def entry_columns(names: Mapping[str, str]) -> tuple[Column[HealEntry], ...]:

@@ -29,10 +29,12 @@ class OptionCard(Panel):
 
     Signals:
         change_staged: The option name and its new value, or None for a reset.
+        review_requested: The user wants the plan for the staged changes.
         op_version_requested: The op-version that was entered.
     """
 
     change_staged = Signal(str, object)
+    review_requested = Signal()
     op_version_requested = Signal(str)
 
     def __init__(self) -> None:
@@ -51,19 +53,22 @@ class OptionCard(Panel):
         self.editor.setMinimumContentsLength(12)
         self.field = Field(_("New value"), self.editor)
         self._hint = label("", "caption", "text3", wrap=True)
-        self.stage_button = button(_("Stage change"), icon="plus", small=True, on_click=self.submit)
+        self.change_button = button(_("Change…"), "primary", small=True, on_click=self.change)
+        self.stage_button = button(
+            _("Stage change"), small=True, tip=_("Collect several changes for one plan"), on_click=self.stage
+        )
         self.reset_button = button(_("Default"), "quiet", "undo-2", small=True, on_click=self.reset)
         self._icon = Icon("triangle-alert", "warn", 16)
         self._warning_label = label("", "body", "text", wrap=True)
         warning = row(self._icon, (self._warning_label, 1), gap=8)
         warning.setAlignment(self._icon, Qt.AlignmentFlag.AlignTop)
-        buttons = row(self.stage_button, self.reset_button, None, gap=4)
+        buttons = row(self.change_button, self.stage_button, self.reset_button, None, gap=4)
         texts = (self._name, self._help, self._summary, self._locked_label)
         inner = box(col(*texts, self.field, self._hint, warning, buttons, None, gap=8))
         super().__init__(col(FormScrollArea(inner), margins=(14, 12, 8, 12)))
         line = self.editor.lineEdit()
         assert line is not None
-        line.returnPressed.connect(self.submit)
+        line.returnPressed.connect(self.change_button.click)
         self.editor.editTextChanged.connect(lambda _text: self._update_warning())
 
     def text(self) -> str:
@@ -91,12 +96,24 @@ class OptionCard(Panel):
                 self._fill_form(option, edit, keep=same and self.text() != "")
         self._update_warning()
 
-    def submit(self) -> None:
-        if self.option is None or not self.editable or not self.text():
+    def focus_value(self) -> None:
+        """Focus the value and select it, so that typing replaces it."""
+        self.editor.setFocus(Qt.FocusReason.ShortcutFocusReason)
+        if (line := self.editor.lineEdit()) is not None:
+            line.selectAll()
+
+    def change(self) -> None:
+        """Ask for the plan that sets the entered value, together with any staged changes."""
+        if self.option is None or not self.editable:
             return
         if self.option.name == OP_VERSION:
             self.op_version_requested.emit(self.text())
-        elif self.stage_button.isEnabled():
+        else:
+            self.stage()
+            self.review_requested.emit()
+
+    def stage(self) -> None:
+        if self.option is not None and self.editable:
             self.change_staged.emit(self.option.name, self.text())
 
     def reset(self) -> None:
@@ -108,11 +125,12 @@ class OptionCard(Panel):
         self._locked_label.set_text(reason)
         self._locked_label.setVisible(bool(reason))
         self.editable = option is not None and not reason
-        for part in (self.field, self.stage_button, self.reset_button):
+        for part in (self.field, self.change_button):
             part.setVisible(self.editable)
         raising = option is not None and option.name == OP_VERSION
-        self.stage_button.set_text(_("Raise…") if raising else _("Stage change"))
-        self.reset_button.setVisible(self.editable and not raising)
+        self.change_button.set_text(_("Raise…") if raising else _("Change…"))
+        for part in (self.stage_button, self.reset_button):
+            part.setVisible(self.editable and not raising)
         if option is not None:
             reason = (
                 reason_kept(option.name, value="") if option.is_set else _("The option already has its default value.")
@@ -147,7 +165,8 @@ class OptionCard(Panel):
             self._icon.set_icon(icon, role)
             self._warning_label.set_text(text)
         same = self.text() == option.value and (option.is_set or option.name == OP_VERSION)
-        self.stage_button.set_enabled(bool(self.text()) and not same, _("The option already has this value."))
+        for action_button in (self.change_button, self.stage_button):
+            action_button.set_enabled(bool(self.text()) and not same, _("The option already has this value."))
 
     def _warning_for(self, option: VolumeOption) -> tuple[Severity, str] | None:
         if not self.text():

@@ -9,7 +9,7 @@ from functools import partial
 from PySide6.QtWidgets import QCheckBox, QMenu
 
 from nasclustergui.core.errors import NasError
-from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.i18n import N_, _, ngettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.units import count
 from nasclustergui.subsystems.gluster.drivers import Pool
@@ -21,12 +21,13 @@ from nasclustergui.subsystems.gluster.options.view.card import OptionCard
 from nasclustergui.subsystems.gluster.options.view.edits import StagedChanges
 from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection
+from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.section import tool_button
+from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import (
     ContentStack,
     ElidedLabel,
     Panel,
-    SearchField,
     Separator,
     box,
     button,
@@ -53,45 +54,48 @@ class OptionsSection(StorageSection):
         reading: The options as read from gluster.
     """
 
+    filter_hint = N_("Search names and help")
     is_pool = False
 
     def __init__(self, context: StorageContext) -> None:
         super().__init__(context)
         self.staged = StagedChanges()
+        self._filter_text = ""
+        self._pending_selection = ""  # an option to select once the options have been read
         self._unlisted_options: dict[str, VolumeOption] = {}
         self._shown: tuple[object, object] | None = None  # the inputs of the displayed list, and the view
         self._make_list()
         self.card = OptionCard()
         self._make_changes()
         side = col((self.card, 3), (self.changes_card, 2), gap=12)
-        content = row((box(self._list), 3), (box(side), 2), gap=12, margins=(12, 8, 12, 4))
-        self.content_stack = ContentStack(box(content), _("Loading options…"), self._on_stop)
+        option_list = Panel(col((self.list_stack, 1), margins=(1, 1, 1, 8)))
+        content = row((option_list, 3), (box(side), 2), gap=12, margins=(12, 12, 12, 4))
+        self.content_stack = ContentStack(
+            box(col(self.action_bar, (content, 1), gap=0)), _("Loading options…"), self._on_stop
+        )
         self.setLayout(col(self.content_stack, gap=0))
         self.reading = self.add_query(self._read, self._on_read, self.content_stack)
         self._connect()
-        self.setFocusProxy(self.search)
+        self.setFocusProxy(self.tree)
         self._show()
 
     # ---- Construction
 
     def _make_list(self) -> None:
-        self.search = SearchField(_("Search names and help"), 230)
         self.only_set_checkbox = QCheckBox(_("Changed only"))
         self.only_set_checkbox.setToolTip(_("Show only options that were set by a user or by gluster"))
         self.groups_button = button(_("Option groups"), icon="sliders-horizontal", small=True, menu=True)
         self._menu = QMenu(self.groups_button)
         self._menu.setToolTipsVisible(True)
         self.groups_button.setMenu(self._menu)
-        self.reset_all_button = button(
-            _("Reset all…"), "caution", "undo-2", small=True, on_click=self.propose_reset_all
-        )
-        self.groups_button.setVisible(not self.is_pool)
-        self.reset_all_button.setVisible(not self.is_pool)
+        self.reset_all_button = tool_button(_("Reset all…"), "undo-2", self.propose_reset_all)
+        buttons = [] if self.is_pool else [self.groups_button, self.reset_all_button]
+        self.action_bar: ActionBar = ActionBar(buttons, leading=[self.only_set_checkbox])
+        if self.is_pool:
+            self.action_bar.set_status(_("These options apply to the whole pool. Open a volume for its own options."))
         self.tree = rows.option_tree()
         self._custom_button = button(_("Set anyway"), icon="plus", on_click=self._on_custom)
         self.list_stack = ContentStack(self.tree, loading="")
-        tools = row(self.search, self.only_set_checkbox, None, self.groups_button, self.reset_all_button, gap=8)
-        self._list = col(tools, (Panel(col((self.list_stack, 1), margins=(1, 1, 1, 8))), 1), gap=8)
 
     def _make_changes(self) -> None:
         self.changes_tree = rows.change_tree()
@@ -102,7 +106,7 @@ class OptionsSection(StorageSection):
             _("Unstage"), "x", lambda: self._unstage(self.changes_tree.current_key()), "quiet"
         )
         self.discard_button = button(_("Discard all"), "quiet", small=True, on_click=self._on_discard)
-        self.review_button = button(_("Review plan…"), "primary", "list-checks", small=True, on_click=self.review)
+        self.review_button = tool_button(_("Review plan…"), "list-checks", self.review)
         foot = row(self.unstage_button, self.discard_button, None, self.review_button, gap=4, margins=(8, 6, 10, 6))
         head = col(self._count, self._source, self._note, gap=2, margins=(14, 10, 14, 6))
         self.changes_card = Panel(
@@ -111,13 +115,12 @@ class OptionsSection(StorageSection):
 
     def _connect(self) -> None:
         self.content_stack.retry.connect(self.reading.start)
-        self.search.textChanged.connect(lambda _text: self._show())
-        self.search.down_pressed.connect(self.tree.setFocus)
         self.only_set_checkbox.toggled.connect(lambda _on: self._show())
         self.tree.row_changed.connect(lambda _key: self._show_card())
         self.tree.row_activated.connect(self._on_activated)
         self.tree.delete_requested.connect(self._on_delete)
         self.card.change_staged.connect(self.stage)
+        self.card.review_requested.connect(self.review)
         self.card.op_version_requested.connect(
             lambda value: self.propose_with_state(plan_op_version, value, self._current_options())
         )
@@ -138,6 +141,14 @@ class OptionsSection(StorageSection):
         ):
             self.reading.refresh()
         self._show()
+
+    def set_filter(self, text: str) -> None:
+        """List the matching options and select the first, so that its value can be entered at once."""
+        self._filter_text = text
+        self._show()
+        if text.strip() and self.tree.current_key() not in self.options():
+            names = (option.name for option in self.options().values() if option.matches(text))
+            self.tree.select_key(min(names, key=lambda name: (text.strip() not in name, name), default=""))
 
     # ---- Reading
 
@@ -175,6 +186,8 @@ class OptionsSection(StorageSection):
                 entry = self._menu.addAction(group.title, partial(self.stage_group, group))
                 entry.setToolTip(_("Source: {source}").format(source=group.source))
         self._show()
+        if self._pending_selection:
+            self.select(self._pending_selection)
 
     def _on_stop(self) -> None:
         self.reading.stop()
@@ -192,7 +205,7 @@ class OptionsSection(StorageSection):
         return {name: _with_current_value(option, self.explicit_values()) for name, option in by_name.items()}
 
     def _show(self) -> None:
-        text = self.search.text()
+        text = self._filter_text
         only_set = self.only_set_checkbox.isChecked()
         inputs = (self.latest_reading, tuple(self.staged.values()), text, only_set, dict(self.explicit_values()))
         if self.latest_reading is not None and (inputs, self.view) != self._shown:
@@ -226,7 +239,7 @@ class OptionsSection(StorageSection):
             self._custom_button.set_text(_("Set “{name}” anyway").format(name=name))
 
     def _typed_name(self) -> str:
-        text = self.search.text().strip()
+        text = self._filter_text.strip()
         plain = "." in text.strip(".") and " " not in text and text.isascii() and text.isprintable()
         return text if plain else ""
 
@@ -257,11 +270,15 @@ class OptionsSection(StorageSection):
     # ---- Actions
 
     def select(self, key: str) -> None:
-        """Select the named option, clearing the filter if necessary."""
+        """Select the named option and focus its value, clearing the filter if necessary."""
+        self._pending_selection = key if self.latest_reading is None else ""
+        if self.latest_reading is None:
+            return
         if not self.tree.select_key(key):
-            self.search.clear()
+            self.filter_reset_requested.emit()
             self.only_set_checkbox.setChecked(False)
             self.tree.select_key(key)
+        self.card.focus_value()
 
     def stage(self, name: str, value: str | None) -> None:
         self.staged.stage(name, value, self.explicit_values().get(name))
@@ -278,7 +295,9 @@ class OptionsSection(StorageSection):
         self._show()
 
     def review(self) -> None:
-        if len(self.staged):
+        if reason := self.unreadable():
+            self.notice.emit(DisplayState.WARNING, reason)
+        elif len(self.staged):
             self.propose_with_state(plan_options, self.volume, self.staged.new_values(), self._current_options())
 
     def propose_reset_all(self) -> None:
@@ -303,7 +322,7 @@ class OptionsSection(StorageSection):
             index = self.tree.currentIndex().siblingAtColumn(0)
             self.tree.setExpanded(index, not self.tree.isExpanded(index))
         else:
-            self.card.editor.setFocus()
+            self.card.focus_value()
 
     def _on_delete(self, key: str) -> None:
         option = self.options().get(key)

@@ -25,10 +25,11 @@ from nasclustergui.subsystems.gluster.peers.view.table import (
     peer_rows,
 )
 from nasclustergui.subsystems.gluster.versions import format_versions
+from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.section import tool_button
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.timers import single_shot_timer
-from nasclustergui.ui.widgets.parts import Banner, ElidedLabel, Row, col, row
+from nasclustergui.ui.widgets.parts import Banner, Row, box, col, row
 
 # refresh intervals while visible: normally, and when there is a problem
 REFRESH_MS = 60_000
@@ -47,14 +48,15 @@ class PeersSection(StorageSection):
         self.tree = create_peer_table()
         self.add_button = tool_button(_("Add peer…"), "plus", lambda: self.open_add_dialog())
         refresh_button = tool_button(_("Refresh nodes"), "refresh-cw", self.read, "quiet")
-        self._status_label = ElidedLabel("", "caption", "text3")
         self.banner = Banner(DisplayState.CRITICAL, title="")
-        self.card = PeerCard()
-        self.banner.hide()
-        tools = row(self.add_button, refresh_button, None, (self._status_label, 100), gap=8, margins=(12, 8, 12, 4))
-        banner = row((self.banner, 1), margins=(12, 4, 12, 4))
-        card = row((self.card, 1), margins=(12, 8, 12, 4))
-        self.setLayout(col(tools, banner, (self.tree, 1), card, gap=0))
+        self.details_pane = self.card = PeerCard(self)
+        self.action_bar: ActionBar = ActionBar(
+            [refresh_button, self.add_button, self.card.buttons[PeerAction.REPAIR]],
+            menu=lambda: [[self.add_button], self.card.relevant_buttons()],
+        )
+        self._banner_row = box(row((self.banner, 1), margins=(12, 8, 12, 8)))
+        self._banner_row.hide()
+        self.setLayout(col(self.action_bar, self._banner_row, (self.tree, 1), gap=0))
         self.tree.row_changed.connect(lambda _key: self._show_card())
         self.tree.delete_requested.connect(lambda _key: self._run_action(PeerAction.DETACH))
         self.tree.set_menu(lambda _row: self.row_menu(self.card.relevant_buttons()))
@@ -79,6 +81,9 @@ class PeersSection(StorageSection):
         keys = (row.key for row in self._rows() if key in (row.key, row.cells[0].text))
         self.tree.select_key(next(keys, ""))
 
+    def create_new(self) -> None:
+        self.add_button.click()
+
     # ---- Reading
 
     @property
@@ -86,13 +91,13 @@ class PeersSection(StorageSection):
         return self.reading.value or NO_SURVEY
 
     def read(self) -> None:
-        self._status_label.set_text(_("Querying the nodes…"))
+        self.action_bar.set_status(_("Querying the nodes…"))
         self.reading.refresh()
 
     def _on_survey(self) -> None:
         error = self.reading.error
         text = _("Could not query the nodes: {reason}") if error else _("Each node queried directly at {time}")
-        self._status_label.set_text(text.format(reason=error, time=short_time(self.reading.at)))
+        self.action_bar.set_status(text.format(reason=error, time=short_time(self.reading.at)))
         self._show()
         diagnosis = self.diagnosis
         if diagnosis.node_errors or diagnosis.rejected or diagnosis.differing_nodes or diagnosis.unseen_peers:
@@ -122,7 +127,7 @@ class PeersSection(StorageSection):
     def _show_banner(self) -> None:
         diagnosis = self.diagnosis
         affected = diagnosis.rejected or diagnosis.differing_nodes
-        self.banner.setVisible(bool(affected))
+        self._banner_row.setVisible(bool(affected))
         if not affected:
             return
         if not diagnosis.has_majority:
@@ -149,10 +154,9 @@ class PeersSection(StorageSection):
 
     def _show_card(self) -> None:
         selected = self.tree.current_row()
-        self.card.setVisible(selected is not None)
         if selected is None:
-            return
-        if isinstance(selected.data, Peer):
+            self.card.clear()
+        elif isinstance(selected.data, Peer):
             self.card.show_peer(
                 peer=selected.data,
                 state=self.state,

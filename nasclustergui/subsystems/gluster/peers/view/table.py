@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Collection
 from enum import StrEnum
 
+from PySide6.QtWidgets import QWidget
+
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import DASH, count
 from nasclustergui.subsystems.gluster.model import GlusterState, Peer, PeerState
-from nasclustergui.subsystems.gluster.page.labels import GlusterBadge
 from nasclustergui.subsystems.gluster.page.selection_card import CardAction, SelectionCard
 from nasclustergui.subsystems.gluster.peers.diagnosis import PeerDiagnosis, SettingDifference, VolumeDifference
 from nasclustergui.subsystems.gluster.peers.model import NodeConfig, PoolSurvey
@@ -18,7 +19,8 @@ from nasclustergui.subsystems.gluster.versions import format_versions
 from nasclustergui.ui.tables.cell import CellKind, natural_sort_key
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import Cell, ElidedLabel, Row, Tree
+from nasclustergui.ui.theme.status_badge import StatusBadge
+from nasclustergui.ui.widgets.parts import Cell, Label, Row, Tree
 
 NO_DIAGNOSIS = PeerDiagnosis()
 NO_SURVEY = PoolSurvey({}, {})
@@ -67,20 +69,20 @@ def peer_rows(
     return members + [_non_member_row(node, survey) for node in profile if node not in member_nodes]
 
 
-def peer_badge(peer: Peer, diagnosis: PeerDiagnosis = NO_DIAGNOSIS) -> GlusterBadge:
+def peer_badge(peer: Peer, diagnosis: PeerDiagnosis = NO_DIAGNOSIS) -> StatusBadge:
     """Return the peer's status badge and its explanation."""
     name = peer_name(peer)
     in_majority = diagnosis.has_majority and name in diagnosis.agreeing_nodes and name not in diagnosis.rejected
     if in_majority and peer.state is PeerState.REJECTED:
         text = _("The queried node is the rejected one; this peer belongs to the majority.")
-        return GlusterBadge("warn", _("In the majority"), text)
+        return StatusBadge("warn", _("In the majority"), text)
     if peer.state is PeerState.REJECTED or name in diagnosis.rejected:
         text = _("Its volume configuration differs from that of the other peers. Its bricks are not managed.")
         if volumes := _differing_volumes(name, diagnosis):
             text = _("Its configuration of {volumes} differs from that of the other peers. Its bricks are not managed.")
         elif name in diagnosis.agreeing_nodes:
             text = _("Its configuration now matches the other peers. They only need to reconnect.")
-        return GlusterBadge("critical", _("Rejected"), text.format(volumes=volumes))
+        return StatusBadge("critical", _("Rejected"), text.format(volumes=volumes))
     if peer.state is PeerState.HALF_ACCEPTED:
         text = _(
             "Only one side has accepted the other. This is normal for a few seconds; "
@@ -91,33 +93,33 @@ def peer_badge(peer: Peer, diagnosis: PeerDiagnosis = NO_DIAGNOSIS) -> GlusterBa
         elif _differing_volumes(name, diagnosis):
             text = _("Its configuration of {volumes} differs from that of the other peers.")
         text = text.format(versions=format_versions(diagnosis.versions), volumes=_differing_volumes(name, diagnosis))
-        return GlusterBadge("warn", _("Half accepted"), text)
+        return StatusBadge("warn", _("Half accepted"), text)
     if peer.state is PeerState.LEAVING:
-        return GlusterBadge("busy", _("Removing"), _("The peer was removed; the pool is still being notified."))
+        return StatusBadge("busy", _("Removing"), _("The peer was removed; the pool is still being notified."))
     if peer.state is PeerState.JOINING:
-        return GlusterBadge(
+        return StatusBadge(
             "busy", _("Joining"), _("The peer was added; the pool is still exchanging its configuration.")
         )
     if peer.state is PeerState.DISCONNECTED or not peer.connected:
         text = _("Its glusterd is not responding. Volumes cannot be deleted until it is back online.")
-        return GlusterBadge("critical", _("Disconnected"), text)
+        return StatusBadge("critical", _("Disconnected"), text)
     if unseen := diagnosis.unseen_peers.get(name):
         text = _(
             "It is not connected to {nodes}, so changes may be refused. "
             "Check name resolution and port 24007 between them."
         )
-        return GlusterBadge("warn", _("Partly connected"), text.format(nodes=", ".join(unseen)))
+        return StatusBadge("warn", _("Partly connected"), text.format(nodes=", ".join(unseen)))
     if name in diagnosis.differing_nodes:
         text = _(
             "Its configuration of {volumes} differs from that of the other peers. "
             "It will be rejected when it next connects."
         )
-        return GlusterBadge("warn", _("Drifted"), text.format(volumes=_differing_volumes(name, diagnosis)))
+        return StatusBadge("warn", _("Drifted"), text.format(volumes=_differing_volumes(name, diagnosis)))
     if known_by_address_only(peer):
-        return GlusterBadge(
+        return StatusBadge(
             "ok", _("Connected"), _("The pool knows it only by its IP address. You can add a host name.")
         )
-    return GlusterBadge("ok", _("Connected"))
+    return StatusBadge("ok", _("Connected"))
 
 
 def _differing_volumes(name: str, diagnosis: PeerDiagnosis) -> str:
@@ -172,20 +174,16 @@ def _version_cell(config: NodeConfig | None) -> Cell:
 
 
 class PeerCard(SelectionCard):
-    def __init__(self) -> None:
+    def __init__(self, parent: QWidget) -> None:
         add = CardAction(PeerAction.ADD, _("Add to pool…"), "plus")
         repair = CardAction(PeerAction.REPAIR, _("Repair…"), "wrench")
         name = CardAction(PeerAction.ADD_HOST_NAME, _("Add host name…"), "pencil")
         detach = CardAction(PeerAction.DETACH, _("Remove from pool…"), "unplug", "danger-quiet")
         force = CardAction(PeerAction.FORCE_DETACH, _("Force removal…"), "trash-2", "danger-quiet")
-        super().__init__((add, repair, name, detach, force))
-        self._bricks = ElidedLabel("", "caption", "text2")
-        heads = [(_("Volume and setting"), 260), (_("Majority"), -1), (_("This node"), 320)]
+        self._bricks = Label("", "caption", "text2", wrap=True)
+        heads = [(_("Volume and setting"), -1), (_("Majority"), 150), (_("This node"), 150)]
         self.differences = Tree(heads, severity_first=False, name=_("Differing settings"))
-        layout = self.layout()
-        assert layout is not None
-        layout.addWidget(self._bricks)
-        layout.addWidget(self.differences)
+        super().__init__((add, repair, name, detach, force), parent, below=[self._bricks, self.differences])
 
     def show_node(self, node: str, explanation: str) -> None:
         """Show a profile node that is not in the pool."""
@@ -193,7 +191,7 @@ class PeerCard(SelectionCard):
         self.differences.hide()
         self.show_item(
             name=node,
-            badge=GlusterBadge("stopped", _("Not in the pool")),
+            badge=StatusBadge("stopped", _("Not in the pool")),
             facts="",
             note=explanation,
             actions={PeerAction.ADD: ""},

@@ -16,9 +16,10 @@ from nasclustergui.subsystems.gluster.performance.model import BrickProfile, is_
 from nasclustergui.subsystems.gluster.performance.plans import plan_profile, plan_top_clear
 from nasclustergui.subsystems.gluster.performance.read import read_profile, read_top
 from nasclustergui.subsystems.gluster.performance.view.panels import ProfilePanel, TopPanel
-from nasclustergui.ui.pages.section import build_tabs, tool_button
+from nasclustergui.ui.pages.section import tool_button
+from nasclustergui.ui.pages.view_switcher import View, ViewSwitcher
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import Banner, ContentStack, button, col, row
+from nasclustergui.ui.widgets.parts import Banner, ContentStack, box, button, col, row
 
 REFRESH_INTERVAL_MS = 6_000  # each reading takes the volume lock
 
@@ -29,17 +30,17 @@ class PerformanceSection(StorageSection):
         self.stop = tool_button(_("Stop profiling…"), "circle-stop", self._toggle_profiling, "caution")
         self.start = button(_("Start profiling…"), icon="play", on_click=self._toggle_profiling)
         self.banner = Banner(DisplayState.BUSY, title="", text="", buttons=[self.stop])
-        self.banner.hide()
         self.profile_panel = ProfilePanel()
         self.top_panel = TopPanel()
         self.stack = ContentStack(self.profile_panel, _("Querying the bricks…"))
-        pages = {_("Operations"): self.stack, _("Busiest files"): self.top_panel}
-        self.tabs, place = build_tabs(_("Performance views"), pages)
-        self._tab = 0
-        head = row(self.tabs, None, margins=(8, 6, 12, 4))
-        banner = row((self.banner, 1), margins=(12, 0, 12, 8))
-        self.setLayout(col(head, banner, (place, 1), gap=0))
-        self.tabs.currentChanged.connect(self._on_tab)
+        views = [View(_("Operations"), self.stack), View(_("Busiest files"), self.top_panel)]
+        switcher = ViewSwitcher(_("Performance views"), views)
+        self.view_selector = switcher.selector
+        self._shows_operations = True  # also read by the worker thread
+        self._banner_row = box(row((self.banner, 1), margins=(12, 8, 12, 0)))
+        self._banner_row.hide()
+        self.setLayout(col(self._banner_row, (switcher, 1), gap=0))
+        self.view_selector.currentIndexChanged.connect(self._on_view_selected)
         self.top_panel.read_requested.connect(self.read_top)
         self.top_panel.clear_requested.connect(lambda: self.propose_with_state(plan_top_clear, self.volume))
         self.reading = self.add_query(self._read, self._on_profile, self.stack, REFRESH_INTERVAL_MS)
@@ -55,8 +56,8 @@ class PerformanceSection(StorageSection):
             self.reading.refresh()
         self._show(volume)
 
-    def _on_tab(self, index: int) -> None:
-        self._tab = index
+    def _on_view_selected(self, index: int) -> None:
+        self._shows_operations = index == 0
         self.reading.refresh()
 
     def _show(self, volume: Volume) -> None:
@@ -66,7 +67,7 @@ class PerformanceSection(StorageSection):
         blocker = blocker or ("" if volume.status is VolumeStatus.STARTED else _("The volume is stopped."))
         for action_button in (self.start, self.top_panel.read_button, self.top_panel.reset_button):
             action_button.set_enabled(not blocker, blocker)
-        self.banner.setVisible(profiling)
+        self._banner_row.setVisible(profiling)
         if not profiling:
             text = _(
                 "Profiling counts and times every operation on the bricks. "
@@ -86,9 +87,9 @@ class PerformanceSection(StorageSection):
     # ---- Reading
 
     def _read(self, pool: Pool, job: Job) -> Sequence[BrickProfile]:
-        """Read the counters in a worker thread, but only while profiling runs and its tab is visible."""
+        """Read the counters in a worker thread, but only while profiling runs and they are shown."""
         volume = self.volume
-        if volume is None or not _is_profiling(volume) or self._tab:
+        if volume is None or not _is_profiling(volume) or not self._shows_operations:
             raise Cancelled
         return read_profile(pool, volume.name, job)
 

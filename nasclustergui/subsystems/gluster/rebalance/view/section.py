@@ -13,12 +13,11 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.series import Series
 from nasclustergui.core.units import DASH, NBSP, count, duration, percent, short_time, size
+from nasclustergui.subsystems.gluster.actions import VolumeAction, action_labels, disabled_reasons
 from nasclustergui.subsystems.gluster.drivers import Pool
 from nasclustergui.subsystems.gluster.heal.view.summary import CHART_GAP_AFTER, CHART_SECONDS, KeyFigure
 from nasclustergui.subsystems.gluster.model import NodeProgress, TaskKind, Volume, VolumeStatus
-from nasclustergui.subsystems.gluster.page.actions import VolumeAction, disabled_reasons
 from nasclustergui.subsystems.gluster.page.context import StorageContext
-from nasclustergui.subsystems.gluster.page.detail_card import action_labels
 from nasclustergui.subsystems.gluster.page.section import SectionData
 from nasclustergui.subsystems.gluster.page.task_section import FindingsView, TaskSection
 from nasclustergui.subsystems.gluster.plans.steps import running_rebalance
@@ -37,8 +36,8 @@ from nasclustergui.ui.pages.section import build_table, tool_button
 from nasclustergui.ui.widgets.parts import Button, EmptyPlaceholder, Meter, box, col, row
 
 SURVEY_INTERVAL_MS = 10_000  # interval for querying the nodes while visible and no rebalance is running; takes no lock
-NODES_TAB = 0
-FILES_TAB = 1
+NODES_VIEW = 0
+FILES_VIEW = 1
 PER_SECOND = Quantity(lambda n: format_rate(n) + NBSP + _("files/s"), min_top=10.0)
 
 
@@ -130,7 +129,7 @@ class RebalanceSection(TaskSection):
             chart.activated.connect(partial(self._open_chart, chart))
         self.start = self._button(VolumeAction.REBALANCE)
         self.fix_layout_button = self._button(VolumeAction.FIX_LAYOUT)
-        self.stop = self._button(VolumeAction.REBALANCE_STOP, "caution")
+        self.stop = self._button(VolumeAction.REBALANCE_STOP)
         self.monitor_button = tool_button(
             _("Monitor…"), "eye", lambda: self.propose_with_state(rebalance_plans.plan_monitor_rebalance, self.volume)
         )
@@ -146,8 +145,8 @@ class RebalanceSection(TaskSection):
         context.changed.connect(self._discard_stale_check)
         self.reading = self.add_query(self._read, self.update_display, interval_ms=SURVEY_INTERVAL_MS)
 
-    def _button(self, action: VolumeAction, kind: str = "normal") -> Button:
-        return tool_button(*action_labels()[action], lambda: self.propose_action(action), kind)
+    def _button(self, action: VolumeAction) -> Button:
+        return tool_button(*action_labels()[action], lambda: self.propose_action(action))
 
     def _open_chart(self, chart: StripChart) -> None:
         if self.volume is not None:
@@ -192,7 +191,7 @@ class RebalanceSection(TaskSection):
             case RebalanceAction.RESTART_VOLUME:
                 self.propose_with_state(rebalance_plans.plan_clear_by_force, volume)
             case RebalanceAction.SHOW_FILES:
-                self.tabs.setCurrentIndex(FILES_TAB)
+                self.view_selector.setCurrentIndex(FILES_VIEW)
                 self.file_list.start()
 
     # ---- Querying the nodes
@@ -257,14 +256,13 @@ class RebalanceSection(TaskSection):
         self.nodes.update_rows(rows)
 
     def _show_buttons(self, reasons: Mapping[VolumeAction, str], unreadable: str, running: bool) -> None:
-        for action_button, reason, while_running in (
-            (self.start, reasons[VolumeAction.REBALANCE], False),
-            (self.fix_layout_button, reasons[VolumeAction.FIX_LAYOUT], False),
-            (self.stop, reasons[VolumeAction.REBALANCE_STOP], True),
-            (self.monitor_button, unreadable, True),
+        for action_button, reason in (
+            (self.start, reasons[VolumeAction.REBALANCE]),
+            (self.fix_layout_button, reasons[VolumeAction.FIX_LAYOUT]),
+            (self.stop, reasons[VolumeAction.REBALANCE_STOP]),
+            (self.monitor_button, unreadable or ("" if running else _("No rebalance is running on the volume."))),
         ):
             action_button.set_enabled(not reason, reason)
-            action_button.setVisible(running is while_running)
 
     def _show_charts(self, progress: TaskProgress | None) -> None:
         if progress is not self._charted_progress:

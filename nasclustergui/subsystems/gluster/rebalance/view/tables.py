@@ -11,7 +11,6 @@ from nasclustergui.core.units import DASH, count, decimal
 from nasclustergui.subsystems.gluster.estimate import ProgressEstimate
 from nasclustergui.subsystems.gluster.model import GlusterState, NodeProgress, TaskKind, TaskState, Volume
 from nasclustergui.subsystems.gluster.page.context import StorageContext
-from nasclustergui.subsystems.gluster.page.labels import GlusterBadge
 from nasclustergui.subsystems.gluster.page.on_demand_list import ListSpec, OnDemandList
 from nasclustergui.subsystems.gluster.page.progress import node_bar
 from nasclustergui.subsystems.gluster.page.volume_rows import ProgressValue
@@ -22,6 +21,7 @@ from nasclustergui.subsystems.gluster.rebalance.read import MAX_FILES_PER_NODE, 
 from nasclustergui.ui.tables.cell import EMPTY_CELL, Cell, CellKind, Row
 from nasclustergui.ui.tables.columns import Column, ColumnKind, build_rows
 from nasclustergui.ui.theme.states import DisplayState
+from nasclustergui.ui.theme.status_badge import StatusBadge
 
 
 class NodeProgressRow(NamedTuple):
@@ -29,7 +29,7 @@ class NodeProgressRow(NamedTuple):
 
     key: str
     name: str
-    badge: GlusterBadge
+    badge: StatusBadge
     counts: NodeProgress | None = None
     bar: ProgressValue | None = None
     rate: float | None = None
@@ -116,19 +116,19 @@ def node_rows(
         key = next(iter(nodes_of((brick,))))
         if nodes and not reported & {key, brick.host, brick.node}:
             reported |= {key, brick.host}
-            badge = GlusterBadge("unknown", _("Not responding"))
+            badge = StatusBadge("unknown", _("Not responding"))
             items.append(NodeProgressRow(key, brick.node or brick.host, badge, tooltip=no_data_tip))
     return build_rows(node_columns(), items, lambda n: n.key, stale)
 
 
-def state_badge(state: TaskState) -> GlusterBadge:
+def state_badge(state: TaskState) -> StatusBadge:
     return {
-        TaskState.RUNNING: GlusterBadge("busy", _("Migrating")),
-        TaskState.COMPLETED: GlusterBadge("ok", _("Done")),
-        TaskState.FAILED: GlusterBadge("warn", _("Failed")),
-        TaskState.STOPPED: GlusterBadge("stopped", _("Stopped")),
-        TaskState.STALE: GlusterBadge("warn", _("Stale")),
-    }.get(state, GlusterBadge("unknown", _("Waiting")))
+        TaskState.RUNNING: StatusBadge("busy", _("Migrating")),
+        TaskState.COMPLETED: StatusBadge("ok", _("Done")),
+        TaskState.FAILED: StatusBadge("warn", _("Failed")),
+        TaskState.STOPPED: StatusBadge("stopped", _("Stopped")),
+        TaskState.STALE: StatusBadge("warn", _("Stale")),
+    }.get(state, StatusBadge("unknown", _("Waiting")))
 
 
 def file_columns() -> tuple[Column[NotMovedFile], ...]:

@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 
+from PySide6.QtWidgets import QWidget
+
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import DASH, short_time
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus
-from nasclustergui.subsystems.gluster.page.labels import GlusterBadge
 from nasclustergui.subsystems.gluster.page.selection_card import CardAction, SelectionCard
 from nasclustergui.subsystems.gluster.snapshots.model import (
     BrickStorage,
@@ -22,6 +23,7 @@ from nasclustergui.subsystems.gluster.snapshots.schedule_script import translate
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
 from nasclustergui.ui.tables.tree import Tree
 from nasclustergui.ui.theme.states import SEVERITY
+from nasclustergui.ui.theme.status_badge import StatusBadge
 
 NEUTRAL_RANK = 99  # rank of rows that need no attention, so they keep their natural order
 MAX_LISTED_BRICKS = 4  # before "and N more"
@@ -72,38 +74,38 @@ def snapshot_rows(
 
 def volume_badge(
     volume: Volume | None, name: str, inventory: SnapshotInventory, node_info: SnapshotNodeInfo
-) -> GlusterBadge:
+) -> StatusBadge:
     """Return the badge that shows whether a snapshot could be taken now."""
     if volume is None:
-        return GlusterBadge("unknown", _("Volume deleted"))
+        return StatusBadge("unknown", _("Volume deleted"))
     if any(schedule_badge(status).state == "critical" for status in node_info.schedules_of(name)):
-        return GlusterBadge("critical", _("Schedule failed"))
+        return StatusBadge("critical", _("Schedule failed"))
     supported = supports_snapshots(node_info.storage.get(name, ()))
     if supported is False:
-        return GlusterBadge("stopped", _("Not supported"))
+        return StatusBadge("stopped", _("Not supported"))
     if len(inventory.of_volume(name)) >= inventory.config.limit(name):
-        return GlusterBadge("warn", _("Limit reached"))
+        return StatusBadge("warn", _("Limit reached"))
     if volume.status is not VolumeStatus.STARTED:
-        return GlusterBadge("stopped", _("Stopped"))
+        return StatusBadge("stopped", _("Stopped"))
     if supported is None:
-        return GlusterBadge("unknown", _("Unknown"))
-    return GlusterBadge("ok", _("Supported"))
+        return StatusBadge("unknown", _("Unknown"))
+    return StatusBadge("ok", _("Supported"))
 
 
-def schedule_badge(status: ScheduleStatus) -> GlusterBadge:
+def schedule_badge(status: ScheduleStatus) -> StatusBadge:
     """Return the badge for the status of a schedule."""
     last = status.last_run
     if any(node.running for node in status.installed_on):
-        return GlusterBadge("busy", _("Taking snapshot"))
+        return StatusBadge("busy", _("Taking snapshot"))
     if last is not None and last.outcome == RunOutcome.FAILED:
-        return GlusterBadge("critical", _("Failed"))
+        return StatusBadge("critical", _("Failed"))
     if not status.active:
-        return GlusterBadge("warn", _("Disabled"))
+        return StatusBadge("warn", _("Disabled"))
     if not status.is_consistent:
-        return GlusterBadge("warn", _("Inconsistent"))
+        return StatusBadge("warn", _("Inconsistent"))
     if last is None:
-        return GlusterBadge("stopped", _("Not run yet"))
-    return GlusterBadge("ok", _("Taken"))
+        return StatusBadge("stopped", _("Not run yet"))
+    return StatusBadge("ok", _("Taken"))
 
 
 def schedule_title(status: ScheduleStatus) -> str:
@@ -191,9 +193,9 @@ def _schedule_row(status: ScheduleStatus, inventory: SnapshotInventory) -> Row:
     return Row(key, cells, data=status, rank=rank, sort=(None, None, last_run_at))
 
 
-def snapshot_badge(snapshot: Snapshot) -> GlusterBadge:
+def snapshot_badge(snapshot: Snapshot) -> StatusBadge:
     """Return the badge for an active or inactive snapshot. Neither is a fault."""
-    return GlusterBadge("ok", _("Active")) if snapshot.active else GlusterBadge("stopped", _("Inactive"))
+    return StatusBadge("ok", _("Active")) if snapshot.active else StatusBadge("stopped", _("Inactive"))
 
 
 def _snapshot_row(snapshot: Snapshot, stale: bool) -> Row:
@@ -214,7 +216,7 @@ def _snapshot_row(snapshot: Snapshot, stale: bool) -> Row:
 def _cells(
     icon: str,
     name: str,
-    badge: GlusterBadge,
+    badge: StatusBadge,
     created_at: float | None,
     count_text: str,
     details: str,
@@ -236,7 +238,7 @@ class SnapshotCard(SelectionCard):
         delete_action: The action that the Del key triggers, "" for none.
     """
 
-    def __init__(self) -> None:
+    def __init__(self, parent: QWidget) -> None:
         actions = (
             CardAction("schedule", _("Schedule…"), "history"),
             CardAction("limits", _("Limits…"), "sliders-horizontal"),
@@ -248,7 +250,7 @@ class SnapshotCard(SelectionCard):
             CardAction("delete-all", _("Delete all…"), "trash-2", "danger-quiet"),
             CardAction("unschedule", _("Remove schedule…"), "trash-2", "danger-quiet"),
         )
-        super().__init__(actions)
+        super().__init__(actions, parent)
         self.delete_action = ""
 
     def show_row(

@@ -5,10 +5,11 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import partial
 
-from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.errors import CommandFailed, InvalidInput
 from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
+from nasclustergui.subsystems.gluster.commands.refusals import LVM_MISSING
 from nasclustergui.subsystems.gluster.drivers import Pool
 from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.page.context import StorageContext
@@ -32,8 +33,9 @@ from nasclustergui.subsystems.gluster.snapshots.view.rows import (
     snapshot_rows,
     snapshot_tree,
 )
-from nasclustergui.ui.pages.section import PolledQuery
-from nasclustergui.ui.widgets.parts import ContentStack, ElidedLabel, Row, box, button, col, row
+from nasclustergui.ui.pages.action_bar import ActionBar
+from nasclustergui.ui.pages.section import PolledQuery, tool_button
+from nasclustergui.ui.widgets.parts import ContentStack, Row, box, col
 
 # the inventory is one query without a lock; node info queries every node
 INVENTORY_INTERVAL_MS = 5_000
@@ -55,24 +57,22 @@ class SnapshotsSection(StorageSection):
         self._pending_selection = ""
         self._expanded: set[str] = set()
         self.tree = snapshot_tree()
-        self.card = SnapshotCard()
-        small = partial(button, small=True)
-        self.take_button = small(_("Take snapshot…"), icon="camera", on_click=lambda: self.run_action("take"))
-        self.pool_limits_button = small(_("Pool limits…"), "quiet", on_click=lambda: self.run_action("pool"))
-        self._node_error_label = ElidedLabel("", "caption", "text3")
-        tools = row(
-            self.take_button, self.pool_limits_button, self._node_error_label, None, gap=8, margins=(12, 8, 12, 4)
+        self.details_pane = self.card = SnapshotCard(self)
+        self.take_button = tool_button(_("Take snapshot…"), "camera", lambda: self.run_action("take"))
+        self.pool_limits_button = tool_button(_("Pool limits…"), "sliders-horizontal", lambda: self.run_action("pool"))
+        self.action_bar: ActionBar = ActionBar(
+            [self.take_button, self.card.buttons["schedule"]],
+            menu=lambda: [[self.take_button, *self.card.relevant_buttons()], [self.pool_limits_button]],
         )
-        card = row((self.card, 1), margins=(12, 8, 12, 4))
-        self.place = ContentStack(box(col(tools, (self.tree, 1), card, gap=0)), _("Loading snapshots…"))
-        self.setLayout(col(self.place, gap=0))
+        self.stack = ContentStack(box(col(self.action_bar, (self.tree, 1), gap=0)), _("Loading snapshots…"))
+        self.setLayout(col(self.stack, gap=0))
         self.tree.row_changed.connect(lambda _key: self._show_card())
         self.tree.row_activated.connect(self._on_activated)
         self.tree.delete_requested.connect(lambda _key: self.run_action(self.card.delete_action))
         self.tree.set_menu(lambda _row: self.row_menu(self.card.relevant_buttons()))
         self.card.action_requested.connect(self.run_action)
-        self.reading: PolledQuery[SnapshotInventory] = self.add_query(
-            read_inventory, self._show, self.place, INVENTORY_INTERVAL_MS
+        self.reading: PolledQuery[SnapshotInventory | None] = self.add_query(
+            self._read_inventory, self._show, self.stack, INVENTORY_INTERVAL_MS
         )
         self.nodes: PolledQuery[SnapshotNodeInfo] = self.add_query(
             read_node_info, self._on_node_info, interval_ms=NODE_INFO_INTERVAL_MS
@@ -95,6 +95,16 @@ class SnapshotsSection(StorageSection):
                     return
 
     # ---- State
+
+    @staticmethod
+    def _read_inventory(pool: Pool, job: Job) -> SnapshotInventory | None:
+        """Return None if LVM is not installed, which is shown as an empty state and not as an error."""
+        try:
+            return read_inventory(pool, job)
+        except CommandFailed as error:
+            if LVM_MISSING in error.details:
+                return None
+            raise
 
     @property
     def node_info(self) -> SnapshotNodeInfo:
@@ -125,7 +135,7 @@ class SnapshotsSection(StorageSection):
 
     def _on_node_info(self) -> None:
         error = self.nodes.error
-        self._node_error_label.set_text(
+        self.action_bar.set_status(
             _("Could not query the nodes: {reason}").format(reason=error) if error is not None else ""
         )
         self._show()
@@ -141,13 +151,18 @@ class SnapshotsSection(StorageSection):
     def _show(self) -> None:
         inventory = self.reading.value
         if inventory is None:
+            if self.reading.at is not None and self.reading.error is None:
+                text = _("Snapshots require the lvm2 package on all nodes, and every brick on a thin logical volume.")
+                self.stack.show_empty("camera", _("LVM is not installed"), text)
+                self.card.clear()
             return
         if self.reading.error is None:
             if not self.state.volumes and not inventory.snapshots:
                 text = _("To take snapshots, first create a volume on thin logical volumes.")
-                self.place.show_empty("camera", _("No volumes"), text)
+                self.stack.show_empty("camera", _("No volumes"), text)
+                self.card.clear()
                 return
-            self.place.show_content()
+            self.stack.show_content()
         rows = self._rows()
         self.tree.update_rows(rows)
         expandable = {entry.key for entry in rows if entry.children}
@@ -169,7 +184,7 @@ class SnapshotsSection(StorageSection):
         self.take_button.set_enabled(not reason, reason)
         self.pool_limits_button.set_enabled(not blocker, blocker)
         if selected is None or inventory is None:
-            self.card.hide()
+            self.card.clear()
         else:
             self.card.show_row(
                 selected.data, self.state, inventory, self.node_info, blocker=blocker, take_blocker=reason

@@ -16,14 +16,9 @@ from nasclustergui.remote.etcd.types import Put, WatchKind, WatchState
 from nasclustergui.subsystems.etcd.changes.archive import save_archive
 from nasclustergui.subsystems.etcd.changes.read import export_prefix
 from nasclustergui.subsystems.etcd.changes.view.history import select_only
-from nasclustergui.subsystems.etcd.changes.view.section import (
-    COMPARE_TAB,
-    HISTORY_TAB,
-    LIVE_TAB,
-    PREFIX_TAB,
-    ChangesSection,
-)
+from nasclustergui.subsystems.etcd.changes.view.live import LiveFeedView
 from nasclustergui.subsystems.etcd.changes.view.widgets import DiffView
+from nasclustergui.subsystems.etcd.page import ConfigurationPage
 from nasclustergui.subsystems.etcd.page.section import EtcdReader
 from nasclustergui.ui.jobs.runner import Jobs
 from tests.support.etcd_history_store import HistoryStore
@@ -48,148 +43,153 @@ def store() -> HistoryStore:
 
 
 @pytest.fixture
-def desk(store: HistoryStore) -> Iterator[EtcdReader]:
+def reader(store: HistoryStore) -> Iterator[EtcdReader]:
     jobs = Jobs()
     yield EtcdReader(Profile("fra-storage", ()), jobs, lambda: store.store)
     jobs.close()
 
 
 @pytest.fixture
-def section(qtbot: QtBot, desk: EtcdReader) -> Iterator[ChangesSection]:
-    out = ChangesSection(desk)
-    qtbot.addWidget(out)
-    out.resize(1216, 640)
-    out.show()
-    qtbot.waitUntil(lambda: out.live.feed.status.is_live and out.live.stack.showing() == "content", timeout=TIMEOUT_MS)
-    yield out
-    out.shut_down()
+def page(qtbot: QtBot, reader: EtcdReader) -> Iterator[ConfigurationPage]:
+    page = ConfigurationPage(reader)
+    qtbot.addWidget(page)
+    page.resize(1216, 700)
+    page.run_action("config.changes")
+    page.show()
+    live = page.change_views.live
+    qtbot.waitUntil(lambda: live.feed.status.is_live and live.stack.showing() == "content", timeout=TIMEOUT_MS)
+    yield page
+    page.shut_down()
 
 
-def collect_plans(section: ChangesSection) -> list[Plan]:
+def collect_plans(page: ConfigurationPage) -> list[Plan]:
     out: list[Plan] = []
-    section.plan_proposed.connect(out.append)
+    page.plan_proposed.connect(out.append)
     return out
 
 
-def feed_rows(section: ChangesSection) -> list[list[str]]:
-    section.live._on_tick()
-    model = section.live.tree.rows
+def feed_rows(page: ConfigurationPage) -> list[list[str]]:
+    page.change_views.live._on_tick()
+    model = page.change_views.live.tree.rows
     found = [model.row(model.index(n, 0)) for n in range(model.rowCount())]
     return [[cell.text for cell in row.cells[1:]] for row in found if row is not None]
 
 
-def test_changes_appear_newest_first(section: ChangesSection, store: HistoryStore) -> None:
+def test_changes_appear_newest_first(page: ConfigurationPage, store: HistoryStore) -> None:
     store.put(WORKGROUP, "OFFICE")
     store.put("/elsewhere", "x")
     store.delete("/cluster/config/nfs/version")
-    assert feed_rows(section) == [
+    assert feed_rows(page) == [
         ["Deleted", "/cluster/config/nfs/version", "4.2 → —", "8"],
         ["Changed", WORKGROUP, "WORKGROUP → OFFICE", "6"],
     ]
-    assert section.live.badge.label == "Live"
-    assert "2 changes" in section.live.summary_label.text()
+    assert page.change_views.live.badge.label == "Live"
+    assert "2 changes" in page.change_views.live.summary_label.text()
 
 
-def test_pause_loses_no_changes(section: ChangesSection, store: HistoryStore, output: Path) -> None:
+def test_pause_loses_no_changes(page: ConfigurationPage, store: HistoryStore, output: Path) -> None:
     store.put(WORKGROUP, "A")
-    assert len(feed_rows(section)) == 1
-    section.live.pause_button.click()
+    assert len(feed_rows(page)) == 1
+    page.change_views.live.pause_button.click()
     for n in range(3):
         store.put(WORKGROUP, str(n))
-    assert len(feed_rows(section)) == 1
-    assert (section.live.badge.label, "3 new changes." in section.live.status_label.text()) == ("Paused", True)
-    section.live.pause_button.click()
-    assert len(feed_rows(section)) == 4
+    assert len(feed_rows(page)) == 1
+    assert (page.change_views.live.badge.label, "3 new changes." in page.change_views.live.status_label.text()) == (
+        "Paused",
+        True,
+    )
+    page.change_views.live.pause_button.click()
+    assert len(feed_rows(page)) == 4
 
 
-def test_heartbeats_are_hidden_by_default(section: ChangesSection, store: HistoryStore) -> None:
+def test_heartbeats_are_hidden_by_default(page: ConfigurationPage, store: HistoryStore) -> None:
     for n in range(5):
         store.put("/cluster/nodes/node1/last_heartbeat", str(n))
-    assert [row[0] for row in feed_rows(section)] == ["Created"]
-    assert "4 heartbeats from 1 node" in section.live.summary_label.text()
-    section.live.heartbeats_checkbox.setChecked(True)
-    assert len(feed_rows(section)) == 5
+    assert [row[0] for row in feed_rows(page)] == ["Created"]
+    assert "4 heartbeats from 1 node" in page.change_views.live.summary_label.text()
+    page.change_views.live.heartbeats_checkbox.setChecked(True)
+    assert len(feed_rows(page)) == 5
 
 
-def test_watch_status_is_shown(section: ChangesSection, store: HistoryStore, qtbot: QtBot) -> None:
+def test_watch_status_is_shown(page: ConfigurationPage, store: HistoryStore, qtbot: QtBot) -> None:
     store.put(WORKGROUP, "A")
-    feed = section.live.feed
-    live = section.live
+    feed = page.change_views.live.feed
+    live = page.change_views.live
     feed.on_state(WatchState(WatchKind.LOST, "https://10.0.0.1:2379", 7, "timed out"))
-    feed_rows(section)
+    feed_rows(page)
     assert live.badge.label == "Connection lost"
     assert "timed out. The feed will resume at revision 7 without a gap." in live.status_label.text()
     feed.on_state(WatchState(WatchKind.COMPACTED, "https://10.0.0.2:2379", 90))
     feed.on_state(WatchState(WatchKind.CONNECTED, "https://10.0.0.2:2379", 91))
-    assert feed_rows(section)[0][0] == "Unknown"
+    assert feed_rows(page)[0][0] == "Unknown"
     assert live.banner.isVisible()
     assert "changes between revision 7 and 90 cannot be shown" in live.banner.title()
     live._dismiss_gap_banner()
-    feed_rows(section)
+    feed_rows(page)
     assert not live.banner.isVisible()
     store.watches[-1].stop()
     store.put(WORKGROUP, "B")
-    section.live._on_tick()
+    page.change_views.live._on_tick()
     qtbot.waitUntil(lambda: len(store.watches) == 2 and live.feed.status.is_live, timeout=TIMEOUT_MS)
     assert live.badge.label in ("Connecting", "Live")
 
 
-def test_unreachable_etcd_shows_error_and_can_be_retried(qtbot: QtBot, desk: EtcdReader, store: HistoryStore) -> None:
+def test_unreachable_etcd_shows_error_and_can_be_retried(qtbot: QtBot, reader: EtcdReader, store: HistoryStore) -> None:
     store.down = StoreError("No etcd endpoint is reachable.")
-    out = ChangesSection(desk)
+    out = LiveFeedView(reader)
     qtbot.addWidget(out)
     out.show()
-    qtbot.waitUntil(lambda: out.live.stack.showing() == "failed", timeout=TIMEOUT_MS)
-    assert out.live.badge.label == "No connection"
+    qtbot.waitUntil(lambda: out.stack.showing() == "failed", timeout=TIMEOUT_MS)
+    assert out.badge.label == "No connection"
     store.down = None
-    out.live.stack.retry.emit()
-    qtbot.waitUntil(lambda: out.live.stack.showing() == "content", timeout=TIMEOUT_MS)
+    out.stack.retry.emit()
+    qtbot.waitUntil(lambda: out.stack.showing() == "content", timeout=TIMEOUT_MS)
     out.shut_down()
 
 
-def test_watch_runs_while_hidden_and_stops_on_close(section: ChangesSection, store: HistoryStore) -> None:
-    section.hide()
+def test_watch_runs_while_hidden_and_stops_on_close(page: ConfigurationPage, store: HistoryStore) -> None:
+    page.hide()
     store.put(WORKGROUP, "A")
-    section.show()
-    assert len(feed_rows(section)) == 1
-    section.shut_down()
+    page.show()
+    assert len(feed_rows(page)) == 1
+    page.shut_down()
     assert store.watches[0].ended
 
 
-def test_changing_prefix_resets_the_feed(section: ChangesSection, store: HistoryStore, qtbot: QtBot) -> None:
+def test_changing_prefix_resets_the_feed(page: ConfigurationPage, store: HistoryStore, qtbot: QtBot) -> None:
     store.put(WORKGROUP, "A")
-    section.select("watch:/other/")
+    page.change_views.select("watch:/other/")
     qtbot.waitUntil(lambda: len(store.watches) == 2, timeout=TIMEOUT_MS)
-    qtbot.waitUntil(lambda: section.live.feed.status.is_live, timeout=TIMEOUT_MS)
+    qtbot.waitUntil(lambda: page.change_views.live.feed.status.is_live, timeout=TIMEOUT_MS)
     store.put("/other/x", "1")
     store.put(WORKGROUP, "B")
-    assert [row[1] for row in feed_rows(section)] == ["/other/x"]
+    assert [row[1] for row in feed_rows(page)] == ["/other/x"]
     assert store.watches[0].ended
 
 
-def test_old_value_can_be_restored_from_the_feed(section: ChangesSection, store: HistoryStore, qtbot: QtBot) -> None:
-    plans = collect_plans(section)
+def test_old_value_can_be_restored_from_the_feed(page: ConfigurationPage, store: HistoryStore, qtbot: QtBot) -> None:
+    plans = collect_plans(page)
     store.put(WORKGROUP, "WRONG")
-    feed_rows(section)
-    select_only(section.live.tree, "1")
-    assert "~ WORKGROUP" in diff_text(section.live.diff)
-    section.live.restore_button.click()
+    feed_rows(page)
+    select_only(page.change_views.live.tree, "1")
+    assert "~ WORKGROUP" in diff_text(page.change_views.live.diff)
+    page.change_views.live.restore_button.click()
     qtbot.waitUntil(lambda: bool(plans), timeout=TIMEOUT_MS)
-    assert section.tabs.currentIndex() == HISTORY_TAB
+    assert page.tabs.current_id == "history"
     assert (plans[0].title, plans[0].risk) == (f"Restore {WORKGROUP}", Risk.CAUTION)
 
 
-def test_reformatted_json_is_reported_as_same_content(section: ChangesSection, store: HistoryStore) -> None:
+def test_reformatted_json_is_reported_as_same_content(page: ConfigurationPage, store: HistoryStore) -> None:
     store.put("/cluster/x", '{"a": 1, "b": 2}')
     store.put("/cluster/x", '{"b": 2, "a": 1}')
-    feed_rows(section)
-    select_only(section.live.tree, "2")
-    assert "different formatting" in section.live.diff.sides[1].accessibleName()
+    feed_rows(page)
+    select_only(page.change_views.live.tree, "2")
+    assert "different formatting" in page.change_views.live.diff.sides[1].accessibleName()
 
 
-def test_key_history(section: ChangesSection, qtbot: QtBot) -> None:
-    section.select(f"history:{WORKGROUP}")
-    view = section.history
+def test_key_history(page: ConfigurationPage, qtbot: QtBot) -> None:
+    page.change_views.select(f"history:{WORKGROUP}")
+    view = page.change_views.history
     qtbot.waitUntil(lambda: view.history is not None, timeout=TIMEOUT_MS)
     assert view.status_label.text() == "2 versions · complete history"
     assert not view.restore_button.isEnabled()  # the newest version is the current value
@@ -197,16 +197,16 @@ def test_key_history(section: ChangesSection, qtbot: QtBot) -> None:
     assert view.restore_button.isEnabled()
     view.tree.selectAll()
     assert diff_text(view.diff).split("\n--\n") == ["~ OLD", "~ WORKGROUP"]
-    section.show_history(b"/nothing")
+    page.change_views.show_history(b"/nothing")
     qtbot.waitUntil(lambda: view.stack.showing() == "empty" and view.history is not None, timeout=TIMEOUT_MS)
 
 
-def test_compare_revisions_and_restore_keys(section: ChangesSection, store: HistoryStore, qtbot: QtBot) -> None:
-    plans = collect_plans(section)
+def test_compare_revisions_and_restore_keys(page: ConfigurationPage, store: HistoryStore, qtbot: QtBot) -> None:
+    plans = collect_plans(page)
     store.delete("/cluster/config/nfs/version")
-    section.select("compare:/cluster/config/")
-    view = section.compare
-    assert section.tabs.currentIndex() == COMPARE_TAB
+    page.change_views.select("compare:/cluster/config/")
+    view = page.change_views.compare
+    assert page.tabs.current_id == "compare"
     view.compare_button.click()
     assert "Enter the revision" in view.status_label.text()
     view.from_edit.setText("2")
@@ -220,16 +220,16 @@ def test_compare_revisions_and_restore_keys(section: ChangesSection, store: Hist
     assert plans[0].title == "Restore /cluster/config/nfs/version to revision 4"
 
 
-def test_export_and_delete(section: ChangesSection, qtbot: QtBot, tmp_path: Path) -> None:
-    plans = collect_plans(section)
+def test_export_and_delete(page: ConfigurationPage, qtbot: QtBot, tmp_path: Path) -> None:
+    plans = collect_plans(page)
     notices = []
-    section.notice.connect(lambda state, text: notices.append((state, text)))
-    view = section.prefixes
+    page.notice.connect(lambda state, text: notices.append((state, text)))
+    view = page.change_views.prefixes
     view.backup_folder = tmp_path
     file = tmp_path / "x.json"
     view.ask_export_file = lambda _suggested: str(file)  # type: ignore[method-assign]
-    section.select("export:/cluster/")
-    assert section.tabs.currentIndex() == PREFIX_TAB
+    page.change_views.select("export:/cluster/")
+    assert page.tabs.current_id == "prefixes"
     qtbot.waitUntil(lambda: bool(notices), timeout=TIMEOUT_MS)
     assert notices[0][1].startswith(f"2 keys exported to {file}")
     assert "1 key with a lease is listed but cannot be imported." in notices[0][1]
@@ -246,15 +246,15 @@ def test_export_and_delete(section: ChangesSection, qtbot: QtBot, tmp_path: Path
 
 
 def test_import_preview_is_refreshed_after_a_plan(
-    section: ChangesSection, store: HistoryStore, desk: EtcdReader, qtbot: QtBot, tmp_path: Path
+    page: ConfigurationPage, store: HistoryStore, reader: EtcdReader, qtbot: QtBot, tmp_path: Path
 ) -> None:
-    plans = collect_plans(section)
+    plans = collect_plans(page)
     file = tmp_path / "x.json"
     save_archive(file, export_prefix(store.store, b"/cluster/", "fra-storage", 0, Job("t")))
     store.put(WORKGROUP, "OTHER")
     store.put("/cluster/extra", "1")
-    view = section.prefixes
-    section.tabs.setCurrentIndex(PREFIX_TAB)
+    view = page.change_views.prefixes
+    page.tabs.show_tab("prefixes")
     view.preview(file)
     qtbot.waitUntil(lambda: view.import_view.preview is not None, timeout=TIMEOUT_MS)
     assert view.import_view.status_label.text().startswith("0 new · 1 changed · 1 unchanged · 1 only in etcd")
@@ -265,27 +265,29 @@ def test_import_preview_is_refreshed_after_a_plan(
     assert plans[1].risk is Risk.DESTRUCTIVE
     store.put(WORKGROUP, "WORKGROUP")
     store.delete("/cluster/extra")
-    desk.changed.emit()
+    reader.changed.emit()
     qtbot.waitUntil(lambda: not view.import_view.review_button.isEnabled(), timeout=TIMEOUT_MS)
     file.write_text("{}")
     view.import_view.refresh_button.click()
     qtbot.waitUntil(lambda: bool(view.stack._error_banner and view.stack._error_banner.isVisible()), timeout=TIMEOUT_MS)
 
 
-def test_filter_applies_to_the_visible_view(section: ChangesSection, store: HistoryStore) -> None:
+def test_each_tab_has_its_own_filter(page: ConfigurationPage, store: HistoryStore) -> None:
     store.put(WORKGROUP, "A")
     store.put("/cluster/config/nfs/version", "4.1")
-    section.set_filter("nfs")
-    assert len(feed_rows(section)) == 1
-    section.tabs.setCurrentIndex(HISTORY_TAB)
-    section.set_filter("")
-    section.tabs.setCurrentIndex(LIVE_TAB)
-    assert len(feed_rows(section)) == 2
+    page.tabs.filter.setText("nfs")
+    assert len(feed_rows(page)) == 1
+    page.tabs.show_tab("history")
+    assert page.tabs.filter.text() == ""
+    page.tabs.show_tab("changes")
+    assert (page.tabs.filter.text(), len(feed_rows(page))) == ("nfs", 1)
+    page.tabs.filter.clear()
+    assert len(feed_rows(page)) == 2
 
 
-def test_burst_of_changes_is_bounded(section: ChangesSection, store: HistoryStore, output: Path) -> None:
+def test_burst_of_changes_is_bounded(page: ConfigurationPage, store: HistoryStore, output: Path) -> None:
     """Of 20,000 changes, the newest are listed and the rest are counted."""
     for n in range(0, 20_000, 100):
         store.txn([], [Put(f"/cluster/w/{k}", str(n)) for k in range(100)])
-    assert len(feed_rows(section)) == 5000
-    assert "15,000 older changes dropped" in section.live.summary_label.text()
+    assert len(feed_rows(page)) == 5000
+    assert "15,000 older changes dropped" in page.change_views.live.summary_label.text()

@@ -9,7 +9,7 @@ import pytest
 from PySide6.QtCore import QObject, Qt
 from PySide6.QtGui import QGuiApplication
 from PySide6.QtTest import QTest
-from PySide6.QtWidgets import QMenu, QWidget
+from PySide6.QtWidgets import QWidget
 from pytestqt.qtbot import QtBot
 
 from nasclustergui.core.errors import NasError, StoreError
@@ -18,12 +18,15 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.remote.etcd.types import EventKind, WatchEvent, WatchKind, WatchState
 from nasclustergui.subsystems.etcd.keys.dialogs import KeyNameDialog, MergeDialog, exact_text
+from nasclustergui.subsystems.etcd.keys.previews import MASK
 from nasclustergui.subsystems.etcd.keys.values import MergeSide, ValueFormat
 from nasclustergui.subsystems.etcd.keys.view import actions, loader
 from nasclustergui.subsystems.etcd.keys.view.items import ItemKind, ItemMark, TreeItem
 from nasclustergui.subsystems.etcd.keys.view.section import KeysSection
+from nasclustergui.subsystems.etcd.keys.view.table_model import VALUE_COLUMN
 from nasclustergui.subsystems.etcd.page.section import EtcdReader
 from nasclustergui.ui.dialogs.errors import ErrorDialog
+from nasclustergui.ui.pages.menus import build_menu
 from nasclustergui.ui.widgets.parts import Button
 from tests.support.etcd_range_client import ClientOnlyStore, RangeClient
 
@@ -165,12 +168,13 @@ def test_initial_folders_are_expanded_and_keyboard_navigates(make: Callable[...,
     assert world.paths() == [
         "/cluster/",
         "/cluster/config/",
-        *(f"/cluster/config/{n}/" for n in ("nfs", "smb")),
+        *(f"/cluster/config/{name}" for name in ("nfs/", "nfs/version", "smb/", "smb/workgroup")),
         "/cluster/nodes/",
         "/other",
     ]
     table = world.section.table
     table.select(world.entry(CONFIG + b"smb/"))
+    QTest.keyClick(table, Key.Key_Left)
     QTest.keyClick(table, Key.Key_Right)
     world.wait_until_idle()
     QTest.keyClick(table, Key.Key_Right)
@@ -412,8 +416,7 @@ def test_create_rename_and_delete_from_menus(
     assert world.plans[-1].title == "Create /cluster/config/nfs/version2"
     hook = actions.KeyAction("config.changes", "history", "History…", for_keys=True)
     monkeypatch.setattr(actions, "key_actions", lambda: (hook,))
-    menu = QMenu(section)
-    section.menus.fill_for_key(menu, b"/other")
+    menu = build_menu(section.menus.key_groups(b"/other"), section)
     entries = {entry.text(): entry for entry in menu.actions()}
     entries["History…"].trigger()
     assert world.commands == ["config.changes:/other"]
@@ -443,6 +446,41 @@ def test_search_finds_and_selects_a_key(make: Callable[..., KeysTabHarness]) -> 
     world.qtbot.waitUntil(lambda: len(section.search.progress.hits) == 1)
     section.set_filter("")
     assert section.left_pane.currentWidget() is section.table
+
+
+def shown_value(world: KeysTabHarness, key: bytes) -> str:
+    return world.section.model.cells(world.entry(key))[VALUE_COLUMN].text
+
+
+def test_tree_shows_live_values_and_masks_secrets(make: Callable[..., KeysTabHarness]) -> None:
+    world = make({b"/name": b"first\nline", b"/password": b"hunter2", b"/login": b'{"password": "hunter2"}'})
+    world.qtbot.waitUntil(lambda: shown_value(world, b"/name") == "first line")
+    assert shown_value(world, b"/password") == shown_value(world, b"/login") == MASK
+    world.put(b"/name", b"second")
+    assert shown_value(world, b"/name") == "second"
+    assert "hunter2" not in repr(list(world.section.model.exported_rows()))
+
+
+def test_unreadable_value_is_requested_only_once(make: Callable[..., KeysTabHarness]) -> None:
+    world = make({b"/name": b"first"})
+    world.reader.down = StoreError("No etcd endpoint is reachable.")
+    world.put(b"/new", b"value")
+    world.qtbot.waitUntil(lambda: shown_value(world, b"/new") == "—")
+    world.wait_until_idle()
+
+
+@pytest.mark.parametrize("text", ["/app/", "hunter"])
+def test_search_hits_show_values_and_mask_secrets(make: Callable[..., KeysTabHarness], text: str) -> None:
+    world = make({b"/app/database": b"postgres://app:hunter2@db/app", b"/app/name": b"hunter's lodge"})
+    world.section.search.values_box.setChecked(True)
+    world.section.set_filter(text)
+    model = world.section.search.tree.rows
+
+    def shown_values() -> list[str]:
+        rows = (model.row(model.index(number, 0)) for number in range(model.rowCount()))
+        return [row.cells[1].text for row in rows if row is not None]
+
+    world.qtbot.waitUntil(lambda: shown_values() == [MASK, "hunter's lodge"])
 
 
 def test_painting_a_large_tree_queries_only_visible_rows(qtbot: QtBot, make: Callable[..., KeysTabHarness]) -> None:

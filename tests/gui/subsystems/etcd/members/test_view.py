@@ -205,7 +205,7 @@ def test_healthy_member_cannot_be_removed_while_another_is_offline(scene: Member
 
 def test_defragment_runs_one_at_a_time_with_leader_last(scene: MembersTabHarness) -> None:
     scene.show(state(member(1), member(2), member(3, db_in_use=24 * MIB)))
-    QTest.mouseClick(scene.section.defragment_button, Qt.MouseButton.LeftButton)
+    scene.section.defragment_button.click()
     plan = scene.plans[-1]
     assert command_lines(plan) == [f"env ETCDCTL_ENDPOINTS=https://10.0.0.1{n}:2379 etcdctl defrag" for n in (2, 1)]
     assert any("Skipped: node3" in one.title for one in plan.consequences)

@@ -12,6 +12,7 @@ from pytestqt.qtbot import QtBot
 
 from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.core.profile import Environment, Profile
+from nasclustergui.subsystems.gluster.actions import REMOVAL_ACTIONS, VolumeAction, action_labels
 from nasclustergui.subsystems.gluster.bricks.dialogs.add_bricks import IncreaseReplicasDialog
 from nasclustergui.subsystems.gluster.bricks.dialogs.remove_bricks import RemoveBricksDialog, _set_badge
 from nasclustergui.subsystems.gluster.dialogs.draft import SlotPosition
@@ -26,10 +27,9 @@ from nasclustergui.subsystems.gluster.model import (
     VolumeType,
 )
 from nasclustergui.subsystems.gluster.page import StoragePage
-from nasclustergui.subsystems.gluster.page.actions import REMOVAL_ACTIONS, VolumeAction
-from nasclustergui.subsystems.gluster.page.detail_card import VolumeActionMenu, action_labels
 from nasclustergui.ui.theme import manager as theme
 from tests.support import storage_scenes as scenes
+from tests.support.storage_page import describe_sets, volume_menu_items
 
 
 @pytest.fixture
@@ -216,8 +216,7 @@ def test_changing_replica_count_keeps_assigned_disks(page: StoragePage) -> None:
 
 def menu_entries(page: StoragePage) -> dict[str, bool]:
     """Return the visible entries of the brick menu and whether each is enabled."""
-    menus = page.detail.findChildren(VolumeActionMenu)
-    return {e.text(): e.isEnabled() for menu in menus for e in menu.actions() if e.isVisible()}
+    return {text: item.isEnabled() for text, item in volume_menu_items(page).items()}
 
 
 @pytest.mark.parametrize(
@@ -254,7 +253,7 @@ def test_removal_in_progress_shows_status_and_actions(
     first = page.tree.rows.row(page.tree.rows.index(0, 0))
     assert first is not None
     assert first.cells[2].text == badge
-    sentence = page.detail.diagram.describe()
+    sentence = describe_sets(page, found.name)
     assert ("Removing" in sentence or "Emptied" in sentence) is bool(offered)
 
 

@@ -15,18 +15,20 @@ from pytestqt.qtbot import QtBot
 
 from nasclustergui.core.errors import CommandTimeout
 from nasclustergui.core.plan import Plan, Risk
+from nasclustergui.subsystems.gluster.actions import VolumeAction
 from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyCopy
 from nasclustergui.subsystems.gluster.dialogs import slot_paint
 from nasclustergui.subsystems.gluster.disk_replacement.dialogs.wizard import DiskWizard, DiskWizardMode
 from nasclustergui.subsystems.gluster.disk_replacement.model import BrickStorage, DirectoryState, MountEntry
 from nasclustergui.subsystems.gluster.disk_replacement.read import VolumeDiagnosis, diagnose_brick
 from nasclustergui.subsystems.gluster.disk_replacement.remedy import BrickRemedy
+from nasclustergui.subsystems.gluster.health import find_problems
 from nasclustergui.subsystems.gluster.layout import BrickSpec
 from nasclustergui.subsystems.gluster.model import PeerState, Volume, VolumeType
 from nasclustergui.subsystems.gluster.page import StoragePage
-from nasclustergui.subsystems.gluster.page.actions import VolumeAction
 from nasclustergui.ui.theme import manager as theme
 from tests.support import storage_scenes as scenes
+from tests.support.storage_page import menu_items
 
 TIB = scenes.TIB
 FAILED = "node3:/bricks/sdd/data"
@@ -286,16 +288,18 @@ def page(qtbot: QtBot) -> StoragePage:
 
 
 def test_failed_disk_button_is_visible_only_after_disk_failure(page: StoragePage) -> None:
+    page.set_problems(find_problems(scenes.pool()))
     page.tree.select_key("data")
-    assert page.detail.failed_disk.isVisible()
+    assert page.details.banner.failed_disk_button.isVisible()
     page.tree.select_key("archive")
-    assert not page.detail.failed_disk.isVisible()
+    assert not page.details.banner.failed_disk_button.isVisible()
     gone = [
         replace(p, state=PeerState.DISCONNECTED, connected=False) if p.node == "node3" else p for p in scenes.peers()
     ]
     page.set_state(scenes.with_peers(tuple(gone)))
     page.tree.select_key("data")
-    assert not page.detail.failed_disk.isVisible()  # the node is offline, so the state of its disk is unknown
+    # the node is offline, so the state of its disk is unknown
+    assert not page.details.banner.failed_disk_button.isVisible()
 
 
 def test_brick_context_menu_opens_wizard(page: StoragePage) -> None:
@@ -305,7 +309,7 @@ def test_brick_context_menu_opens_wizard(page: StoragePage) -> None:
     assert row is not None
     menu = page._context_menu(row)
     assert isinstance(menu, QMenu)
-    next(entry for entry in menu.actions() if entry.text() == "Replace brick…").trigger()
+    menu_items(menu)["Replace brick…"].trigger()
     dialog = page.proposals.disk_wizard
     assert dialog is not None
     assert (dialog.mode, dialog.brick) == (DiskWizardMode.REPLACE, FAILED)

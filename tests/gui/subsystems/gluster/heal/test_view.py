@@ -25,7 +25,7 @@ from nasclustergui.subsystems.gluster.heal.model import (
     HealEntryList,
     HealProbe,
 )
-from nasclustergui.subsystems.gluster.heal.view.section import CRAWLS_TAB, ENTRIES_TAB, HealSection
+from nasclustergui.subsystems.gluster.heal.view.section import CRAWLS_VIEW, ENTRIES_VIEW, HealSection
 from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.page import StoragePage
 from nasclustergui.subsystems.gluster.page.context import StorageContext
@@ -98,7 +98,7 @@ def open_section(page: StoragePage, volume: Volume, *more: Volume) -> HealSectio
     for n, one in enumerate((volume, *more)):
         page.set_state(scenes.pool(one, at=now - 5 * (len(more) - n)))
     assert page.run_action(f"gluster.healing:{volume.name}")
-    section = page.view.section()
+    section = page.volume_page.section()
     assert isinstance(section, HealSection)
     return section
 
@@ -187,7 +187,7 @@ def test_split_brain_finding_links_to_its_section(page: StoragePage) -> None:
 
 def test_entries_are_listed_on_request_and_can_be_filtered(page: StoragePage, desk: FakeReader) -> None:
     section = open_section(page, scenes.vm_images())
-    section.tabs.setCurrentIndex(ENTRIES_TAB)
+    section.view_selector.setCurrentIndex(ENTRIES_VIEW)
     assert not desk.jobs
     section.entries.load_button.click()
     assert section.entries.stack.showing() == "content"
@@ -205,7 +205,7 @@ def test_entries_are_listed_on_request_and_can_be_filtered(page: StoragePage, de
 
 def test_listing_can_be_cancelled_and_old_list_survives_failure(page: StoragePage, desk: FakeReader) -> None:
     section = open_section(page, scenes.vm_images())
-    section.tabs.setCurrentIndex(ENTRIES_TAB)
+    section.view_selector.setCurrentIndex(ENTRIES_VIEW)
     desk.answer = None  # never responds
     section.entries.load_button.click()
     assert section.entries.stack.showing() == "loading"
@@ -222,7 +222,7 @@ def test_listing_can_be_cancelled_and_old_list_survives_failure(page: StoragePag
 
 def test_crawls_are_read_on_request_except_for_dispersed_volumes(page: StoragePage, desk: FakeReader) -> None:
     section = open_section(page, scenes.vm_images())
-    section.tabs.setCurrentIndex(CRAWLS_TAB)
+    section.view_selector.setCurrentIndex(CRAWLS_VIEW)
     desk.answer = CRAWLS
     section.crawls.load_button.click()
     row = section.crawls.tree.rows.row(section.crawls.tree.rows.index(0, 0))
@@ -238,9 +238,9 @@ def test_crawls_are_read_on_request_except_for_dispersed_volumes(page: StoragePa
     ]
     page.set_state(scenes.pool(at=time.time() + 5))
     page.run_action("gluster.healing:archive")
-    other = page.view.section()
+    other = page.volume_page.section()
     assert isinstance(other, HealSection)
-    other.tabs.setCurrentIndex(CRAWLS_TAB)
+    other.view_selector.setCurrentIndex(CRAWLS_VIEW)
     assert not other.crawls.load_button.isVisible()
 
 
@@ -257,7 +257,7 @@ def test_stale_values_are_marked(page: StoragePage) -> None:
     old = scenes.pool(scenes.vm_images(), at=at, status_error=why, blocking_nodes=("node3",))
     page.set_state(replace(old, read_at=time.time()))
     page.run_action("gluster.healing:vm-images")
-    section = page.view.section()
+    section = page.volume_page.section()
     assert isinstance(section, HealSection)
     assert section.findings_view.findings[0].title == "GlusterFS is waiting for node3"
     assert "Last seen " in section.summary.backlog.text()

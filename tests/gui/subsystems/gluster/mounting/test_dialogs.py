@@ -76,20 +76,15 @@ def test_other_plans_do_not_offer_instructions(space: Workspace) -> None:
 
 def test_instructions_are_offered_on_the_volume_page(space: Workspace, qtbot: QtBot) -> None:
     space.run_action("gluster.options:data")
-    qtbot.mouseClick(space.services["gluster"].view.mount_button, Qt.MouseButton.LeftButton)
+    qtbot.mouseClick(space.services["gluster"].volume_page.buttons.present_buttons()[0], Qt.MouseButton.LeftButton)
     assert visible_dialog().fstab_line.text().startswith("node4:/data /mnt/data ")  # the node of its first brick
     visible_dialog().accept()
 
 
-def test_instructions_are_offered_in_the_manage_menu(space: Workspace) -> None:
+def test_instructions_are_offered_above_the_table(space: Workspace) -> None:
     space.main_window.show_page("gluster")
     space.services["gluster"].tree.select_key("archive")
-    entry = next(
-        widget
-        for widget in space.services["gluster"].detail.manage_menu.actions()
-        if widget.text() == "Show mount instructions"
-    )
-    entry.trigger()
+    space.services["gluster"].mount_button.click()
     assert ":/archive /mnt/archive " in visible_dialog().fstab_line.text()
     visible_dialog().accept()
 

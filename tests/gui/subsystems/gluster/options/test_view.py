@@ -122,12 +122,12 @@ def test_values_defaults_and_help_are_shown(section: OptionsSection) -> None:
 
 
 def test_search_matches_names_and_help(section: OptionsSection) -> None:
-    section.search.setText("ping")
+    section.set_filter("ping")
     assert "network.ping-timeout" in option_keys(section)
     assert len(option_keys(section)) < 10
-    section.search.setText("split-brain size")
+    section.set_filter("split-brain size")
     assert "cluster.favorite-child-policy" in option_keys(section)
-    section.search.clear()
+    section.set_filter("")
     section.only_set_checkbox.setChecked(True)
     assert option_keys(section) == ["nfs.disable", "performance.cache-size", "user.mine"]
 
@@ -153,10 +153,10 @@ def test_staged_changes_become_one_plan(section: OptionsSection) -> None:
 
 
 def test_options_can_be_edited_by_keyboard(section: OptionsSection) -> None:
-    section.search.setFocus()
-    QTest.keyClicks(section.search, "ping-timeout")
-    QTest.keyClick(section.search, Qt.Key.Key_Down)
-    section.select("network.ping-timeout")
+    proposed = collect_plans(section)
+    section.set_filter("network.ping-timeout")
+    assert section.tree.current_key() == "network.ping-timeout"
+    section.set_filter("")
     QTest.keyClick(section.tree, Qt.Key.Key_Return)
     line = section.card.editor.lineEdit()
     assert line is not None
@@ -164,6 +164,7 @@ def test_options_can_be_edited_by_keyboard(section: OptionsSection) -> None:
     QTest.keyClicks(line, "20")
     QTest.keyClick(line, Qt.Key.Key_Return)
     assert [(e.name, e.new_value) for e in section.staged.values()] == [("network.ping-timeout", "20")]
+    assert str(proposed[0].steps[0].command).endswith("network.ping-timeout 20")
     section.select("performance.cache-size")
     QTest.keyClick(section.tree, Qt.Key.Key_Delete)
     assert section.staged.get("performance.cache-size") is not None
@@ -243,7 +244,7 @@ def test_reset_all_is_replanned_from_current_options(
 
 
 def test_unlisted_option_can_be_set(section: OptionsSection) -> None:
-    section.search.setText("user.smb")
+    section.set_filter("user.smb")
     assert section.list_stack.showing() == "empty"
     section._custom_button.click()
     stage_change(section, "user.smb", "enable")
@@ -299,7 +300,7 @@ def test_pool_options(qtbot: QtBot, desk: StorageContext, monkeypatch: pytest.Mo
     assert "volume set all cluster.server-quorum-ratio 60%" in str(proposed[0].steps[0].command)
     out.select("cluster.op-version")
     out.card.editor.setEditText("110000")
-    out.card.stage_button.click()
+    out.card.change_button.click()
     assert "only supports op-version 100000" in str(shown[0])
 
 
@@ -308,7 +309,7 @@ def test_screenshots(section: OptionsSection, output: Path, name: str, mode: str
     theme.apply_theme(mode)
     section.resize(*size)
     section._menu.actions()[2].trigger()
-    section.search.setText("quorum")
+    section.set_filter("quorum")
     stage_change(section, "cluster.quorum-type", "none")
     section.card.editor.setEditText("none")
     QTest.qWait(50)

@@ -13,11 +13,11 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.recipe import Replanner
+from nasclustergui.subsystems.gluster.actions import VolumeAction
 from nasclustergui.subsystems.gluster.clients.view.section import ClientsSection
 from nasclustergui.subsystems.gluster.connected_clients import ConnectedClients
 from nasclustergui.subsystems.gluster.model import PeerState, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.page import StoragePage
-from nasclustergui.subsystems.gluster.page.actions import VolumeAction
 from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection
 from nasclustergui.subsystems.gluster.peers.model import PeerPreflight, PreflightFinding
 from nasclustergui.subsystems.gluster.peers.view.section import PeersSection
@@ -89,7 +89,7 @@ def test_peers_and_outside_nodes_are_listed_with_relevant_actions(qtbot: QtBot) 
     assert section.card.buttons["add"] not in section.card.relevant_buttons()
     assert not section.card.buttons["detach"].isEnabled()
     assert "still has" in section.card.buttons["detach"].toolTip()
-    assert section.banner.isHidden()
+    assert not section.banner.isVisibleTo(section)
 
 
 def test_rejected_peer_is_explained_and_repair_is_offered(qtbot: QtBot, output: Path) -> None:
@@ -290,7 +290,7 @@ def test_profiling_is_offered_when_disabled(qtbot: QtBot) -> None:
     assert section.stack.showing() == "empty"
     section.start.click()
     assert made[0].title == "Start profiling data"
-    assert section.banner.isHidden()
+    assert not section.banner.isVisibleTo(section)
 
 
 def test_profile_counters_per_brick_total_and_interval(qtbot: QtBot, output: Path) -> None:
@@ -322,7 +322,7 @@ def test_top_files_are_loaded_on_request(qtbot: QtBot, output: Path) -> None:
     context = pool.FakeStorageContext()
     section = PerformanceSection(context)
     shown(qtbot, section, scenes.healthy())
-    section.tabs.setCurrentIndex(1)
+    section.view_selector.setCurrentIndex(1)
     assert (context.asked, section.top_panel.stack.showing()) == (0, "empty")
     files = (TopFile("/vm/disk1.qcow2", 812), TopFile("/projects/2026/plan.odt", 31))
     context.answer = [TopBrick(b.name, files, 3, 9, "2026-11-23 06:03:09.07") for b in scenes.healthy().bricks[:3]]

@@ -78,7 +78,7 @@ def test_storage_states(page: StoragePage, qtbot: QtBot, output: Path) -> None:
     save_screenshot(window, output / "storage-stale.png")
     peers = tuple(replace(p, hostnames=("node2", "10.20.0.12")) if p.node == "node2" else p for p in scenes.peers())
     page.set_state(scenes.with_peers(peers))
-    page.tabs.setCurrentIndex(1)
+    page.tabs.show_tab("peers")
     QApplication.processEvents()
     save_screenshot(window, output / "storage-peers.png")
 

@@ -14,11 +14,18 @@ from pytestqt.qtbot import QtBot
 from nasclustergui.core.errors import ServiceDown
 from nasclustergui.core.events import Problem, Severity
 from nasclustergui.core.plan import Plan, Risk
+from nasclustergui.core.search import SearchKind
+from nasclustergui.subsystems.gluster.actions import VolumeAction
+from nasclustergui.subsystems.gluster.health import find_problems
 from nasclustergui.subsystems.gluster.model import PeerState
 from nasclustergui.subsystems.gluster.page import StoragePage
-from nasclustergui.subsystems.gluster.page.actions import VolumeAction
+from nasclustergui.subsystems.gluster.page.volume_rows import USAGE_COLUMN
+from nasclustergui.subsystems.gluster.page.volume_summary import VolumeSummary
 from nasclustergui.subsystems.gluster.peers.view.section import PeersSection
+from nasclustergui.subsystems.gluster.search import search_items
+from nasclustergui.subsystems.gluster.sections import volume_sections
 from tests.support import storage_scenes as scenes
+from tests.support.storage_page import describe_sets, volume_menu_item
 
 Key = Qt.Key
 DOWN = ServiceDown("glusterd does not run on node1", hint="Start it there.", details="node1$ gluster volume info")
@@ -45,6 +52,11 @@ def lines(plan: Plan) -> list[str]:
     return [str(step.command).split("--timeout=60 ")[1].removeprefix("--xml ") for step in plan.steps]
 
 
+def disabled_reason(page: StoragePage, action: VolumeAction) -> str:
+    item = volume_menu_item(page, action)
+    return "" if item.isEnabled() else item.toolTip()
+
+
 def cell(page: StoragePage, key: str, column: int) -> str:
     page.tree.select_key(key)
     row = page.tree.current_row()
@@ -54,7 +66,7 @@ def cell(page: StoragePage, key: str, column: int) -> str:
 
 def test_worst_volume_is_first_and_selected(page: StoragePage) -> None:
     assert page.tree.current_key() == "data"
-    assert page.detail.isVisible()
+    assert page.details.isVisible()
     assert page.subtitle == "5 volumes · 59.5 of 96.0\u00a0TiB used · GlusterFS 10.3"
 
 
@@ -89,7 +101,7 @@ def test_deleting_selected_volume_selects_another_or_none(page: StoragePage) -> 
     assert volume.name == "media"
     page.set_state(replace(scenes.pool(), volumes=()))
     assert page.volume_stack.showing() == "empty"
-    assert page.detail.isHidden()
+    assert not page.details.isVisible()
 
 
 @pytest.mark.parametrize(
@@ -112,22 +124,19 @@ def test_every_action_proposes_its_plan(
 ) -> None:
     plans = plans_of(page)
     page.tree.select_key(volume)
-    page.detail.action_requested.emit(action)
+    volume_menu_item(page, action).trigger()
     assert lines(plans[0]) == expected
     assert plans[0].cluster == "fra-storage"
 
 
-def test_buttons_and_menus_trigger_actions(page: StoragePage) -> None:
+def test_menu_triggers_actions(page: StoragePage) -> None:
     plans = plans_of(page)
-    detail = page.detail
     page.tree.select_key("scratch")
-    assert detail.start.isVisible()
-    QTest.mouseClick(detail.start, Qt.MouseButton.LeftButton)
+    volume_menu_item(page, VolumeAction.START).trigger()
     page.tree.select_key("archive")
-    assert detail.start.isHidden()
-    QTest.mouseClick(detail.stop, Qt.MouseButton.LeftButton)
-    QTest.mouseClick(detail.delete, Qt.MouseButton.LeftButton)
-    detail.heal_menu.actions()[1].trigger()
+    assert not volume_menu_item(page, VolumeAction.START).isEnabled()
+    for action in (VolumeAction.STOP, VolumeAction.DELETE, VolumeAction.HEAL_FULL):
+        volume_menu_item(page, action).trigger()
     assert [plan.title for plan in plans] == [
         "Start volume scratch",
         "Stop volume archive",
@@ -139,18 +148,16 @@ def test_buttons_and_menus_trigger_actions(page: StoragePage) -> None:
 
 def test_unavailable_actions_are_disabled_with_reason(page: StoragePage) -> None:
     page.tree.select_key("media")
-    assert not page.detail.heal.isEnabled()
-    assert page.detail.heal.toolTip() == "A distributed volume has no replicas to heal from."
-    rebalance, fix, stop = page.detail.rebalance_menu.actions()
-    assert (rebalance.isEnabled(), fix.isEnabled(), stop.isEnabled()) == (False, False, True)
-    assert rebalance.toolTip() == "A rebalance is running on the volume."
+    assert disabled_reason(page, VolumeAction.HEAL) == "A distributed volume has no replicas to heal from."
+    assert disabled_reason(page, VolumeAction.REBALANCE) == "A rebalance is running on the volume."
+    assert disabled_reason(page, VolumeAction.FIX_LAYOUT)
+    assert not disabled_reason(page, VolumeAction.REBALANCE_STOP)
 
 
 def test_delete_is_disabled_while_peer_is_disconnected(page: StoragePage) -> None:
     peers = tuple(replace(p, state=PeerState.DISCONNECTED) if p.node == "node6" else p for p in scenes.peers())
     page.set_state(scenes.with_peers(peers))
-    assert not page.detail.delete.isEnabled()
-    assert "Disconnected: node6" in page.detail.delete.toolTip()
+    assert "Disconnected: node6" in disabled_reason(page, VolumeAction.DELETE)
 
 
 def test_delete_key_applies_to_volumes_but_not_bricks(page: StoragePage) -> None:
@@ -164,13 +171,87 @@ def test_delete_key_applies_to_volumes_but_not_bricks(page: StoragePage) -> None
     assert plans[0].confirmation_name == "scratch"
 
 
-def test_enter_expands_and_collapses_volume(page: StoragePage) -> None:
-    page.tree.select_key("archive")
-    assert not page.tree.isExpanded(page.tree.currentIndex())
+@pytest.mark.parametrize("key", ["archive", "archive/node4:/bricks/sdf/archive"])
+def test_enter_opens_the_summary_and_escape_returns(page: StoragePage, key: str) -> None:
+    page.tree.select_key(key)
     QTest.keyClick(page.tree, Key.Key_Return)
-    assert page.tree.isExpanded(page.tree.currentIndex())
-    QTest.keyClick(page.tree, Key.Key_Return)
-    assert not page.tree.isExpanded(page.tree.currentIndex())
+    summary = page.volume_page.section()
+    assert isinstance(summary, VolumeSummary)
+    assert summary.isVisible()
+    assert summary.status_card.shown()["Type"] == "Dispersed 4 + 2"
+    assert summary.status_card.shown()["Redundancy"] == "tolerates 2 failures"
+    assert summary.mount_command.text() == "mount -t glusterfs node1:/archive /mnt/archive"
+    QTest.keyClick(page.volume_page, Key.Key_Escape)
+    assert page.tree.isVisible()
+    assert page.tree.current_key() == key
+
+
+def test_opening_another_volume_starts_with_its_summary(page: StoragePage) -> None:
+    assert page.run_action("gluster.quorum:data")
+    assert page.run_action("gluster.open:media")
+    assert list(page.volume_page.tabs.created) == ["summary"]
+    assert page.volume_page.section().volume == page.volume()
+    assert page.volume_page.title.name.text() == "media"
+
+
+def test_actions_keep_the_page_of_their_volume_open(page: StoragePage) -> None:
+    plans = plans_of(page)
+    page.open_volume("data")
+    assert page.run_action("gluster.start-force:data")
+    volume_menu_item(page, VolumeAction.STOP).trigger()
+    assert page.volume_page.isVisible()
+    assert [plan.title for plan in plans] == ["Start offline bricks of data", "Stop volume data"]
+
+
+def test_redundancy_is_not_claimed_while_a_brick_is_unknown(page: StoragePage) -> None:
+    archive = scenes.archive()
+    bricks = (replace(archive.bricks[0], online=None), *archive.bricks[1:])
+    page.set_state(scenes.pool(replace(archive, bricks=bricks)))
+    assert page.details.shown()["Redundancy"] == "—"
+
+
+def test_details_of_a_brick(page: StoragePage) -> None:
+    page.tree.select_key("archive/node4:/bricks/sdf/archive")
+    assert page.details.title.name.text() == "node4:/bricks/sdf/archive"
+    assert "Device" in page.details.shown()
+    assert "Redundancy" not in page.details.shown()
+
+
+def test_first_step_for_an_offline_brick_is_that_of_the_overview(page: StoragePage) -> None:
+    problems = find_problems(scenes.pool())
+    page.set_problems(problems)
+    first = next(problem for problem in problems if problem.subject == "data")
+    assert page.details.banner.problem == first
+    page.open_volume("data")
+    summary = page.volume_page.section()
+    assert isinstance(summary, VolumeSummary)
+    assert summary.banner.problem == first
+
+
+def test_buttons_stay_in_place(page: StoragePage) -> None:
+    places = set()
+    for name in ("data", "media", "scratch"):
+        page.tree.select_key(name)
+        QApplication.processEvents()
+        buttons = (page.open_button, page.options_button, page.mount_button, page.action_bar.actions_button)
+        places.add(tuple(item.mapTo(page, item.rect().topLeft()).toTuple() for item in buttons if item is not None))
+    assert len(places) == 1
+
+
+def test_first_click_on_usage_lists_the_fullest_volume_first(page: StoragePage) -> None:
+    page.tree.header().sectionClicked.emit(USAGE_COLUMN)
+    model = page.tree.rows
+    rows = [model.row(model.index(number, 0)) for number in range(model.rowCount())]
+    fractions = [row.cells[USAGE_COLUMN].value for row in rows if row is not None and row.data.usable]
+    assert fractions == sorted(fractions, reverse=True)
+
+
+def test_every_search_item_is_handled(page: StoragePage) -> None:
+    items = [item for item in search_items(scenes.pool()) if item.subject in ("", "GlusterFS", "data")]
+    assert {"gluster.open:data", "gluster.mount:data", "gluster.create"} <= {item.command for item in items}
+    assert len([item for item in items if item.subject == "data"]) > len(volume_sections())
+    assert [item.command for item in items if not page.run_action(item.command)] == []
+    assert {item.kind for item in items if item.title == "data"} == {SearchKind.OBJECT}
 
 
 def test_arrow_keys_navigate_tree(page: StoragePage) -> None:
@@ -194,6 +275,8 @@ def test_context_menu_has_same_actions(page: StoragePage, qtbot: QtBot) -> None:
     menu = page._context_menu(row)
     assert isinstance(menu, QMenu)
     texts = {action.text(): action for action in menu.actions()}
+    assert len([text for text in texts if text]) <= 12
+    assert menu.actions()[-1].text() == "Delete…"
     assert texts["Start…"].isEnabled()
     assert not texts["Stop…"].isEnabled()
     assert texts["Stop…"].toolTip() == "The volume is stopped."
@@ -203,23 +286,23 @@ def test_context_menu_has_same_actions(page: StoragePage, qtbot: QtBot) -> None:
 
 def test_filter_matches_brick_nodes(page: StoragePage) -> None:
     page.focus_filter()
-    QTest.keyClicks(page.filter, "node5")
+    QTest.keyClicks(page.tabs.filter, "node5")
     assert page.tree.rows.find("media").isValid()
     assert not page.tree.rows.find("vm-images").isValid()
-    QTest.keyClick(page.filter, Key.Key_Escape)
+    QTest.keyClick(page.tabs.filter, Key.Key_Escape)
     assert page.tree.rows.find("vm-images").isValid()
 
 
 def test_peers_tab_lists_the_peers_and_hides_the_detail(page: StoragePage) -> None:
-    QTest.mouseClick(page.tabs, Qt.MouseButton.LeftButton, pos=page.tabs.tabRect(1).center())
+    QTest.mouseClick(page.tabs.bar, Qt.MouseButton.LeftButton, pos=page.tabs.bar.tabRect(1).center())
     peers = page.findChild(PeersSection)
     assert peers is not None
     assert peers.isVisible()
     assert peers.tree.rows.shown_count() == 6
-    assert page.detail.isHidden()
-    assert page.filter.placeholderText() == "Filter peers"
-    page.tabs.setCurrentIndex(0)
-    assert page.detail.isVisible()
+    assert not page.details.isVisible()
+    assert page.tabs.filter.placeholderText() == "Filter peers"
+    page.tabs.show_tab("volumes")
+    assert page.details.isVisible()
 
 
 def test_stale_brick_status_is_marked_and_explained(page: StoragePage) -> None:
@@ -243,7 +326,7 @@ def test_stale_values_remain_when_volumes_cannot_be_read(page: StoragePage) -> N
     assert "glusterd does not run on node1. Start it there." in page.banner.accessibleName()
     assert cell(page, "archive", 2).startswith("Last seen ")
     assert not page.create_button.isEnabled()
-    assert not page.detail.delete.isEnabled()
+    assert disabled_reason(page, VolumeAction.DELETE)
 
 
 def test_failed_first_reading_is_not_shown_as_empty(qtbot: QtBot) -> None:
@@ -294,10 +377,10 @@ def test_sidebar_badge_counts_unhealthy_volumes(page: StoragePage) -> None:
 
 def test_action_ids_of_problems_lead_to_plans(page: StoragePage) -> None:
     plans = plans_of(page)
-    page.tabs.setCurrentIndex(1)
+    page.tabs.show_tab("peers")
     assert page.run_action("gluster.heal:vm-images")
     assert page.tree.current_key() == "vm-images"
-    assert page.tabs.currentIndex() == 0
+    assert page.tabs.current_id == "volumes"
     assert page.run_action("gluster.start-force:data")
     assert [plan.title for plan in plans] == ["Heal vm-images", "Start offline bricks of data"]
     assert page.run_action("gluster.add-brick:data")
@@ -334,24 +417,20 @@ def test_planning_error_is_reported(page: StoragePage) -> None:
 def test_layout_adapts_to_window_width(page: StoragePage) -> None:
     assert not page.tree.isColumnHidden(1)
     page.resize(1056, 700)
-    assert page.tree.isColumnHidden(1)
+    assert not page.tree.isColumnHidden(1)
     assert not page.tree.isColumnHidden(2)
     page.resize(1696, 950)
     QApplication.processEvents()
-    left = page.detail.mapTo(page, page.detail.rect().topLeft()).x()
+    left = page.details.mapTo(page, page.details.rect().topLeft()).x()
     assert left > page.tree.mapTo(page, page.tree.rect().topRight()).x()
 
 
-def test_long_german_buttons_move_to_overflow_menu(page: StoragePage) -> None:
+def test_long_buttons_move_to_overflow_menu(page: StoragePage) -> None:
     page.resize(1056, 700)
-    detail = page.detail
-    detail.stop.set_text("Volume anhalten und vom Netz nehmen…")
-    detail.rebalance.set_text("Dateien neu verteilen")
-    detail.bricks.set_text("Speicherblöcke verwalten")
+    page.mount_button.set_text("Anleitung zum Einhängen anzeigen " * 5)
     QApplication.processEvents()
-    assert detail.delete in detail.buttons.overflowed
-    for one in (detail.heal, detail.rebalance, detail.bricks, detail.stop):
-        assert one in detail.buttons.overflowed or one.width() >= one.sizeHint().width()
+    assert page.action_bar.buttons.overflowed == [page.mount_button]
+    assert page.open_button.width() >= page.open_button.sizeHint().width()
 
 
 def test_screen_readers_get_complete_descriptions(page: StoragePage) -> None:
@@ -359,4 +438,4 @@ def test_screen_readers_get_complete_descriptions(page: StoragePage) -> None:
     sentence = page.tree.rows.data(index, Qt.ItemDataRole.AccessibleTextRole)
     assert isinstance(sentence, str)
     assert sentence.startswith("node3 /bricks/sdd/data, stale, Offline")
-    assert "Set 2: node1 Source, node2 Source, node3 Offline." in page.detail.diagram.accessibleDescription()
+    assert "Set 2: node1 Source, node2 Source, node3 Offline." in describe_sets(page, "data")

@@ -7,6 +7,7 @@ from dataclasses import replace
 import pytest
 
 from nasclustergui.core.units import NBSP
+from nasclustergui.subsystems.gluster.actions import VolumeAction, disabled_reasons
 from nasclustergui.subsystems.gluster.heal.history import HealHistory
 from nasclustergui.subsystems.gluster.model import (
     GlusterState,
@@ -20,7 +21,6 @@ from nasclustergui.subsystems.gluster.model import (
     VolumeStatus,
     VolumeType,
 )
-from nasclustergui.subsystems.gluster.page.actions import VolumeAction, disabled_reasons
 from nasclustergui.subsystems.gluster.page.labels import set_health, set_tolerance_text, volume_badge, volume_type_label
 from nasclustergui.subsystems.gluster.page.progress import VolumeProgress, pending_removal_bar
 from nasclustergui.subsystems.gluster.page.volume_rows import LastKnownSpace, RowContext, VolumeRowCache, volume_of_key
@@ -31,7 +31,7 @@ from nasclustergui.ui.tables.cell import Row, cell_text
 from tests.support import storage_scenes as scenes
 from tests.support.storage_scenes import AT, TIB
 
-VOLUME, TYPE, STATE, WORK, BRICKS, USED, SIZE = range(7)
+VOLUME, TYPE, STATE, WORK, BRICKS, USAGE, USED, FREE, SIZE = range(9)
 
 
 def rows(state: GlusterState, **context: object) -> dict[str, Row]:
@@ -71,13 +71,15 @@ def test_volume_type_labels(volume: Volume, words: str) -> None:
 def test_rows_of_degraded_volume() -> None:
     found = rows(scenes.pool())
     volume = found["data"]
-    assert [text_of(volume, n) for n in range(7)] == [
+    assert [text_of(volume, n) for n in range(9)] == [
         "data",
         "Distributed-replicated 2 × 3",
         "Degraded set 2: 2 of 3",
         "",
         "5 of 6 up",
         f"66{NBSP}%",
+        f"15.8{NBSP}TiB",
+        f"8.2{NBSP}TiB",
         f"24.0{NBSP}TiB",
     ]
     assert volume.open
@@ -98,8 +100,8 @@ def test_offline_brick_keeps_last_sizes_marked_stale() -> None:
     name = "node3:/bricks/sdd/data"
     found = rows(scenes.pool(), spaces={name: LastKnownSpace(12 * TIB, 4 * TIB, AT)})
     brick = found[f"data/{name}"]
-    assert brick.cells[USED].stale
-    assert brick.cells[USED].text == f"67{NBSP}%"
+    assert brick.cells[USAGE].stale
+    assert brick.cells[USAGE].text == f"67{NBSP}%"
     assert brick.cells[SIZE].stale
     assert text_of(brick, WORK).startswith("last read ")
 
@@ -127,7 +129,7 @@ def test_unknown_bricks_are_neither_online_nor_offline() -> None:
     found = rows(scenes.pool(blind))
     assert text_of(found["archive"], STATE) == "Unknown"
     assert text_of(found["archive"], BRICKS) == "—"
-    assert text_of(found["archive"], USED) == "—"
+    assert text_of(found["archive"], USAGE) == "—"
     assert {text_of(row, STATE) for row in found.values()} == {"Unknown"}
 
 

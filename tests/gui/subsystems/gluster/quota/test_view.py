@@ -103,7 +103,7 @@ def section(qtbot: QtBot, desk: StorageContext) -> QuotaSection:
     out.resize(1216, 480)
     out.set_view(view(volume()))
     out.show()
-    qtbot.waitUntil(lambda: out.place.showing() == "content", timeout=5000)
+    qtbot.waitUntil(lambda: out.stack.showing() == "content", timeout=5000)
     return out
 
 
@@ -176,9 +176,8 @@ def test_enter_edits_and_delete_removes_a_limit(section: QuotaSection) -> None:
     section.tree.select_key("/home/ben")
     section.tree.delete_requested.emit("/home/ben")
     assert str(proposed[1].steps[0].command).endswith("remove /home/ben")
-    menu = section._menu(section.tree.current_row())  # type: ignore[arg-type]
-    assert menu is not None
-    assert [action.text() for action in menu.actions()] == ["Edit limit…", "Remove size limit…"]
+    menu = section.row_menu(section._row_actions())
+    assert [action.text() for action in menu.actions()] == ["Edit limit…", "Remove size limit…", "", "Copy row"]
 
 
 def test_settings_and_disable_propose_plans(section: QuotaSection) -> None:
@@ -197,24 +196,24 @@ def test_settings_and_disable_propose_plans(section: QuotaSection) -> None:
 
 def test_empty_states_for_disabled_stopped_and_no_limits(section: QuotaSection, script: FakePool, qtbot: QtBot) -> None:
     section.set_view(view(volume(options={})))
-    assert section.place.showing() == "empty"
+    assert section.stack.showing() == "empty"
     assert section.enable_button.isVisible()
     proposed = collect_plans(section)
     section.enable_button.click()
     assert str(proposed[0].steps[0].command).endswith("volume quota dist enable")
     section.set_view(view(volume(status=VolumeStatus.STOPPED)))
-    assert section.place.showing() == "empty"
+    assert section.stack.showing() == "empty"
     assert not section.enable_button.isVisible()
     script.limits = ""
     section.set_view(view(volume()))
     qtbot.waitUntil(lambda: section.list_stack.showing() == "empty", timeout=5000)
-    assert section.place.showing() == "content"
+    assert section.stack.showing() == "content"
 
 
 def test_limits_are_marked_stale_after_a_failed_read(section: QuotaSection, script: FakePool, qtbot: QtBot) -> None:
     script.down = True
     section.reading.refresh()
-    qtbot.waitUntil(lambda: bool(section.place._error_banner and section.place._error_banner.isVisible()), timeout=5000)
+    qtbot.waitUntil(lambda: bool(section.stack._error_banner and section.stack._error_banner.isVisible()), timeout=5000)
     assert section.tree.select_key("/home")
     row = section.tree.current_row()
     assert row is not None
@@ -222,7 +221,7 @@ def test_limits_are_marked_stale_after_a_failed_read(section: QuotaSection, scri
     assert not section.banner.isVisible()
     script.down = False
     section.reading.refresh()
-    qtbot.waitUntil(lambda: not section.place._error_banner.isVisible(), timeout=5000)
+    qtbot.waitUntil(lambda: not section.stack._error_banner.isVisible(), timeout=5000)
 
 
 def test_hidden_section_reads_nothing(section: QuotaSection, script: FakePool) -> None:
@@ -243,7 +242,7 @@ def test_limits_are_refreshed_only_on_request(section: QuotaSection, script: Fak
     section.set_view(view(volume()))
     QTest.qWait(150)
     assert script.lists == before
-    assert "not refreshed automatically" in section._summary.text()
+    assert "not refreshed automatically" in section.action_bar.status()
     section.refresh_button.click()
     qtbot.waitUntil(lambda: script.lists == before + 1, timeout=5000)
 

@@ -26,7 +26,7 @@ from nasclustergui.subsystems.gluster.rebalance.model import (
     NotMovedStatus,
     RebalanceSurvey,
 )
-from nasclustergui.subsystems.gluster.rebalance.view.section import FILES_TAB, RebalanceSection
+from nasclustergui.subsystems.gluster.rebalance.view.section import FILES_VIEW, RebalanceSection
 from nasclustergui.ui.theme import manager as theme
 from tests.support import storage_scenes as scenes
 
@@ -85,7 +85,7 @@ def open_section(page: StoragePage, *readings: Volume, **more: object) -> Rebala
     for n, one in enumerate(readings):
         page.set_state(scenes.pool(one, at=now - 5 * (len(readings) - 1 - n), **more))
     page.open_volume(readings[-1].name, "rebalancing")
-    section = page.view.section()
+    section = page.volume_page.section()
     assert isinstance(section, RebalanceSection)
     return section
 
@@ -133,9 +133,9 @@ def test_each_node_shows_its_progress(page: StoragePage) -> None:
     assert section.summary.percent_done.text() not in ("—", "0\u00a0%")
     assert section.files_chart.value_text.endswith("files/s")
     assert titles(section) == ["Files are being migrated"]
-    assert section.stop.isVisible()
-    assert section.monitor_button.isVisible()
-    assert not section.start.isVisible()
+    assert section.stop.isEnabled()
+    assert section.monitor_button.isEnabled()
+    assert not section.start.isEnabled()
 
 
 def test_first_reading_of_running_rebalance_has_estimate(page: StoragePage) -> None:
@@ -179,7 +179,7 @@ def test_last_run_shows_files_not_migrated(page: StoragePage) -> None:
     assert section.summary.not_migrated.text() == "2 failed 3 skipped"
     assert "last run ended" in section.summary.time_left.text()
     QTest.mouseClick(section.findings_view.buttons[RebalanceAction.SHOW_FILES], Qt.MouseButton.LeftButton)
-    assert section.tabs.currentIndex() == FILES_TAB
+    assert section.view_selector.currentIndex() == FILES_VIEW
     row = section.file_list.tree.rows.row(section.file_list.tree.rows.index(1, 0))
     assert row is not None
     assert row.cells[2].text == "the file has hard links"

@@ -2,11 +2,16 @@
 
 from __future__ import annotations
 
+from types import SimpleNamespace
+from typing import cast
+
 import pytest
 from pytestqt.qtbot import QtBot
 
-from nasclustergui.core.errors import ServiceDown
+from nasclustergui.core.errors import CommandFailed, ServiceDown
+from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
+from nasclustergui.subsystems.gluster.drivers import Pool
 from nasclustergui.subsystems.gluster.model import GlusterState
 from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.section import SectionData
@@ -170,7 +175,7 @@ def test_dialogs_propose_plans(section: SnapshotsSection, qtbot: QtBot) -> None:
 
 def test_failed_read_keeps_values_and_disables_changes(section: SnapshotsSection) -> None:
     section.reading._on_failed(ServiceDown("glusterd is not responding"))
-    assert section.place.showing() == "content"
+    assert section.stack.showing() == "content"
     section.select(THIN_VOLUME.name)
     assert not section.take_button.isEnabled()
     assert section.take_button.toolTip() == "The snapshot list is currently unavailable."
@@ -185,7 +190,7 @@ def test_empty_state_without_volumes(qtbot: QtBot) -> None:
     qtbot.addWidget(section)
     section.set_view(SectionData(GlusterState()))
     section.reading._on_value(SnapshotInventory((), INVENTORY.config))
-    assert section.place.showing() == "empty"
+    assert section.stack.showing() == "empty"
 
 
 def test_default_names_are_valid() -> None:
@@ -206,3 +211,14 @@ def test_error_of_the_last_scheduled_run_is_translated(monkeypatch: pytest.Monke
         "node1", "data", SchedulePeriod.DAILY, schedule=None, last_run_at=1.0, outcome=RunOutcome.FAILED, text="full"
     )
     assert rows.schedule_details(ScheduleStatus("data", SchedulePeriod.DAILY, (failed,))) == "node1: FULL"
+
+
+def test_missing_lvm_is_a_hint_and_not_an_error(section: SnapshotsSection) -> None:
+    def query(*_args: object) -> object:
+        raise CommandFailed(
+            "snapshots are unavailable", details="LVM commands not found, snapshot functionality is off"
+        )
+
+    section.reading._on_value(section._read_inventory(cast(Pool, SimpleNamespace(query=query)), Job("read")))
+    assert section.stack.showing() == "empty"
+    assert section.card.isHidden()

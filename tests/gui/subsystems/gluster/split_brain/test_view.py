@@ -120,7 +120,7 @@ def open_section(page: StoragePage, desk: FakeReader, *answers: object, of: Volu
     shown = of or volume()
     page.set_state(scenes.pool(shown))
     assert page.run_action(f"gluster.split-brain:{shown.name}")
-    section = page.view.section()
+    section = page.volume_page.section()
     assert isinstance(section, SplitBrainSection)
     return section
 

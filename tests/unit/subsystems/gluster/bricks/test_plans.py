@@ -10,6 +10,7 @@ import pytest
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.plan import Plan, Risk
+from nasclustergui.subsystems.gluster.actions import removal_action_blockers, removal_blocker
 from nasclustergui.subsystems.gluster.bricks.plans import (
     plan_finish_removal,
     plan_force_removal,
@@ -33,7 +34,6 @@ from nasclustergui.subsystems.gluster.model import (
     VolumeStatus,
     VolumeType,
 )
-from nasclustergui.subsystems.gluster.page.actions import removal_action_blockers, removal_blocker
 from tests.recorded.pools import GIB, peer, state, task, volume, with_bricks
 
 DISTRIBUTED = volume(VolumeType.DISTRIBUTE, (1, 2, 3, 4))

@@ -1,13 +1,10 @@
-"""The ordered registry of the storage page's sections. Each is imported when it is first opened."""
+"""The tabs of the GlusterFS page and of a volume's page, in order. Each is imported when it is first opened."""
 
 from __future__ import annotations
 
-from importlib import import_module
-from typing import NamedTuple, cast
+from typing import NamedTuple
 
 from nasclustergui.core.i18n import _, pgettext
-from nasclustergui.subsystems.gluster.page.context import StorageContext
-from nasclustergui.subsystems.gluster.page.section import StorageSection
 
 
 class SectionSpec(NamedTuple):
@@ -16,22 +13,20 @@ class SectionSpec(NamedTuple):
     Attributes:
         id: Used in action IDs such as "gluster.options:data".
         location: "module:Class", relative to the gluster package.
-        for_volumes: It can show a single volume, so it is listed in the volume menus.
     """
 
     id: str
     icon: str
     title: str
     location: str
-    for_volumes: bool = True
 
 
 def volume_sections() -> tuple[SectionSpec, ...]:
-    """Return the sections shown in the view of one volume."""
+    """Return the sections on the page of one volume."""
     return (
         SectionSpec("healing", "heart-pulse", pgettext("section", "Self-heal"), "heal.view.section:HealSection"),
-        SectionSpec("rebalancing", "arrow-left-right", _("Rebalance"), "rebalance.view.section:RebalanceSection"),
         SectionSpec("split-brain", "git-compare", _("Split-brain"), "split_brain.view.section:SplitBrainSection"),
+        SectionSpec("rebalancing", "arrow-left-right", _("Rebalance"), "rebalance.view.section:RebalanceSection"),
         SectionSpec("options", "sliders-horizontal", _("Options"), "options.view.section:OptionsSection"),
         SectionSpec("quota", "gauge", _("Quotas"), "quota.view:QuotaSection"),
         SectionSpec("bitrot", "shield-check", _("Bitrot"), "bitrot.view.section:BitrotSection"),
@@ -47,18 +42,12 @@ def volume_sections() -> tuple[SectionSpec, ...]:
 def pool_sections() -> tuple[SectionSpec, ...]:
     """Return the sections about the whole pool, shown as tabs next to the volumes."""
     return (
-        SectionSpec("peers", "network", _("Peers"), "peers.view.section:PeersSection", for_volumes=False),
+        SectionSpec("peers", "network", _("Peers"), "peers.view.section:PeersSection"),
         SectionSpec("snapshots", "camera", _("Snapshots"), "snapshots.view.section:SnapshotsSection"),
         SectionSpec(
             "pool-options",
             "sliders-horizontal",
-            _("Options"),
+            _("Pool options"),
             "options.view.section:PoolOptionsSection",
-            for_volumes=False,
         ),
     )
-
-
-def create_section(spec: SectionSpec, context: StorageContext) -> StorageSection:
-    module, _colon, name = spec.location.partition(":")
-    return cast(StorageSection, getattr(import_module(f"nasclustergui.subsystems.gluster.{module}"), name)(context))

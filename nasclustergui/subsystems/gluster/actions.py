@@ -1,4 +1,4 @@
-"""The actions on a volume, and the reasons why they may be unavailable."""
+"""The actions on a volume, their labels, and the reasons why they may be unavailable."""
 
 from __future__ import annotations
 
@@ -42,8 +42,32 @@ class VolumeAction(StrEnum):
     REMOVAL_STOP = "remove-brick-stop"
 
 
-DISK_ACTIONS = (VolumeAction.FAILED_DISK, VolumeAction.REPLACE_BRICK, VolumeAction.RESET_BRICK)
+MOUNT_ACTION = "mount"  # as in the action ID "gluster.mount:data"
 REMOVAL_ACTIONS = (VolumeAction.REMOVAL_FINISH, VolumeAction.REMOVAL_RETRY, VolumeAction.REMOVAL_STOP)
+
+
+def action_labels() -> Mapping[VolumeAction, tuple[str, str]]:
+    """Return the text and icon of every action, as used on buttons, in menus and in the search."""
+    return {
+        VolumeAction.START: (_("Start…"), "play"),
+        VolumeAction.STOP: (_("Stop…"), "circle-stop"),
+        VolumeAction.DELETE: (_("Delete…"), "trash-2"),
+        VolumeAction.REBALANCE: (_("Rebalance…"), "arrow-left-right"),
+        VolumeAction.FIX_LAYOUT: (_("Fix layout only…"), "git-compare"),
+        VolumeAction.REBALANCE_STOP: (_("Stop rebalance…"), "circle-stop"),
+        VolumeAction.HEAL: (_("Index heal…"), "heart-pulse"),
+        VolumeAction.HEAL_FULL: (_("Full heal…"), "search"),
+        VolumeAction.ADD_BRICKS: (_("Add bricks…"), "plus"),
+        VolumeAction.RESTART_BRICKS: (_("Start offline bricks…"), "rotate-cw"),
+        VolumeAction.FAILED_DISK: (_("Replace failed disk…"), "disc"),
+        VolumeAction.REPLACE_BRICK: (_("Replace brick…"), "hard-drive"),
+        VolumeAction.RESET_BRICK: (_("Reset brick…"), "undo-2"),
+        VolumeAction.INCREASE_REPLICAS: (_("Increase replica count…"), "copy"),
+        VolumeAction.REMOVE_BRICKS: (_("Remove bricks…"), "minus"),
+        VolumeAction.REMOVAL_FINISH: (_("Monitor and commit removal…"), "circle-check"),
+        VolumeAction.REMOVAL_RETRY: (_("Retry removal…"), "rotate-cw"),
+        VolumeAction.REMOVAL_STOP: (_("Stop removal…"), "circle-stop"),
+    }
 
 
 def disabled_reasons(volume: Volume, state: GlusterState, unreadable: str = "") -> Mapping[VolumeAction, str]:

@@ -1,57 +1,48 @@
-"""The Changes tab, which switches between its four views."""
+"""The tabs Changes, History, Compare and Import/export, and the links between them."""
 
 from __future__ import annotations
 
+from collections.abc import Callable
+
+from PySide6.QtCore import QObject
 from PySide6.QtWidgets import QWidget
 
-from nasclustergui.core.clock import live_label
-from nasclustergui.core.i18n import N_, _
 from nasclustergui.remote.etcd.types import to_bytes
 from nasclustergui.subsystems.etcd.changes.view.history import CompareView, KeyHistoryView
 from nasclustergui.subsystems.etcd.changes.view.live import LiveFeedView
 from nasclustergui.subsystems.etcd.changes.view.prefixes import PrefixView
 from nasclustergui.subsystems.etcd.page.section import EtcdReader, EtcdSection
-from nasclustergui.ui.pages.section import build_tabs
-from nasclustergui.ui.widgets.parts import Separator, box, col, row
 
-LIVE_TAB, HISTORY_TAB, COMPARE_TAB, PREFIX_TAB = range(4)
 _PREFIX_ACTIONS = ("export", "import", "delete")
 
 
-class ChangesSection(EtcdSection):
-    filter_hint = N_("Filter changes")
+class ChangeViews(QObject):
+    """Creates the four views and leads from one to another.
 
-    def __init__(self, reader: EtcdReader, parent: QWidget | None = None) -> None:
-        super().__init__(reader, parent)
-        self.live = LiveFeedView(reader)
-        self.history = KeyHistoryView(reader)
-        self.compare = CompareView(reader)
-        self.prefixes = PrefixView(reader)
-        self._views = (self.live, self.history, self.compare, self.prefixes)
-        titles = (live_label(), _("Key history"), _("Compare"), _("Export, import, delete"))
-        self.tabs, pages = build_tabs(_("Change views"), dict(zip(titles, self._views, strict=True)))
-        self.setLayout(col(box(row(self.tabs, None, margins=(8, 4, 8, 4))), Separator(), 4, (pages, 1), gap=0))
-        self.setFocusProxy(pages)
-        self._filter = ""
-        self.tabs.currentChanged.connect(lambda _index: self.set_filter(self._filter))
-        for view in (self.history, self.compare, self.prefixes):
-            view.plan_proposed.connect(self.plan_proposed)
-        self.prefixes.notice.connect(self.notice)
+    Attributes:
+        by_tab: The views by the ID of their tab.
+    """
+
+    def __init__(self, reader: EtcdReader, show_tab: Callable[[str], object], page: QWidget) -> None:
+        super().__init__(page)
+        self._show_tab = show_tab
+        self.live = LiveFeedView(reader, page)
+        self.history = KeyHistoryView(reader, page)
+        self.compare = CompareView(reader, page)
+        self.prefixes = PrefixView(reader, page)
+        self.by_tab: dict[str, EtcdSection] = {
+            "changes": self.live,
+            "history": self.history,
+            "compare": self.compare,
+            "prefixes": self.prefixes,
+        }
+        for view in self.by_tab.values():
+            view.hide()  # until its tab is shown
         self.live.history_requested.connect(self.show_history)
         self.live.restore_requested.connect(self.show_history)
         self.live.compare_requested.connect(self.show_comparison)
         self.compare.history_requested.connect(self.show_history)
         reader.changed.connect(self._on_changed)
-
-    # ---- Called by the page
-
-    def shut_down(self) -> None:
-        self.live.shut_down()
-
-    def set_filter(self, text: str) -> None:
-        """Filter the visible view."""
-        self._filter = text
-        self._views[self.tabs.currentIndex()].set_filter(text)
 
     def select(self, key: str) -> None:
         """Handle "history:KEY", "watch:PREFIX", "compare:PREFIX", "export:PREFIX", "import:PREFIX" or
@@ -61,24 +52,22 @@ class ChangesSection(EtcdSection):
         if verb == "history":
             self.show_history(to_bytes(subject))
         elif verb == "watch":
-            self.tabs.setCurrentIndex(LIVE_TAB)
+            self._show_tab("changes")
             self.live.watch_prefix(subject)
         elif verb == "compare":
             self.show_comparison(to_bytes(subject), 0)
         elif verb in _PREFIX_ACTIONS:
-            self.tabs.setCurrentIndex(PREFIX_TAB)
+            self._show_tab("prefixes")
             self.prefixes.start_action(subject, verb)
-
-    # ---- Navigation between the views
 
     def show_history(self, key: bytes, restore_at: int = 0) -> None:
         """Show a key's history. With `restore_at`, propose restoring that revision."""
-        self.tabs.setCurrentIndex(HISTORY_TAB)
+        self._show_tab("history")
         self.history.show_key(key, restore_at)
 
     def show_comparison(self, prefix: bytes, revision: int) -> None:
         """Compare a prefix at a revision with its current state. If the revision is 0, the user enters it."""
-        self.tabs.setCurrentIndex(COMPARE_TAB)
+        self._show_tab("compare")
         self.compare.compare(prefix, revision)
 
     def _on_changed(self) -> None:

@@ -1,0 +1,70 @@
+"""The keys, members, tabs and actions that the search (Ctrl+K) finds."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import partial
+from typing import TYPE_CHECKING
+
+from nasclustergui.core.i18n import _
+from nasclustergui.core.job import Job
+from nasclustergui.core.search import SearchItem, SearchKind, SearchSource
+from nasclustergui.remote.etcd.types import decoded, printable
+from nasclustergui.subsystems.etcd.keys.read import read_pages, read_readable_ranges
+from nasclustergui.subsystems.etcd.model import EtcdState, unknown_leader_reason
+from nasclustergui.subsystems.etcd.sections import tab_titles
+
+if TYPE_CHECKING:
+    from nasclustergui.subsystems.etcd.service import EtcdService
+
+_KEYS_PER_PAGE = 2000  # decoding a larger reply would hold the interpreter lock long enough to stall the window
+
+
+def search_items(state: EtcdState) -> Iterator[SearchItem]:
+    tabs = [(title, f"config.{tab_id}", tab_id) for tab_id, title in tab_titles().items()]
+    tabs += [
+        (_("Locks and elections"), "config.coordination:locks", "locks elections"),
+        (_("Leases"), "config.coordination:leases", "leases"),
+        (_("Heartbeats"), "config.coordination:heartbeats", "heartbeats"),
+        (_("Users"), "config.access:users", "users authentication"),
+        (_("Roles"), "config.access:roles", "roles permissions"),
+        (_("Certificates"), "config.access:certificates", "certificates tls"),
+    ]
+    for title, command, keywords in tabs:
+        yield SearchItem(title, command, SearchKind.PAGE, "key-round", subject="etcd", keywords=keywords)
+    for member in state.members:
+        command = f"config.members:{member.id:x}"
+        yield SearchItem(member.label, command, icon="crown", category=_("etcd member"), keywords="etcd member")
+    no_leader = unknown_leader_reason(state)
+    for title, command, icon, keywords, unavailable_reason in (
+        (_("New key…"), "config.keys-new", "plus", "new create key", ""),
+        (_("Add member…"), "config.members-new", "plus", "add member", no_leader),
+        (_("Compact…"), "config.members:action:compact", "combine", "compact", no_leader),
+        (_("Defragment all members…"), "config.members:action:defragment", "combine", "defragment", no_leader),
+        (_("Save snapshot…"), "config.members:action:snapshot", "download", "save snapshot backup", ""),
+        (_("Sign in…"), "config.access:sign-in", "log-in", "sign in login", ""),
+    ):
+        yield SearchItem(
+            title=title,
+            command=command,
+            kind=SearchKind.ACTION,
+            icon=icon,
+            subject="etcd",
+            keywords=keywords,
+            unavailable_reason=unavailable_reason,
+        )
+
+
+def search_sources(state: EtcdState, manager: EtcdService) -> Iterator[SearchSource]:
+    yield SearchSource(_("etcd keys"), partial(_load_keys, manager))
+
+
+def _load_keys(service: EtcdService, job: Job) -> Iterator[SearchItem]:
+    """Yield the names of all keys that the user may read. No values are read."""
+    store = service.store()
+    category = _("Key")
+    for span in read_readable_ranges(store, job).ranges:
+        for page in read_pages(store, span, values=False, job=job, max_page_size=_KEYS_PER_PAGE):
+            for kv in page.items:
+                command = f"etcd.open:{decoded(kv.key)}"
+                yield SearchItem(printable(kv.key), command, SearchKind.SETTING, "key-round", category=category)

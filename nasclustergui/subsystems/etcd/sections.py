@@ -1,0 +1,19 @@
+"""The tabs of the etcd page, in order."""
+
+from __future__ import annotations
+
+from nasclustergui.core.i18n import _
+
+
+def tab_titles() -> dict[str, str]:
+    """Return the title of each tab by its ID, which is used in action IDs such as "config.members:node1"."""
+    return {
+        "keys": _("Keys"),
+        "members": _("Members"),
+        "changes": _("Changes"),
+        "history": _("History"),
+        "compare": _("Compare"),
+        "prefixes": _("Import/export"),
+        "coordination": _("Coordination"),
+        "access": _("Access"),
+    }

@@ -1,0 +1,85 @@
+"""The details of the selected volume or brick, and the banner with a volume's most urgent problem."""
+
+from __future__ import annotations
+
+from PySide6.QtGui import QResizeEvent
+from PySide6.QtWidgets import QBoxLayout
+
+from nasclustergui.subsystems.gluster.actions import VolumeAction, action_labels, has_failed_disk
+from nasclustergui.subsystems.gluster.model import Brick, VolumeStatus
+from nasclustergui.subsystems.gluster.page import labels, volume_facts
+from nasclustergui.subsystems.gluster.page.section import SectionData
+from nasclustergui.subsystems.gluster.page.volume_rows import displayed_volume_badge
+from nasclustergui.ui.pages.detail_page import DetailsPane
+from nasclustergui.ui.pages.section import tool_button
+from nasclustergui.ui.theme import manager as theme
+from nasclustergui.ui.theme.states import DisplayState
+from nasclustergui.ui.theme.status_badge import StatusBadge
+from nasclustergui.ui.widgets.facts import FactGrid
+from nasclustergui.ui.widgets.parts import CopyLine, ProblemBanner, col, row
+
+_MIN_WIDTH_FOR_COLUMNS = 860
+
+
+class VolumeProblemBanner(ProblemBanner):
+    """Shows a volume's most urgent problem with the same first step as the Overview."""
+
+    def __init__(self) -> None:
+        self._volume_name = ""
+        text, icon = action_labels()[VolumeAction.FAILED_DISK]
+        self.failed_disk_button = tool_button(text, icon, self._on_failed_disk, "quiet")
+        super().__init__(self.failed_disk_button)
+
+    def show_volume(self, view: SectionData) -> None:
+        assert view.volume is not None
+        self._volume_name = view.volume.name
+        self.failed_disk_button.setVisible(has_failed_disk(view.volume, view.state) and not view.stale)
+        self.show_problem(view.problem)
+
+    def _on_failed_disk(self) -> None:
+        self.action_requested.emit(f"gluster.{VolumeAction.FAILED_DISK}:{self._volume_name}")
+
+
+class VolumeDetailsPane(DetailsPane):
+    """Shows what the selected row leaves out: the volume's problem, three groups of facts and its mount command."""
+
+    def __init__(self) -> None:
+        self.banner = VolumeProblemBanner()
+        self.mount_line = CopyLine("")
+        self._grids = (FactGrid(), FactGrid(), FactGrid())
+        self._columns = row(*((col(grid, None), 1) for grid in self._grids), gap=16)
+        super().__init__(col(self.banner, self._columns, self.mount_line, None, gap=12))
+
+    def show_volume(self, view: SectionData, brick: Brick | None = None) -> None:
+        """Show the volume of `view`, or one of its bricks."""
+        volume = view.volume
+        assert volume is not None
+        started = volume.status is VolumeStatus.STARTED
+        if brick is None:
+            badge = displayed_volume_badge(volume, view.stale, view.state.peers)
+            columns = [
+                volume_facts.status_facts(volume, view.state.peers),
+                volume_facts.capacity_facts(volume),
+                volume_facts.heal_facts(volume, view.state),
+            ]
+        else:
+            is_stale = started and view.stale
+            badge = StatusBadge(DisplayState.STALE, view.stale) if is_stale else labels.brick_badge(brick, started)
+            columns = volume_facts.brick_fact_columns(brick)
+        self.set_title(volume.name if brick is None else brick.name, badge.state, badge.label)
+        self.banner.show_volume(view)
+        for grid, facts in zip(self._grids, columns, strict=True):
+            grid.show_facts(facts, stale=bool(view.stale))
+        self.mount_line.set_text(volume_facts.mount_command(volume, view.state))
+        self.mount_line.setVisible(started and brick is None and bool(self.mount_line.text()))
+
+    def shown(self) -> dict[str, str]:
+        """Return the displayed values by name."""
+        return {name: value for grid in self._grids for name, value in grid.shown().items()}
+
+    def resizeEvent(self, event: QResizeEvent) -> None:
+        is_wide = self.width() >= theme.px(_MIN_WIDTH_FOR_COLUMNS)
+        self._columns.setDirection(QBoxLayout.Direction.LeftToRight if is_wide else QBoxLayout.Direction.TopToBottom)
+        for index in range(len(self._grids)):
+            self._columns.setStretch(index, int(is_wide))
+        super().resizeEvent(event)

@@ -1,0 +1,63 @@
+"""The page of one volume: a summary and a tab for each section."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from functools import partial
+
+from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.gluster.page.context import StorageContext
+from nasclustergui.subsystems.gluster.page.labels import volume_type_label
+from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection, section_tabs
+from nasclustergui.subsystems.gluster.page.volume_rows import displayed_volume_badge
+from nasclustergui.subsystems.gluster.page.volume_summary import VolumeSummary
+from nasclustergui.subsystems.gluster.sections import volume_sections
+from nasclustergui.ui.pages.detail_page import DetailPage
+from nasclustergui.ui.pages.menus import MenuGroups
+from nasclustergui.ui.widgets.buttons import Button
+
+
+class VolumePage(DetailPage):
+    """Shows one volume at a time.
+
+    Attributes:
+        volume: The name of the displayed volume, or "".
+    """
+
+    def __init__(self, context: StorageContext, buttons: Sequence[Button], menu: Callable[[], MenuGroups]) -> None:
+        tabs = section_tabs(volume_sections(), context)
+        super().__init__(_("Volumes"), partial(VolumeSummary, context), tabs, buttons, menu)
+        self.volume = ""
+        self._view: SectionData | None = None
+        self.tabs.content_created.connect(self._on_section_created)
+
+    def open(self, view: SectionData, tab_id: str) -> None:
+        """Show a volume with this tab. The sections of another volume are discarded, together with their data."""
+        assert view.volume is not None
+        if view.volume.name != self.volume:
+            self.volume = view.volume.name
+            self._view = view
+            self.tabs.discard_contents()
+        self.set_view(view)
+        self.tabs.show_tab(tab_id)
+
+    def section(self) -> StorageSection:
+        """Return the section of the current tab."""
+        section = self.tabs.current_content()
+        assert isinstance(section, StorageSection)
+        return section
+
+    def set_view(self, view: SectionData) -> None:
+        """Show a newer reading of the displayed volume."""
+        assert view.volume is not None
+        self._view = view
+        badge = displayed_volume_badge(view.volume, view.stale, view.state.peers)
+        self.set_title(view.volume.name, badge.state, badge.label, volume_type_label(view.volume))
+        for section in self.tabs.created.values():
+            assert isinstance(section, StorageSection)
+            section.set_view(view)
+
+    def _on_section_created(self, section: StorageSection) -> None:
+        section.filter_reset_requested.connect(self.tabs.filter.clear)
+        if self._view is not None:
+            section.set_view(self._view)

@@ -1,0 +1,120 @@
+"""The first tab of a volume's page."""
+
+from __future__ import annotations
+
+from PySide6.QtGui import QGuiApplication
+
+from nasclustergui.core.i18n import _, pgettext, summarize_names
+from nasclustergui.core.job import Job
+from nasclustergui.core.units import count, short_time
+from nasclustergui.subsystems.gluster.actions import MOUNT_ACTION
+from nasclustergui.subsystems.gluster.clients.model import ClientList
+from nasclustergui.subsystems.gluster.clients.read import read_clients
+from nasclustergui.subsystems.gluster.drivers import Pool
+from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus
+from nasclustergui.subsystems.gluster.page import volume_facts
+from nasclustergui.subsystems.gluster.page.context import StorageContext
+from nasclustergui.subsystems.gluster.page.labels import used_fraction
+from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection
+from nasclustergui.subsystems.gluster.page.sets_diagram import SetsDiagram
+from nasclustergui.subsystems.gluster.page.volume_details import VolumeProblemBanner
+from nasclustergui.subsystems.gluster.space import NEARLY_FULL_FRACTION
+from nasclustergui.ui.pages.section import tool_button
+from nasclustergui.ui.pages.summary import Summary, SummaryCard
+from nasclustergui.ui.widgets.facts import Fact
+from nasclustergui.ui.widgets.parts import Label, Meter, button, col, row
+
+
+class VolumeSummary(StorageSection):
+    """Shows the volume's most urgent problem, its sets and bricks, and a card for each topic."""
+
+    def __init__(self, context: StorageContext) -> None:
+        super().__init__(context)
+        self.banner = VolumeProblemBanner()
+        self.banner.action_requested.connect(self.command)
+        self.diagram = SetsDiagram()
+        self._meter = Meter()
+        self.mount_command = Label("", "mono", wrap=True, select=True)
+        copy_button = tool_button(
+            _("Copy"), "copy", lambda: QGuiApplication.clipboard().setText(self.mount_command.text())
+        )
+        mount_hint = Label(_("As root on a client:"), "caption", "text3")
+        mount_link = button(_("Mount at boot"), "link", small=True, on_click=self._show_mounting)
+        self.status_card = SummaryCard(_("Status"))
+        self.capacity_card = SummaryCard(_("Capacity"), self._meter)
+        self.heal_card = SummaryCard(pgettext("section", "Self-heal"))
+        self.clients_card = SummaryCard(_("Clients"))
+        self.configuration_card = SummaryCard(_("Configuration"))
+        cards = [
+            self.status_card,
+            self.capacity_card,
+            self.heal_card,
+            self.clients_card,
+            SummaryCard(_("How to mount"), mount_hint, self.mount_command, row(copy_button, mount_link, None)),
+            self.configuration_card,
+        ]
+        self.setLayout(col(Summary(cards, above=[self.banner], below=[self.diagram])))
+        # Not refreshed automatically, because listing the clients takes the volume lock
+        self.clients = self.add_query(self._read_clients, self._show_clients)
+
+    def set_view(self, view: SectionData) -> None:
+        before = self.volume
+        super().set_view(view)
+        if before is not None and view.volume is not None and before.status is not view.volume.status:
+            self.clients.refresh()
+        if self.isVisible():
+            self._show()
+
+    def on_shown(self) -> None:
+        self._show()
+
+    def _show(self) -> None:
+        view = self.view
+        if view is None or (volume := view.volume) is None:
+            return
+        is_stale = bool(view.stale)
+        self.banner.show_volume(view)
+        self.diagram.show_volume(volume, view.stale, view.state.peers)
+        self.status_card.show_facts(volume_facts.status_facts(volume, view.state.peers), is_stale)
+        self.capacity_card.show_facts(volume_facts.capacity_facts(volume), is_stale)
+        self.heal_card.show_facts(volume_facts.heal_facts(volume, view.state), is_stale)
+        self.configuration_card.show_facts(volume_facts.configuration_facts(volume), bool(view.unreadable))
+        self.mount_command.set_text(volume_facts.mount_command(volume, view.state))
+        fraction = used_fraction(volume.usable, volume.available)
+        self._meter.setVisible(fraction is not None)
+        if fraction is not None:
+            self._meter.set_value(fraction, "warn" if fraction >= NEARLY_FULL_FRACTION else "accent", is_stale)
+        self._show_clients()
+
+    def _show_mounting(self) -> None:
+        if self.volume is not None:
+            self.command.emit(f"gluster.{MOUNT_ACTION}:{self.volume.name}")
+
+    # ---- Clients
+
+    def _read_clients(self, pool: Pool, job: Job) -> ClientList | None:
+        volume = self.volume
+        if volume is None or volume.status is not VolumeStatus.STARTED:
+            return None
+        return read_clients(pool, volume, job)
+
+    def _show_clients(self) -> None:
+        if self.volume is not None:
+            self.clients_card.show_facts(self._client_facts(self.volume), stale=self.clients.error is not None)
+
+    def _client_facts(self, volume: Volume) -> list[Fact]:
+        name = _("Connected")
+        listing = self.clients.value
+        error = self.clients.error
+        if volume.status is not VolumeStatus.STARTED:
+            return [Fact(name, _("A stopped volume has no clients."))]
+        if listing is None:
+            return [Fact(name, _("Reading…") if error is None else _("unknown"), tip=str(error or ""))]
+        clients = listing.without_daemons
+        facts = [
+            Fact(name, count(sum(client.processes for client in clients))),
+            Fact(_("Hosts"), summarize_names(dict.fromkeys(client.host for client in clients))),
+        ]
+        if listing.unreported_bricks:
+            facts.append(Fact(_("Not reported by"), summarize_names(listing.unreported_bricks), "warn"))
+        return [*facts, Fact(_("Read at"), short_time(self.clients.at), tip=str(error or ""))]

@@ -1,0 +1,56 @@
+"""Several views within one tab, so that a tab needs no tabs of its own."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from typing import NamedTuple
+
+from PySide6.QtWidgets import QStackedWidget, QWidget
+
+from nasclustergui.core.i18n import _
+from nasclustergui.ui.pages.action_bar import ActionBar
+from nasclustergui.ui.pages.menus import MenuGroups
+from nasclustergui.ui.widgets.buttons import Button
+from nasclustergui.ui.widgets.fields import combo
+from nasclustergui.ui.widgets.labels import Label
+from nasclustergui.ui.widgets.layout import col
+
+
+class View(NamedTuple):
+    """One view, with the buttons that the action bar shows for it."""
+
+    title: str
+    widget: QWidget
+    buttons: Sequence[Button] = ()
+
+
+class ViewSwitcher(QWidget):
+    """An action bar whose drop-down list selects the view below it.
+
+    Attributes:
+        selector: The drop-down list. Its index is that of the view.
+    """
+
+    def __init__(self, name: str, views: Sequence[View], menu: Callable[[], MenuGroups] | None = None) -> None:
+        """`name` is the accessible name of the drop-down list. `menu` returns the groups of the "Actions" menu."""
+        super().__init__()
+        self._views = tuple(views)
+        self.selector = combo(((view.title, None) for view in views), name)
+        caption = Label(_("Show"), "caption", "text2")
+        caption.setBuddy(self.selector)
+        self.action_bar = ActionBar(menu=menu, leading=[caption, self.selector])
+        self._stack = QStackedWidget()
+        for view in views:
+            self._stack.addWidget(view.widget)
+        self.setLayout(col(self.action_bar, (self._stack, 1), gap=0))
+        self.selector.currentIndexChanged.connect(self._show_view)
+        self._show_view(0)
+
+    def current_widget(self) -> QWidget:
+        return self._views[self.selector.currentIndex()].widget
+
+    def _show_view(self, index: int) -> None:
+        view = self._views[index]
+        self._stack.setCurrentIndex(index)
+        self.action_bar.buttons.set_buttons(view.buttons)
+        self.setFocusProxy(view.widget)

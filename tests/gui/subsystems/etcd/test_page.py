@@ -1,0 +1,69 @@
+"""The action IDs and search items of the etcd page."""
+
+from __future__ import annotations
+
+from types import SimpleNamespace
+from typing import cast
+
+import pytest
+from PySide6.QtWidgets import QTabBar
+from pytestqt.qtbot import QtBot
+
+from nasclustergui.core.job import Job
+from nasclustergui.core.profile import Profile
+from nasclustergui.subsystems.etcd.keys.view import loader
+from nasclustergui.subsystems.etcd.keys.view.section import KeysSection
+from nasclustergui.subsystems.etcd.model import EtcdState, Member
+from nasclustergui.subsystems.etcd.page import ConfigurationPage, EtcdReader
+from nasclustergui.subsystems.etcd.search import search_items, search_sources
+from nasclustergui.subsystems.etcd.service import EtcdService
+from tests.gui.subsystems.etcd.keys.test_view import FakeWatch, SynchronousReader
+from tests.support.etcd_range_client import ClientOnlyStore, RangeClient
+
+STATE = EtcdState((Member(1, "node1", "node1", healthy=True, leader=True),))
+KEY = b"/cluster/services/web/version"
+
+
+@pytest.fixture
+def page(qtbot: QtBot, monkeypatch: pytest.MonkeyPatch) -> ConfigurationPage:
+    monkeypatch.setattr(loader, "watch_range", FakeWatch)
+    page = ConfigurationPage(SynchronousReader(RangeClient({KEY: b"2.4"})))
+    qtbot.addWidget(page)
+    page.set_state(STATE)
+    page.resize(1142, 640)
+    page.show()
+    return page
+
+
+def test_open_shows_a_key_with_its_value_despite_a_search(page: ConfigurationPage, qtbot: QtBot) -> None:
+    page.tabs.filter.setText("timezone")
+    assert page.run_action("etcd.open-members")
+    assert (page.tabs.current_id, page.tabs.filter.text()) == ("members", "")
+    assert page.current().tree.rows.shown_count() == 1
+    assert page.run_action(f"etcd.open:{KEY.decode()}")
+    keys = page.current()
+    assert isinstance(keys, KeysSection)
+    qtbot.waitUntil(lambda: keys.panel.value_editor.text_area.toPlainText() == "2.4")
+    assert keys.table.isVisible()
+
+
+@pytest.mark.parametrize("action", ["etcd.read", "config.nothing", "gluster.keys", ""])
+def test_other_action_ids_are_not_handled(page: ConfigurationPage, action: str) -> None:
+    assert not page.run_action(action)
+
+
+def test_every_search_item_is_handled_without_tabs_inside_tabs(qtbot: QtBot) -> None:
+    page = ConfigurationPage(EtcdReader(Profile("lab", ())))
+    qtbot.addWidget(page)
+    page.set_state(STATE)
+    assert [item.command for item in search_items(STATE) if not page.run_action(item.command)] == []
+    assert page.findChildren(QTabBar) == [page.tabs.bar]
+
+
+def test_search_lists_all_keys_by_name() -> None:
+    keys = {b"/flat/%05d" % number: b"value" for number in range(4500)}
+    store = ClientOnlyStore(RangeClient(keys))
+    (source,) = search_sources(STATE, cast(EtcdService, SimpleNamespace(store=lambda: store)))
+    items = list(source.load(Job("search", quiet=True)))
+    assert [item.title.encode() for item in items] == list(keys)
+    assert items[0].command == "etcd.open:/flat/00000"
