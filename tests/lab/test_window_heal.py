@@ -200,7 +200,7 @@ def check_pending_entries(app: App, cluster: Lab, section: HealSection, output: 
     assert by_name["/photos/p7"].bricks == ("node1:/bricks/d1/care", "node3:/bricks/d1/care")
     assert listed.counts["node2:/bricks/d1/care"] is None
     app.shot(output, "lab-heal-files")
-    QTest.keyClicks(section.entries.filter, "lat")
+    QTest.keyClicks(app.workspace.services["gluster"].volume_page.tabs.filter, "lat")
     app.wait(lambda: section.entries.tree.rows.rowCount() == 1, "the filter", 10)
     answer = nasclustergui(cluster, "heal", "care", "info")
     assert len(answer["entries"]) == PENDING

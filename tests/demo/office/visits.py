@@ -38,6 +38,7 @@ def sections(app: App) -> list[str]:
     state = app.controller.state.of(GLUSTER)
     volumes = state.volumes if state is not None else ()
     actions = [f"gluster.{spec.id}:{volume.name}" for volume in volumes for spec in volume_sections()]
+    actions += [f"gluster.open:{volume.name}" for volume in volumes]
     actions += [f"gluster.{spec.id}" for spec in pool_sections()]
     return actions + [f"config.{name}" for name in ("keys", "changes", "coordination", "members", "access")]
 

@@ -18,7 +18,6 @@ from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.ui.pages.section import build_table, tool_button
 from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.tables.columns import Column
-from nasclustergui.ui.widgets.fields import SearchField
 from nasclustergui.ui.widgets.parts import ContentStack, ElidedLabel, box, button, col, row
 
 T = TypeVar("T")
@@ -37,7 +36,6 @@ class ListSpec(NamedTuple, Generic[T]):
         summary: Returns the text above the table.
         empty_message: Returns the title and text shown instead of an empty table. It gets None before the first load.
         slow_text: Shown if loading takes long.
-        filter_hint: The filter's placeholder, or "" for no filter.
     """
 
     name: str
@@ -50,7 +48,6 @@ class ListSpec(NamedTuple, Generic[T]):
     summary: Callable[[T, Volume], str]
     empty_message: Callable[[T | None, Volume | None], tuple[str, str]]
     slow_text: str = ""
-    filter_hint: str = ""
 
 
 class OnDemandList(QWidget, Generic[T]):
@@ -77,14 +74,9 @@ class OnDemandList(QWidget, Generic[T]):
         self._loaded_at = 0.0
         self.tree = build_table(spec.name, spec.columns, flat=True, **tree)
         self._summary_label = ElidedLabel("", "caption", "text3")
-        self.filter = SearchField(spec.filter_hint, 240)
-        self.filter.textChanged.connect(self.tree.set_filter)
-        self.filter.down_pressed.connect(self.tree.setFocus)
-        if not spec.filter_hint:
-            self.filter.hide()
         self.refresh_button = tool_button(spec.refresh_text, "refresh-cw", self.start)
         self.load_button = button(spec.load_button[1], icon=spec.load_button[0], on_click=self.start)
-        head = row(self._summary_label, None, self.filter, self.refresh_button, gap=8, margins=(12, 6, 12, 6))
+        head = row(self._summary_label, None, self.refresh_button, gap=8, margins=(12, 6, 12, 6))
         self.stack = ContentStack(box(col(head, (self.tree, 1), gap=0)), spec.loading_text, self.cancel)
         self.stack.retry.connect(self.start)
         self.setLayout(col((self.stack, 1), gap=0))

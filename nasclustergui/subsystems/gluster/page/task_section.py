@@ -11,7 +11,7 @@ from PySide6.QtCore import QEvent, QObject, Qt, Signal
 from PySide6.QtGui import QResizeEvent
 from PySide6.QtWidgets import QComboBox, QFrame, QScrollArea, QStackedWidget, QVBoxLayout, QWidget
 
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import N_, _
 from nasclustergui.subsystems.gluster.heal import findings as heal
 from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection
@@ -23,6 +23,7 @@ from nasclustergui.ui.widgets.parts import (
     Button,
     EmptyPlaceholder,
     Panel,
+    Tree,
     box,
     button,
     clear_layout,
@@ -44,6 +45,7 @@ class TaskSection(StorageSection):
         not_applicable_placeholder: The placeholder for volumes to which the task doesn't apply.
     """
 
+    filter_hint = N_("Filter")
     view_selector: QComboBox
     not_applicable_placeholder: EmptyPlaceholder
 
@@ -67,6 +69,10 @@ class TaskSection(StorageSection):
         self._stack.addWidget(self.not_applicable_placeholder)
         self.setLayout(col((self._stack, 1), gap=0))
         self.restyle()
+
+    def set_filter(self, text: str) -> None:
+        for table in self._switcher.findChildren(Tree):
+            table.set_filter(text)
 
     def restyle(self) -> None:
         self._upper.setMinimumHeight(theme.px(168))

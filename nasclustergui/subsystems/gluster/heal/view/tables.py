@@ -236,7 +236,6 @@ def entries_view(context: StorageContext) -> OnDemandList[HealEntryList]:
         slow_text=slow_note,
         summary=_entries_summary,
         empty_message=_empty_entries_text,
-        filter_hint=_("Filter by path, type or state"),
     )
     view = OnDemandList(context, listing, multi_select=True)
 

@@ -54,7 +54,7 @@ class OptionsSection(StorageSection):
         reading: The options as read from gluster.
     """
 
-    filter_hint = N_("Search names and help")
+    filter_hint = N_("Search options")
     is_pool = False
 
     def __init__(self, context: StorageContext) -> None:

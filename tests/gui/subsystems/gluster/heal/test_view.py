@@ -198,7 +198,7 @@ def test_entries_are_listed_on_request_and_can_be_filtered(page: StoragePage, de
     facts = section.entries._summary_label.text().replace("\u00a0", " ")
     assert facts.startswith("3 entries · 1 in split-brain · listed ")
     assert facts.endswith("No information from node2:/bricks/sde/vm-images (Transport endpoint is not connected)")
-    section.entries.filter.setText("4b3df0a4")
+    section.set_filter("4b3df0a4")
     assert tree.rows.rowCount() == 1
     assert section.findings_view.findings[0].cause is HealCause.SPLIT_BRAIN
 
