@@ -1,26 +1,18 @@
-"""One-line previews of values for lists of keys. Values that look like credentials are masked."""
+"""One-line previews of values for lists of keys. Secrets are masked as in the audit log."""
 
 from __future__ import annotations
 
-import re
 from collections.abc import Sequence
 from typing import NamedTuple
 
 from nasclustergui.core.job import Job
-from nasclustergui.remote.etcd.types import KeyValue
+from nasclustergui.core.masking import HIDDEN, is_secret_name, mask_text
+from nasclustergui.remote.etcd.types import KeyValue, decoded, to_bytes
 from nasclustergui.subsystems.etcd.changes.diff import summarize_value
 from nasclustergui.subsystems.etcd.store import Store
 
-MASK = "••••••••"
 _MAX_LENGTH = 160  # characters
-_SECRET_WORDS = rb"passw(?:or)?d|passphrase|secret|token|credential|(?:api|access|private)[-_.]?key"
-_SECRET_NAME = re.compile(_SECRET_WORDS + rb"|[/_.-](?:pass|pw|pwd|psk)$|\.key$", re.IGNORECASE)
-# A private key, a field such as `"password": …`, or a URL with a password
-_SECRET_CONTENT = re.compile(
-    rb"PRIVATE KEY-----|(?:" + _SECRET_WORDS + rb")\w{0,20}[\"']? {0,4}[:=]|://[^/\s:@]{0,64}:[^/\s@]{1,256}@",
-    re.IGNORECASE,
-)
-_MAX_INSPECTED_BYTES = 4096  # more than a preview can show
+_MAX_MASKED_BYTES = 4096  # more than a preview can show
 
 
 class ValuePreview(NamedTuple):
@@ -31,16 +23,14 @@ class ValuePreview(NamedTuple):
 
 
 def has_secret_name(key: bytes) -> bool:
-    return _SECRET_NAME.search(key) is not None
-
-
-def has_secret_content(value: bytes) -> bool:
-    return _SECRET_CONTENT.search(value) is not None
+    return is_secret_name(decoded(key))
 
 
 def preview_of(kv: KeyValue) -> ValuePreview:
-    is_secret = has_secret_name(kv.key) or has_secret_content(kv.value[:_MAX_INSPECTED_BYTES])
-    return ValuePreview(kv.mod_revision, MASK if is_secret else summarize_value(kv.value, max_length=_MAX_LENGTH))
+    if has_secret_name(kv.key):
+        return ValuePreview(kv.mod_revision, HIDDEN)
+    beginning = to_bytes(mask_text(decoded(kv.value[:_MAX_MASKED_BYTES])))
+    return ValuePreview(kv.mod_revision, summarize_value(beginning, full_size=len(kv.value), max_length=_MAX_LENGTH))
 
 
 def read_previews(store: Store, keys: Sequence[bytes], job: Job) -> dict[bytes, ValuePreview]:

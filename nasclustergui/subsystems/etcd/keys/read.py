@@ -11,13 +11,13 @@ from typing import NamedTuple
 from nasclustergui.core.errors import InvalidInput, NotFound, StoreError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
+from nasclustergui.core.masking import is_secret_name, mask_text
 from nasclustergui.core.os_errors import os_error_text
 from nasclustergui.core.units import size
 from nasclustergui.local import files
 from nasclustergui.remote.etcd.client import read_page
 from nasclustergui.remote.etcd.types import KeyValue, Listing, decoded, prefix_end, visible
 from nasclustergui.remote.etcd.users import own_name, readable_ranges
-from nasclustergui.subsystems.etcd.keys.previews import has_secret_content, has_secret_name
 from nasclustergui.subsystems.etcd.keys.values import MAX_VALUE_BYTES
 from nasclustergui.subsystems.etcd.store import Store
 
@@ -313,7 +313,7 @@ def _match(kv: KeyValue, needle: str, in_values: bool) -> SearchHit | None:
     if position < 0:
         return None
     part = value[max(0, position - _EXCERPT_CONTEXT) : position + len(needle) + _EXCERPT_CONTEXT]
-    is_secret = has_secret_name(kv.key) or has_secret_content(kv.value)
+    is_secret = is_secret_name(decoded(kv.key)) or mask_text(value) != value
     return SearchHit(without_value, visible(" ".join(part.split())), is_secret)
 
 

@@ -29,6 +29,15 @@ class VolumeProblemBanner(ProblemBanner):
         text, icon = action_labels()[VolumeAction.FAILED_DISK]
         self.failed_disk_button = tool_button(text, icon, self._on_failed_disk, "quiet")
         super().__init__(self.failed_disk_button)
+        # Regroup the text and the buttons, so that the buttons can move below the text in a narrow pane
+        texts = col(self._title, self._text, gap=2)
+        self._row.setStretch(1, 0)
+        self._content = row((texts, 1), row(None, *self._buttons, gap=8), gap=10)
+        self._row.addLayout(self._content, 1)
+
+    def resizeEvent(self, event: QResizeEvent) -> None:
+        self._content.setDirection(_direction_for(self.width()))
+        super().resizeEvent(event)
 
     def show_volume(self, view: SectionData) -> None:
         assert view.volume is not None
@@ -78,8 +87,13 @@ class VolumeDetailsPane(DetailsPane):
         return {name: value for grid in self._grids for name, value in grid.shown().items()}
 
     def resizeEvent(self, event: QResizeEvent) -> None:
-        is_wide = self.width() >= theme.px(_MIN_WIDTH_FOR_COLUMNS)
-        self._columns.setDirection(QBoxLayout.Direction.LeftToRight if is_wide else QBoxLayout.Direction.TopToBottom)
+        direction = _direction_for(self.width())
+        self._columns.setDirection(direction)
         for index in range(len(self._grids)):
-            self._columns.setStretch(index, int(is_wide))
+            self._columns.setStretch(index, int(direction is QBoxLayout.Direction.LeftToRight))
         super().resizeEvent(event)
+
+
+def _direction_for(width: int) -> QBoxLayout.Direction:
+    is_wide = width >= theme.px(_MIN_WIDTH_FOR_COLUMNS)
+    return QBoxLayout.Direction.LeftToRight if is_wide else QBoxLayout.Direction.TopToBottom

@@ -7,9 +7,10 @@ from functools import partial
 
 from PySide6.QtCore import QObject, Signal
 
+from nasclustergui.core.masking import HIDDEN
 from nasclustergui.core.units import DASH
 from nasclustergui.remote.etcd.types import EventKind, KeyValue, WatchEvent
-from nasclustergui.subsystems.etcd.keys.previews import MASK, ValuePreview, has_secret_name, preview_of, read_previews
+from nasclustergui.subsystems.etcd.keys.previews import ValuePreview, has_secret_name, preview_of, read_previews
 from nasclustergui.subsystems.etcd.page.section import EtcdReader
 
 _MAX_CACHED = 5000
@@ -34,7 +35,7 @@ class PreviewCache(QObject):
     def text(self, kv: KeyValue) -> str:
         """Return the preview of this version of the key, or "" if it has not been loaded."""
         if has_secret_name(kv.key):
-            return MASK
+            return HIDDEN
         preview = self._previews.get(kv.key)
         return preview.text if preview is not None and preview.mod_revision >= kv.mod_revision else ""
 

@@ -10,9 +10,9 @@ from PySide6.QtWidgets import QCheckBox
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.job import Job
+from nasclustergui.core.masking import HIDDEN
 from nasclustergui.core.units import count, size
 from nasclustergui.remote.etcd.types import printable
-from nasclustergui.subsystems.etcd.keys.previews import MASK
 from nasclustergui.subsystems.etcd.keys.read import (
     MAX_SEARCH_BYTES,
     MAX_SEARCH_HITS,
@@ -160,7 +160,7 @@ class KeySearchView(EtcdSection):
 
     def _columns(self) -> list[Column[SearchHit]]:
         def value(hit: SearchHit) -> Cell:
-            return Cell(MASK if hit.is_secret else hit.excerpt or self._previews.text(hit.kv), CellKind.MONO)
+            return Cell(HIDDEN if hit.is_secret else hit.excerpt or self._previews.text(hit.kv), CellKind.MONO)
 
         def revision(hit: SearchHit) -> Cell:
             return Cell(count(hit.kv.mod_revision), CellKind.NUMBER, role="text3")

@@ -40,6 +40,7 @@ class KeysSection(EtcdSection):
         self.model = KeyTableModel(self)
         self.model.tree.is_quiet = schema.is_heartbeat_key
         self.table = KeyTable(self.model)
+        self.table_menu = self.table.table_menu
         self.previews = PreviewCache(reader, self)
         self.model.value_text = self.previews.text
         self.loader = KeyTreeLoader(reader, self.model.tree, self.table, self.previews)

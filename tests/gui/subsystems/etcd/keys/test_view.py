@@ -14,11 +14,11 @@ from pytestqt.qtbot import QtBot
 
 from nasclustergui.core.errors import NasError, StoreError
 from nasclustergui.core.job import Job
+from nasclustergui.core.masking import HIDDEN
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.remote.etcd.types import EventKind, WatchEvent, WatchKind, WatchState
 from nasclustergui.subsystems.etcd.keys.dialogs import KeyNameDialog, MergeDialog, exact_text
-from nasclustergui.subsystems.etcd.keys.previews import MASK
 from nasclustergui.subsystems.etcd.keys.values import MergeSide, ValueFormat
 from nasclustergui.subsystems.etcd.keys.view import actions, loader
 from nasclustergui.subsystems.etcd.keys.view.items import ItemKind, ItemMark, TreeItem
@@ -455,7 +455,8 @@ def shown_value(world: KeysTabHarness, key: bytes) -> str:
 def test_tree_shows_live_values_and_masks_secrets(make: Callable[..., KeysTabHarness]) -> None:
     world = make({b"/name": b"first\nline", b"/password": b"hunter2", b"/login": b'{"password": "hunter2"}'})
     world.qtbot.waitUntil(lambda: shown_value(world, b"/name") == "first line")
-    assert shown_value(world, b"/password") == shown_value(world, b"/login") == MASK
+    assert shown_value(world, b"/password") == HIDDEN
+    assert shown_value(world, b"/login") == '{"password": "***"}'
     world.put(b"/name", b"second")
     assert shown_value(world, b"/name") == "second"
     assert "hunter2" not in repr(list(world.section.model.exported_rows()))
@@ -469,8 +470,8 @@ def test_unreadable_value_is_requested_only_once(make: Callable[..., KeysTabHarn
     world.wait_until_idle()
 
 
-@pytest.mark.parametrize("text", ["/app/", "hunter"])
-def test_search_hits_show_values_and_mask_secrets(make: Callable[..., KeysTabHarness], text: str) -> None:
+@pytest.mark.parametrize(("text", "masked"), [("/app/", "postgres://app:***@db/app"), ("hunter", HIDDEN)])
+def test_search_hits_show_values_and_mask_secrets(make: Callable[..., KeysTabHarness], text: str, masked: str) -> None:
     world = make({b"/app/database": b"postgres://app:hunter2@db/app", b"/app/name": b"hunter's lodge"})
     world.section.search.values_box.setChecked(True)
     world.section.set_filter(text)
@@ -480,7 +481,7 @@ def test_search_hits_show_values_and_mask_secrets(make: Callable[..., KeysTabHar
         rows = (model.row(model.index(number, 0)) for number in range(model.rowCount()))
         return [row.cells[1].text for row in rows if row is not None]
 
-    world.qtbot.waitUntil(lambda: shown_values() == [MASK, "hunter's lodge"])
+    world.qtbot.waitUntil(lambda: shown_values() == [masked, "hunter's lodge"])
 
 
 def test_painting_a_large_tree_queries_only_visible_rows(qtbot: QtBot, make: Callable[..., KeysTabHarness]) -> None:

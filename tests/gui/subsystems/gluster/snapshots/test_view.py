@@ -215,9 +215,7 @@ def test_error_of_the_last_scheduled_run_is_translated(monkeypatch: pytest.Monke
 
 def test_missing_lvm_is_a_hint_and_not_an_error(section: SnapshotsSection) -> None:
     def query(*_args: object) -> object:
-        raise CommandFailed(
-            "snapshots are unavailable", details="LVM commands not found, snapshot functionality is off"
-        )
+        raise CommandFailed("node1", "gluster snapshot info", 1, "", stdout="LVM commands not found")
 
     section.reading._on_value(section._read_inventory(cast(Pool, SimpleNamespace(query=query)), Job("read")))
     assert section.stack.showing() == "empty"
