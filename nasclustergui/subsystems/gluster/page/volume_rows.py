@@ -261,7 +261,7 @@ def _size_cell(total: int | None, is_stale: bool) -> Cell:
 
 
 def volume_tree() -> Tree:
-    return Tree(
+    tree = Tree(
         [
             (_("Volume"), -1),
             (_("Type"), 190),
@@ -277,6 +277,8 @@ def volume_tree() -> Tree:
         hide_below={4: 1260, 8: 1150, 6: 980, 3: 900},
         name=_("Volumes, their sets and bricks"),
     )
+    tree.columns.protects_secondary_text = True  # a brick's path is what tells it from others on its node
+    return tree
 
 
 def pool_summary(state: GlusterState) -> str:
