@@ -169,6 +169,7 @@ def entries() -> tuple[Entry, ...]:
             title=_("Scaling"),
             package=f"{package}.scaling",
             commands=_("manage scaling policies and show scaling decisions"),
+            tab_of="docker",
             group=Group.CONTAINERS,
             keywords="scaling autoscaling policies",
         ),

@@ -120,7 +120,7 @@ def _assert_target_shown(space: Workspace, action: Action, opened_dialog: bool) 
         case ["balancer", "show" | "address"]:
             assert page is space.services["balancer"]
         case ["docker", "service" | "member" | "container" | "logs"]:
-            part = space.services["docker"].parts[space.services["docker"].tabs.currentIndex()]  # type: ignore[attr-defined]
+            part = space.services["docker"].tabs.current_content()  # type: ignore[attr-defined]
             assert (page, part.tree.current_key()) == (space.services["docker"], subject)
         case ["scaling", "policy"]:
             assert (page, page.policies.tree.current_key()) == (space.services["scaling"], subject)  # type: ignore[attr-defined]

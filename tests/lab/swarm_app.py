@@ -18,7 +18,11 @@ from nasclustergui.ui.widgets.parts import Button
 from tests.lab.app import App
 from tests.lab.cluster import Lab
 
-SERVICES, NODES, CONTAINERS, OBJECTS = range(4)  # the page's tabs
+# The page's tabs.
+SERVICES = "services"
+NODES = "nodes"
+CONTAINERS = "containers"
+OBJECTS = "objects"
 # Settings that make updates finish as fast as possible.
 FAST_UPDATES = {
     f"{flag}-{what}": value
@@ -62,26 +66,26 @@ class SwarmApp(App):
 
     # ---- User actions
 
-    def button(self, tab: int, key: str, verb: str) -> Button:
+    def button(self, tab: str, key: str, verb: str) -> Button:
         """Select the row and return its button."""
-        part = self.docker.parts[tab]
-        self.docker.tabs.setCurrentIndex(tab)
+        part = self.docker.tables[tab]
+        self.docker.tabs.show_tab(tab)
         self.wait(lambda: part.tree.select_key(key), f"a row of {key}")
         return next(button for button in part.applicable_buttons() if part.row_actions[button].id == verb)
 
-    def press(self, tab: int, key: str, action_id: str) -> None:
+    def press(self, tab: str, key: str, action_id: str) -> None:
         """Select the row and press its button."""
         button = self.button(tab, key, action_id)
         self.wait(button.isEnabled, f"{action_id} of {key}; {button.toolTip()}", 30)
         button.click()  # it may be in the overflow menu
 
-    def disabled_reason(self, tab: int, key: str, verb: str) -> str:
+    def disabled_reason(self, tab: str, key: str, verb: str) -> str:
         """Wait until the button is disabled, and return its tooltip."""
         button = self.button(tab, key, verb)
         self.wait(lambda: not button.isEnabled(), f"{verb} of {key} to be refused", 30)
         return button.toolTip()
 
-    def form(self, tab: int = SERVICES, key: str = "", verb: str = "", *, action: str = "") -> Any:
+    def form(self, tab: str = SERVICES, key: str = "", verb: str = "", *, action: str = "") -> Any:
         """Return the dialog that a row's button or an action opens."""
         if action:
             assert self.docker.run_action(action), action
@@ -101,11 +105,11 @@ class SwarmApp(App):
 
     def open_dialog(self) -> Any:
         """Return the open dialog."""
-        found = [dialog for part in self.docker.parts if isinstance(dialog := part.dialog, FormDialog)]
+        found = [dialog for part in self.docker.tables.values() if isinstance(dialog := part.dialog, FormDialog)]
         assert found, "no dialog"
         return found[0]
 
-    def act(self, tab: int, key: str, verb: str) -> PlanDialog:
+    def act(self, tab: str, key: str, verb: str) -> PlanDialog:
         """Return the plan dialog that a row's button opens."""
         self.press(tab, key, verb)
         return self.plan()

@@ -46,13 +46,13 @@ def test_policy_observes_and_scaling_can_be_paused(app: App, cluster: Lab) -> No
     press(page.engines, "install")
     app.wait(lambda: now().leader and now().usage, "an engine that leads and measures")
 
-    page.create_button.click()
+    page.create_new()
     form = page.policies.dialog
-    form.service.setText("web")  # Typing would open a popup, which needs a real screen
+    assert form.service.currentText() == "web"
     form.minimum.setValue(2)
     app.click(form.review_button)
     app.finish(app.agree(app.plan()))
-    app.wait(lambda: page.decisions.tree.model().rowCount(), "a decision")
+    app.wait(lambda: page.decisions.model().rowCount(), "a decision")
     assert now().decisions[0][2:5] == ("web", 1, 2)
     assert now().decisions[0].state == "observed"
     titles = [event.title for event in app.controller.events]
@@ -69,9 +69,7 @@ def test_policy_observes_and_scaling_can_be_paused(app: App, cluster: Lab) -> No
     )
     form.reject()
 
-    app.wait(page.pause_button.isEnabled, "the switch")
-    page.pause_button.click()
-    app.finish(app.agree(app.plan()))
+    press(page.policies, "pause")
     app.wait(page.banner.isVisible, "the banner")
     press(page.engines, "uninstall")
     app.wait(lambda: not any(each.version for each in now().engines), "no engine")

@@ -32,7 +32,7 @@ def problems(state: DockerState) -> tuple[Problem, ...]:
     if state.quorum:
         result += [problem for member in state.members for problem in _member_problems(state, member)]
     if state.quorum or state.queried_manager:
-        result += [problem for service in state.services for problem in _service_problems(state, service)]
+        result += [problem for service in state.services for problem in service_problems(state, service)]
     return tuple(sorted(result, key=lambda problem: (-problem.severity, -problem.urgency)))
 
 
@@ -320,7 +320,7 @@ def _member_problems(state: DockerState, member: SwarmNode) -> Iterator[Problem]
         )
 
 
-def _service_problems(state: DockerState, service: SwarmService) -> Iterator[Problem]:
+def service_problems(state: DockerState, service: SwarmService) -> Iterator[Problem]:
     """Report missing tasks or a paused update as one problem, with Docker's reason."""
     paused = service.update_status.state in ("paused", "rollback_paused")
     if not missing_task_count(service) and not paused:

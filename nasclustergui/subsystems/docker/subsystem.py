@@ -31,6 +31,7 @@ class DockerSubsystem(Subsystem[DockerState, "DockerManager"]):
     impact = staticmethod(impact)
     critical_node_sets = staticmethod(breaking)
     topology_rows = lazy_hook("topology")
+    search_items = lazy_hook("search")
     lifecycle_steps = lazy_hook("lifecycle")
     status_json = lazy_hook("status_text")
     print_status = lazy_hook("status_text")

@@ -22,6 +22,7 @@ class Scaling(Subsystem[ScalingState, "ScalingManager"]):
     id = "scaling"
     name = "Scaling"
     drifts = lazy_hook("drift")
+    search_items = lazy_hook("search")
     lifecycle_steps = lazy_hook("plans")
 
     def connect(self, cluster: Cluster) -> ScalingManager:

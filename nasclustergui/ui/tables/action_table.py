@@ -114,7 +114,7 @@ class ActionTable(Section):
         self.setLayout(col(self.stack, gap=0))
         self.setFocusProxy(tree)
         tree.row_changed.connect(lambda _key: self._update_buttons())
-        tree.row_activated.connect(self._on_activated)
+        tree.row_activated.connect(lambda _key: self.activate_row())
         tree.properties_requested.connect(lambda _key: self.press("edit"))
         tree.delete_requested.connect(lambda _key: self.press("remove"))
         tree.set_menu(lambda _row: build_row_menu(tree, self.menu_groups()))
@@ -232,8 +232,8 @@ class ActionTable(Section):
         else:
             self.start_action(action.make, *self._arguments_for(action))
 
-    def _on_activated(self, _key: str) -> None:
-        """Expand or collapse a row with children; otherwise trigger the default action."""
+    def activate_row(self) -> None:
+        """Handle Enter or a double click: expand or collapse a row with children, or trigger the default action."""
         index = self.tree.currentIndex().siblingAtColumn(0)
         if self.tree.rows.hasChildren(index):
             self.tree.setExpanded(index, not self.tree.isExpanded(index))

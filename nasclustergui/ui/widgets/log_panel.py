@@ -9,6 +9,7 @@ from itertools import count as numbers
 from pathlib import Path
 from typing import Any, Protocol
 
+from PySide6.QtCore import Signal
 from PySide6.QtGui import QGuiApplication
 from PySide6.QtWidgets import QFileDialog
 
@@ -55,10 +56,18 @@ LineSink = Callable[[Sequence[StreamedLine]], None]
 
 
 class LogFollowPanel(Panel):
-    """Shows the newest lines of a log. Hidden until `follow` is called."""
+    """Shows the newest lines of a log. Hidden until `follow` is called.
 
-    def __init__(self, reader: BackgroundReader[Any], write: Callable[[Path, str], None]) -> None:
-        """`write` saves a text to a file, or raises NasError."""
+    Signals:
+        visibility_changed: The panel was opened or closed.
+    """
+
+    visibility_changed = Signal()
+
+    def __init__(
+        self, reader: BackgroundReader[Any], write: Callable[[Path, str], None], embedded: bool = False
+    ) -> None:
+        """`write` saves a text to a file, or raises NasError. An `embedded` panel has no outline and no close button."""
         self._reader = reader
         self._write = write
         self._job = Job("lines")
@@ -81,6 +90,9 @@ class LogFollowPanel(Panel):
         buttons = (self.filter, self.pause, self.copy, save, close)
         tools = row(self.title, self._count_label, None, *buttons, gap=8, margins=(14, 8, 8, 8))
         super().__init__(col(tools, Separator(), (self.stack, 1), gap=0, margins=(1, 1, 1, 8)))
+        if embedded:
+            self.set_colors(line="")
+            close.hide()
         self._timer = repeating_timer(self, TICK_MS, self._tick)
         self.pause.toggled.connect(lambda paused: (self._timer.stop if paused else self._timer.start)())
         self.filter.textChanged.connect(
@@ -112,12 +124,18 @@ class LogFollowPanel(Panel):
         self.pause.setChecked(False)
         self._timer.start()
         self.show()
+        self.visibility_changed.emit()
         self._job = self._reader.read(self, lambda handle, job: read(handle, sink, job), bool, self.stack.show_failed)
 
-    def shut_down(self) -> None:
+    def stop(self) -> None:
+        """Stop following the log."""
         self._job.cancel()
         self._timer.stop()
+
+    def shut_down(self) -> None:
+        self.stop()
         self.hide()
+        self.visibility_changed.emit()
 
     def _clear(self) -> None:
         self._lines.clear()

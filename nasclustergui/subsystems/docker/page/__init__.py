@@ -1,4 +1,4 @@
-"""The Docker Swarm page: services, nodes, containers, networks and data, and logs."""
+"""The Docker Swarm page: services, nodes, containers, networks and data, and embedded pages."""
 
 from __future__ import annotations
 
@@ -6,12 +6,12 @@ import shlex
 from collections.abc import Callable, Sequence
 from functools import partial
 
-from PySide6.QtCore import QModelIndex, Qt
+from PySide6.QtCore import QModelIndex
 from PySide6.QtWidgets import QWidget
 
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.events import Event, Problem
-from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.i18n import N_, _, ngettext
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.series import SeriesStore
 from nasclustergui.local.files import save_text
@@ -26,20 +26,29 @@ from nasclustergui.subsystems.docker.logs import ContainerLogQuery
 from nasclustergui.subsystems.docker.manager import DockerManager
 from nasclustergui.subsystems.docker.model import DockerState, SwarmTask
 from nasclustergui.subsystems.docker.page import actions, rows
+from nasclustergui.subsystems.docker.page.detail import ServiceDetail
+from nasclustergui.subsystems.docker.page.summary import ServiceDetails
 from nasclustergui.subsystems.docker.plans.swarm import plan_force_new_cluster
 from nasclustergui.subsystems.docker.subsystem import DOCKER, FAILURE_DETECTION_SECONDS
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.jobs.runner import Jobs
-from nasclustergui.ui.pages.page import ServicePage
-from nasclustergui.ui.pages.section import build_splitter, build_table, build_tabs
+from nasclustergui.ui.pages.embedded_page import EmbeddedPage
+from nasclustergui.ui.pages.layout import PageLayout
+from nasclustergui.ui.pages.page import Page, ServicePage
+from nasclustergui.ui.pages.section import build_table
+from nasclustergui.ui.pages.tabs import Tab
 from nasclustergui.ui.tables import columns
+from nasclustergui.ui.tables.action_table import RowAction
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.timers import single_shot_timer
 from nasclustergui.ui.widgets.log_panel import LogFollowPanel
-from nasclustergui.ui.widgets.parts import Panel, ProblemBanner, Row, SearchField, Separator, button, col, row
+from nasclustergui.ui.widgets.parts import ProblemBanner, Row, button, combo
 
-TAB_INDEXES = {"service": 0, "member": 1, "container": 2}  # "show" action → index of its tab
+# action → the tab that it shows; its subject, if any, is the row to select
+_SHOW_ACTIONS = {"service": "services", "member": "nodes", "open-nodes": "nodes", "container": "containers"}
+# action on a stack → the action on its row
+_STACK_ACTIONS = {"open-stack": "service", "redeploy-stack": "edit", "remove-stack": "remove"}
 FLOW = StackSourceFlow
 
 
@@ -49,52 +58,83 @@ def make(session: Session, jobs: Jobs) -> DockerPage:
 
 
 class DockerPage(ServicePage):
-    """The page does no I/O: it receives states and emits plans."""
+    """The page does no I/O: it receives states and emits plans.
+
+    Attributes:
+        tables: The page's own tabs by ID.
+        body: The table of services.
+        logs: The log panel of the Services tab.
+        detail: The detail page of a service, once one has been opened.
+    """
 
     page_id = "docker"
 
     def __init__(self, profile: Profile, reader: BackgroundReader[DockerManager] | None = None) -> None:
         super().__init__()
         reader = reader or BackgroundReader()
-        services = rows.service_tree()
+        self._profile = profile
         self._state: DockerState | None = None
         self._error: NasError | None = None
-        self.filter = SearchField(_("Filter"), 200)
+        self._embedded_pages: dict[EmbeddedPage, str] = {}  # page → title of its tab
+        self.detail: ServiceDetail | None = None
         self.logs = LogFollowPanel(reader, save_text)
-        find = services.rows.find
-        is_expanded = services.isExpanded
-        self.service_rows = rows.ServiceRowBuilder(lambda name: bool(self.filter.text()) or is_expanded(find(name)))
-        make_table = partial(actions.DockerTable, reader, profile, _("Loading Docker data…"))
-        parts = {_("Services"): make_table(services, self.service_rows, actions.service_actions())}
-        for title, listing, row_actions in (
-            (_("Nodes"), rows.member_table, actions.member_actions()),
-            (_("Containers"), rows.container_table, actions.container_actions()),
-            (_("Networks and data"), rows.object_table, actions.object_actions()),
-        ):
-            tree = build_table(title, listing(DockerState(), False)[0], flat=True, severity_first=False)
-            parts[title] = make_table(tree, partial(_table_rows, listing), row_actions)
-        self.parts = tuple(parts.values())
-        self.connect_sections(*self.parts)
-        for part in self.parts:
-            part.empty_button = button("", "primary", on_click=lambda: self._empty_state_action()[1]())
-            part.action_requested.connect(self._on_row_action)
-        self.body = self.parts[0]
-        (self.tabs, pages) = build_tabs(_("Docker views"), parts)
-        deploy = button(_("Deploy stack…"), icon="boxes", on_click=partial(self.body.start_action, StackDialog))
-        self.header_buttons = [deploy, button(_("Create service…"), "primary", "plus", on_click=self.create_new)]
+        self.container_logs = LogFollowPanel(reader, save_text)
+        for panel in (self.logs, self.container_logs):
+            panel.setMinimumHeight(theme.px(200))
+        self.details = ServiceDetails(self.logs)
+        kinds = {"network": _("Networks"), "volume": _("Volumes"), "secret": _("Secrets"), "config": _("Configs")}
+        choices = [(_("All types"), ""), *((title, kind) for kind, title in kinds.items())]
+        self.type_filter = combo(choices, _("Type"))
+        self.service_rows = rows.ServiceRowBuilder(self._shows_tasks_of)
+        tabs = self._build_tabs(reader)
         self.banner = ProblemBanner()
         self.banner.action_requested.connect(self.command)
-        tools = row(self.tabs, None, self.filter, gap=8, margins=(8, 8, 12, 6))
-        tables = Panel(col(tools, Separator(), (pages, 1), gap=0, margins=(1, 1, 1, 8)))
-        self._splitter = build_splitter({tables: 1, self.logs: 1})
-        for pane in (tables, self.logs):
-            # otherwise an empty pane's placeholder would take space from the other
-            pane.setMinimumHeight(theme.px(150))
-        self.setLayout(col(self.banner, (self._splitter, 1), gap=12, margins=(24, 4, 24, 12)))
-        self.tabs.currentChanged.connect(lambda _index: self._update_view())
-        self.filter.textChanged.connect(lambda _text: self._update_view())
-        self.filter.down_pressed.connect(pages.setFocus)
+        self.set_page_layout(PageLayout(_("Docker views"), tabs, banners=[self.banner]))
+        self.tabs = self.page_layout.tabs
+        deploy = button(_("Deploy stack…"), icon="boxes", on_click=partial(self.body.start_action, StackDialog))
+        self.header_buttons = [deploy, button(_("Create service…"), "primary", "plus", on_click=self._create_service)]
+        self.tabs.tab_changed.connect(lambda _tab_id: self._update_view())
+        self.tabs.filter.textChanged.connect(lambda _text: self._update_view())  # a filter also searches the tasks
+        self.type_filter.currentIndexChanged.connect(lambda _index: self._update_view())
         self.body.tree.expanded.connect(self._on_expanded)
+        self.body.tree.row_changed.connect(lambda _key: self._update_details())
+        self.page_layout.detail_closed.connect(self._update_details)
+
+    def _build_tabs(self, reader: BackgroundReader[DockerManager]) -> list[Tab]:
+        common = (reader, self._profile, _("Loading Docker data…"))
+
+        def flat_table(
+            title: str, content: Callable[[DockerState, bool], rows.TableContent], row_actions: Sequence[RowAction]
+        ) -> actions.DockerTable:
+            tree = build_table(title, content(DockerState(), False)[0], flat=True, severity_first=False)
+            return actions.DockerTable(*common, tree, partial(_table_rows, content), row_actions)
+
+        def filtered_objects(state: DockerState, is_stale: bool) -> rows.TableContent:
+            return rows.object_table(state, is_stale, only_kind=self.type_filter.currentData())
+
+        self.body = actions.ServicesTable(*common, rows.service_tree(), self.service_rows, actions.service_actions())
+        self.body.filter_hint = N_("Filter services")
+        self.body.details_pane = self.details
+        self.body.empty_message = (
+            _("No services yet"),
+            _("A service runs containers on several nodes and reschedules them when a node fails."),
+        )
+        nodes = flat_table(_("Nodes"), rows.member_table, actions.member_actions())
+        nodes.filter_hint = N_("Filter nodes")
+        containers = flat_table(_("Containers"), rows.container_table, actions.container_actions())
+        containers.filter_hint = N_("Filter containers")
+        containers.details_pane = self.container_logs
+        containers.empty_message = (_("No containers"), _("No node has reported a container."))
+        objects = flat_table(_("Networks and data"), filtered_objects, actions.object_actions())
+        objects.filter_controls = [self.type_filter]
+        objects.empty_message = (_("Nothing of this type"), _("Select another type, or create one."))
+        self.tables = {"services": self.body, "nodes": nodes, "containers": containers, "objects": objects}
+        self.connect_sections(*self.tables.values())
+        for table in self.tables.values():
+            table.empty_button = button("", "primary", on_click=lambda: self._empty_state_action()[1]())
+            table.action_requested.connect(self._on_row_action)
+        titles = (_("Services"), _("Nodes"), _("Containers"), _("Networks and data"))
+        return [Tab(tab_id, title, table) for (tab_id, table), title in zip(self.tables.items(), titles, strict=True)]
 
     # ---- Called by the window
 
@@ -123,58 +163,116 @@ class DockerPage(ServicePage):
         super().set_problems(problems)
         self.banner.show_problem(next((problem for problem in problems if problem.key == "docker/swarm"), None))
 
-    def focus_filter(self) -> None:
-        self.filter.setFocus(Qt.FocusReason.ShortcutFocusReason)
+    def embed_page(self, page: Page, title: str) -> None:
+        assert isinstance(page, EmbeddedPage)
+        self._embedded_pages[page] = title
+        self.tabs.add_tab(Tab(page.page_id, title, page))
+        page.subtitle_changed.connect(lambda _text: self._update_subtitle())
+
+    def show_embedded_page(self, page: Page) -> None:
+        self._show_tab(page.page_id)
 
     def create_new(self) -> None:
-        if self.header_buttons[1].isEnabled():
-            self.body.start_action(ServiceDialog)
+        content = self.tabs.current_content()
+        if isinstance(content, EmbeddedPage):
+            content.create_new()
+        else:
+            self._create_service()
 
     def shut_down(self) -> None:
         self.logs.shut_down()
+        self.container_logs.shut_down()
+        if self.detail is not None:
+            self.detail.logs.panel.stop()
 
     def run_action(self, action: str) -> bool:
         """Run an action: "docker.service:web" selects a row, and "docker.drain:node3" also presses its button."""
         action_id, _colon, subject = action.removeprefix("docker.").partition(":")
         if not action.startswith("docker.") or self._state is None:
             return False
-        handlers: dict[str, Callable[..., object]] = {
+        swarm_actions: dict[str, Callable[..., object]] = {
+            "create": ServiceDialog,
+            "deploy": StackDialog,
             "init": CreateSwarmDialog,
             "join": JoinSwarmDialog,
             "force_new_cluster": plan_force_new_cluster,
             "unlock": UnlockManagersDialog,
         }
-        if action_id in handlers:
-            self.body.start_action(handlers[action_id], *filter(None, (subject,)))
+        if action_id in swarm_actions:
+            self.body.start_action(swarm_actions[action_id], *filter(None, (subject,)))
             return True
-        matching_tabs = (
-            n
-            for n, part in enumerate(self.parts)
-            if action_id in (row_action.id for row_action in part.row_actions.values())
-        )
-        tab_index = TAB_INDEXES[action_id] if action_id in TAB_INDEXES else next(matching_tabs, None)
-        if tab_index is None:
-            return False
-        self.filter.clear()
-        self.tabs.setCurrentIndex(tab_index)
-        return self.parts[tab_index].tree.select_key(subject) and (
-            action_id in TAB_INDEXES or self.parts[tab_index].press(action_id)
-        )
+        if action_id == "tab" and subject in self.tables:
+            self._show_tab(subject)
+            return True
+        if action_id in _STACK_ACTIONS:
+            return self._run_row_action(_STACK_ACTIONS[action_id], rows.stack_key(subject))
+        return self._run_row_action(action_id, subject)
+
+    def open_service(self, name: str) -> None:
+        """Show the detail page of a service of the Services tab."""
+        if self.detail is None:
+            self.detail = ServiceDetail(self._profile, self.body, self.open_shell)
+            self.connect_sections(self.detail.tasks)
+            for page, title in self._embedded_pages.items():
+                if (content := page.create_object_tab()) is not None:
+                    self.detail.add_object_tab(page.page_id, title, content)
+        self.logs.shut_down()
+        self.detail.show_service(name)
+        self.page_layout.open_detail(self.detail)
+        self._update_details()
 
     # ---- Display
 
+    def _show_tab(self, tab_id: str) -> None:
+        self.page_layout.close_detail()
+        self.tabs.show_tab(tab_id)
+        self.tabs.filter.clear()
+
     def _update_view(self) -> None:
+        """Update the visible table. The services stand in while an embedded page is shown."""
         state = self._state
-        table = self.parts[self.tabs.currentIndex()]
+        table = self.tables.get(self.tabs.current_id, self.body)
         table.show_state(state, self._error)
-        table.set_filter(self.filter.text())
+        if self.tabs.current_id in self.tables:
+            table.set_filter(self.tabs.filter.text())
         disabled_reason = table.disabled_reason(ServiceDialog)
         for widget in self.header_buttons:
             widget.set_enabled(not disabled_reason, disabled_reason)
-        if state is not None:
-            self.body.state = state  # its dialogs can be opened from every tab
-            table.empty_button.set_text(self._empty_state_action()[0])
-            self.set_subtitle(subtitle_text(state))
+        if state is None:
+            return
+        self.body.state = state  # its dialogs can be opened from every tab
+        table.empty_button.set_text(self._empty_state_action()[0])
+        self._update_subtitle()
+        for page in self._embedded_pages:
+            page.set_host_objects([service.name for service in state.services if service.spec.mode == "replicated"])
+        if self.tabs.current_id == "services":
+            self._update_details()
+
+    def _update_subtitle(self) -> None:
+        content = self.tabs.current_content()
+        if isinstance(content, EmbeddedPage):
+            self.set_subtitle(content.subtitle)
+        elif self._state is not None:
+            self.set_subtitle(subtitle_text(self._state))
+
+    def _update_details(self) -> None:
+        """Update the open detail page, or close it if its service is gone; otherwise update the details pane."""
+        state = self.service_rows.state
+        rows_by_key = self.service_rows.rows_by_key
+        if self.detail is None or self.page_layout.detail is None:
+            self.details.show_row(state, rows_by_key.get(self._selected_service()))
+        elif self.detail.name in rows_by_key:
+            self.detail.show_state(state, rows_by_key[self.detail.name], self._error)
+        else:
+            self.page_layout.close_detail()
+
+    def _selected_service(self) -> str:
+        """Return the row key of the selected stack or service, or of the selected task's service."""
+        return self.body.tree.current_key().partition("/")[0]
+
+    def _shows_tasks_of(self, service: str) -> bool:
+        tree = self.body.tree
+        return bool(self.tabs.filter.text()) or tree.isExpanded(tree.rows.find(service))
 
     def _on_expanded(self, index: QModelIndex) -> None:
         if self.body.tree.rows.key(index) in self.service_rows.collapsed:
@@ -183,17 +281,47 @@ class DockerPage(ServicePage):
     def _empty_state_action(self) -> tuple[str, Callable[[], object]]:
         """Return the text and handler of the button that an empty table offers."""
         state = self.body.state
-        if state.swarm_id and state.quorum and state.queried_manager:
-            return _("Create service…"), self.create_new
+        is_working = state.swarm_id and state.quorum and state.queried_manager
+        if is_working and self.tabs.current_id != "objects":
+            return _("Create service…"), self._create_service
+        objects = self.tables["objects"]
+        kind = self.type_filter.currentData() or "network"
+        create = next((action for action in objects.row_actions.values() if action.id == kind), None)
+        if is_working and create is not None:
+            return create.text, partial(objects.press, kind)
         if not state.swarm_id and any(engine.is_usable for engine in state.engines):
             return _("Create swarm…"), partial(self.body.start_action, CreateSwarmDialog)
         return _("Refresh"), partial(self.command.emit, "docker.read")
 
+    # ---- Actions
+
+    def _create_service(self) -> None:
+        if self.header_buttons[1].isEnabled():
+            self.body.start_action(ServiceDialog)
+
+    def _run_row_action(self, action_id: str, key: str) -> bool:
+        """Select a row in the first table that has the action, and trigger it unless it only shows the row."""
+        tabs_with_action = (
+            tab_id
+            for tab_id, table in self.tables.items()
+            if any(row_action.id == action_id for row_action in table.row_actions.values())
+        )
+        tab_id = _SHOW_ACTIONS.get(action_id) or next(tabs_with_action, None)
+        if tab_id is None:
+            return False
+        self._show_tab(tab_id)
+        table = self.tables[tab_id]
+        if action_id in _SHOW_ACTIONS:
+            return not key or table.tree.select_key(key)
+        return table.tree.select_key(key) and table.press(action_id)
+
     def _on_row_action(self, action_id: str, source_row: Row) -> None:
-        if action_id == "shell" and isinstance(source_row.data, rows.NodeContainer | SwarmTask):
+        if action_id == "open":
+            self.open_service(self._selected_service())
+        elif action_id == "shell" and isinstance(source_row.data, rows.NodeContainer | SwarmTask):
             self.open_shell(source_row.data)
         else:
-            self.show_logs(action_id, source_row)
+            self.show_logs(source_row)
 
     def open_shell(self, target: rows.NodeContainer | SwarmTask) -> None:
         """Open a terminal with a shell in the container, or in the task's container."""
@@ -211,7 +339,7 @@ class DockerPage(ServicePage):
             name = target.container.service or target.container.name
         self.command.emit(f"terminal.run:{shlex.join((node, name, *container_shell(container_id[:12])))}")
 
-    def show_logs(self, _action_id: str, source_row: Row) -> None:
+    def show_logs(self, source_row: Row) -> None:
         """Show the logs of the containers that the row represents."""
         item = source_row.data
         node = ""
@@ -223,11 +351,9 @@ class DockerPage(ServicePage):
         else:
             paths = [f"services/{service.name}" for service in (item if isinstance(item, tuple) else (item,))]
         query = ContainerLogQuery((*paths,), node, follow=True)
-        was_hidden = self.logs.isHidden()
-        self.logs.follow(source_row.cells[0].text, lambda manager, deliver, job: manager.logs(query, deliver, job))
-        if was_hidden:
-            self._splitter.setSizes([1, 1])
-        tree = self.parts[self.tabs.currentIndex()].tree
+        panel = self.container_logs if node else self.logs
+        panel.follow(source_row.cells[0].text, lambda manager, deliver, job: manager.logs(query, deliver, job))
+        tree = self.tables[self.tabs.current_id].tree
         # the table has just become smaller
         single_shot_timer(self, 0, lambda: tree.scrollTo(tree.currentIndex())).start()
 

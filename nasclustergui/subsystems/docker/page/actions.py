@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 from functools import partial
 from typing import Any
 
-from nasclustergui.core.i18n import _, pgettext
+from nasclustergui.core.i18n import _, pgettext, summarize_names
 from nasclustergui.subsystems.docker.compose.plans import plan_stack_remove, plan_stack_rollback
 from nasclustergui.subsystems.docker.dialogs import access, forms, service, stack
 from nasclustergui.subsystems.docker.health import is_reachable
@@ -18,10 +18,15 @@ from nasclustergui.ui.widgets.parts import Button
 
 
 class DockerTable(ActionTable):
-    """A table of the page. `empty_button` is offered when it has no rows."""
+    """A table of the page. `empty_button` is offered when it has no rows.
+
+    Attributes:
+        empty_message: The title and text for an empty table in a working swarm.
+    """
 
     default_action = "logs"
     empty_button: Button
+    empty_message = ("", "")
 
     def row_arguments(self, key: str) -> Sequence[str]:
         return key.strip().split("/")
@@ -36,9 +41,13 @@ class DockerTable(ActionTable):
         )
 
     def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
-        title = _("Nothing here yet")
-        text = _("A service runs containers on several nodes and reschedules them when a node fails.")
-        if not any(engine.is_usable for engine in self.state.engines):
+        title, text = self.empty_message
+        unread = [engine.node for engine in self.state.engines if engine.error]
+        has_usable_engine = any(engine.is_usable for engine in self.state.engines)
+        if unread and not has_usable_engine:
+            title = _("Docker was not found on the nodes that could be read")
+            text = _("Not read: {nodes}").format(nodes=summarize_names(unread))
+        elif not has_usable_engine:
             title = _("Docker is not installed on any node")
             text = _("Install it on the nodes that should run containers: apt install docker.io")
         elif not self.state.swarm_id:
@@ -53,7 +62,27 @@ class DockerTable(ActionTable):
         return "container", title, text, (self.empty_button,)
 
 
+class ServicesTable(DockerTable):
+    """The stacks, services and tasks."""
+
+    def activate_row(self) -> None:
+        """Open the detail page of a service, or of a task's service. A stack is expanded or collapsed."""
+        if not self.press("open"):
+            super().activate_row()
+
+
 destructive_action = partial(RowAction, kind="danger-quiet")
+
+
+def _is_running_task(item: object) -> bool:
+    return isinstance(item, SwarmTask) and item.is_running
+
+
+def task_actions() -> tuple[RowAction, ...]:
+    return (
+        RowAction("logs", _("Logs"), "scroll-text"),
+        RowAction("shell", _("Shell"), "terminal", applies_to=_is_running_task),
+    )
 
 
 def service_actions() -> tuple[RowAction, ...]:
@@ -63,34 +92,33 @@ def service_actions() -> tuple[RowAction, ...]:
     def is_stack(item: object) -> bool:
         return isinstance(item, tuple)
 
+    change = partial(RowAction, group="change")
     return (
-        RowAction(
+        RowAction("open", _("Open"), "arrow-right", applies_to=lambda item: not is_stack(item), button=True),
+        RowAction("logs", _("Logs"), "scroll-text", button=True),
+        RowAction("shell", _("Shell"), "terminal", applies_to=_is_running_task),
+        change(
             id="scale",
             text=_("Scale…"),
             icon="trending-up",
             make=forms.ScaleServiceDialog,
             applies_to=lambda item: is_service(item) and not item.spec.is_global,
+            button=True,
         ),
-        RowAction(id="edit", text=_("Edit…"), icon="pencil", make=service.ServiceDialog, applies_to=is_service),
-        RowAction(id="edit", text=_("Redeploy…"), icon="pencil", make=stack.StackDialog, applies_to=is_stack),
-        RowAction(
-            id="rollback", text=_("Roll back…"), icon="undo-2", make=services.plan_rollback, applies_to=is_service
+        change(
+            id="edit", text=_("Edit…"), icon="pencil", make=service.ServiceDialog, applies_to=is_service, button=True
         ),
-        RowAction(id="rollback", text=_("Roll back…"), icon="undo-2", make=plan_stack_rollback, applies_to=is_stack),
-        RowAction(
-            id="restart", text=_("Restart…"), icon="rotate-cw", make=services.plan_restart, applies_to=is_service
-        ),
-        RowAction(id="pull", text=_("Pull image…"), icon="download", make=images.plan_pull, applies_to=is_service),
-        RowAction(
+        change(id="edit", text=_("Redeploy…"), icon="pencil", make=stack.StackDialog, applies_to=is_stack),
+        change(id="rollback", text=_("Roll back…"), icon="undo-2", make=services.plan_rollback, applies_to=is_service),
+        change(id="rollback", text=_("Roll back…"), icon="undo-2", make=plan_stack_rollback, applies_to=is_stack),
+        change(id="restart", text=_("Restart…"), icon="rotate-cw", make=services.plan_restart, applies_to=is_service),
+        change(id="pull", text=_("Pull image…"), icon="download", make=images.plan_pull, applies_to=is_service),
+        change(
             id="spread",
             text=pgettext("swarm tasks", "Rebalance…"),
             icon="scale",
             make=lambda state, name, cluster: services.plan_rebalance(state, (name,), cluster),
             applies_to=is_service,
-        ),
-        RowAction("logs", _("Logs"), "scroll-text"),
-        RowAction(
-            "shell", _("Shell"), "terminal", applies_to=lambda item: isinstance(item, SwarmTask) and item.is_running
         ),
         destructive_action("remove", _("Remove…"), "trash-2", services.plan_remove, is_service),
         destructive_action("remove", _("Remove…"), "trash-2", plan_stack_remove, is_stack),
@@ -101,10 +129,8 @@ def member_actions() -> tuple[RowAction, ...]:
     set_availability = swarm.plan_availability
     set_role = swarm.plan_role
     leave = swarm.plan_leave
+    swarm_action = partial(RowAction, table_wide=True, group="swarm")
     return (
-        RowAction("join", _("Add nodes…"), "plus", forms.JoinSwarmDialog, table_wide=True),
-        RowAction("rotate", _("Rotate tokens…"), "key-round", swarm.plan_rotate_tokens, table_wide=True),
-        RowAction("login", _("Registry login…"), "log-in", access.RegistryLoginDialog, table_wide=True),
         RowAction(
             id="unlock",
             text=_("Unlock…"),
@@ -119,6 +145,7 @@ def member_actions() -> tuple[RowAction, ...]:
             make=set_availability,
             applies_to=lambda member: member.availability != "drain",
             extra_args=("drain",),
+            button=True,
         ),
         RowAction(
             id="pause",
@@ -135,6 +162,7 @@ def member_actions() -> tuple[RowAction, ...]:
             make=set_availability,
             applies_to=lambda member: member.availability != "active",
             extra_args=("active",),
+            button=True,
         ),
         RowAction(
             id="promote",
@@ -143,6 +171,7 @@ def member_actions() -> tuple[RowAction, ...]:
             make=set_role,
             applies_to=lambda member: not member.manager,
             extra_args=(True,),
+            group="role",
         ),
         RowAction(
             id="demote",
@@ -151,8 +180,12 @@ def member_actions() -> tuple[RowAction, ...]:
             make=set_role,
             applies_to=lambda member: member.manager,
             extra_args=(False,),
+            group="role",
         ),
-        RowAction("edit", _("Labels…"), "pencil", forms.NodeLabelsDialog),
+        RowAction("edit", _("Labels…"), "pencil", forms.NodeLabelsDialog, group="role"),
+        swarm_action("join", _("Add nodes…"), "plus", forms.JoinSwarmDialog, button=True),
+        swarm_action("rotate", _("Rotate tokens…"), "key-round", swarm.plan_rotate_tokens),
+        swarm_action("login", _("Registry login…"), "log-in", access.RegistryLoginDialog),
         destructive_action("remove", _("Leave swarm…"), "unplug", leave, lambda member: member.ready),
         destructive_action("remove", _("Remove…"), "trash-2", leave, lambda member: not member.ready),
     )
@@ -168,8 +201,15 @@ def container_actions() -> tuple[RowAction, ...]:
         return is_standalone(item) and item.container.state == "running"
 
     return (
-        RowAction("logs", _("Logs"), "scroll-text"),
-        RowAction("shell", _("Shell"), "terminal", applies_to=lambda item: item.container.state == "running"),
+        RowAction("logs", _("Logs"), "scroll-text", group="inspect", button=True),
+        RowAction(
+            "shell",
+            _("Shell"),
+            "terminal",
+            applies_to=lambda item: item.container.state == "running",
+            group="inspect",
+            button=True,
+        ),
         RowAction(
             id="start",
             text=_("Start…"),
@@ -185,6 +225,7 @@ def container_actions() -> tuple[RowAction, ...]:
             make=plan_container,
             applies_to=is_running,
             extra_args=("restart",),
+            button=True,
         ),
         RowAction(
             id="stop",

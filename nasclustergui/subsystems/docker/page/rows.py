@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import time
 from collections import defaultdict
 from collections.abc import Callable, Sequence
 from dataclasses import replace
@@ -10,7 +9,7 @@ from typing import Any, NamedTuple
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.core.units import short_time
+from nasclustergui.core.units import duration, exact_time
 from nasclustergui.subsystems.docker.error_messages import explain_error
 from nasclustergui.subsystems.docker.health import is_reachable, missing_task_count, task_failure_reason
 from nasclustergui.subsystems.docker.model import (
@@ -28,6 +27,7 @@ from nasclustergui.ui.theme.states import SEVERITY, DisplayState
 
 # the columns, the items, and a function that returns an item's key
 TableContent = tuple[Sequence[Column[Any]], Sequence[Any], Callable[[Any], str]]
+STATUS_COLUMN = 1  # in the rows of stacks, services and tasks
 PROBLEM_STATES = ("critical", "warn")  # services in these states are expanded when they first appear
 TASK_BADGE_STATES = {"running": "ok", "new": "wait", "pending": "wait", "failed": "critical", "rejected": "critical"}
 # all other states are "busy"
@@ -43,7 +43,21 @@ def status_cell(badge_state: str, text: str, error: str, stale: bool) -> Cell:
     return Cell(text, CellKind.STATE, state=DisplayState.STALE if stale else badge_state, sub=error, tip=error)
 
 
+def age_cell(at: float, stale: bool) -> Cell:
+    """Return a cell such as "3 h 5 min ago", with the exact time in its tooltip."""
+    if not at:
+        return EMPTY_CELL
+    minutes = int(wall_time() - at) // 60
+    text = _("{time} ago").format(time=duration(60 * minutes)) if minutes > 0 else _("just now")
+    return Cell(text, stale=stale, tip=exact_time(at))
+
+
 # ---- Services
+
+
+def stack_key(name: str) -> str:
+    """Return the row key of a stack. The space avoids a clash with a service of the same name."""
+    return f" {name}"
 
 
 def service_tree() -> Tree:
@@ -51,7 +65,7 @@ def service_tree() -> Tree:
         (_("Stack, service, task"), -1),
         (_("Tasks"), state_column_width(("Preparing",), "No such image: registry")),
     ]
-    headers += [(_("Placement"), 150), (_("Image"), 210), (_("Ports"), 104), (_("Since"), 104)]
+    headers += [(_("Placement"), 150), (_("Image"), 210), (_("Ports"), 104), (_("Last change"), 124)]
     return Tree(headers, hide_below={4: 1040, 3: 900, 5: 800, 2: 640}, name=_("Swarm services and their tasks"))
 
 
@@ -61,11 +75,15 @@ class ServiceRowBuilder:
     Attributes:
         collapsed: The collapsed services. They get only one task row, so that they can be expanded.
         unreachable_nodes: Unreachable nodes whose failure the swarm has not detected yet.
+        state: The state that the rows were built from, with those nodes marked as disconnected.
+        rows_by_key: The rows of the stacks and services, including those that a filter hides.
     """
 
     def __init__(self, is_expanded: Callable[[str], bool]) -> None:
         self.collapsed: set[str] = set()
         self.unreachable_nodes: frozenset[str] = frozenset()
+        self.state = DockerState()
+        self.rows_by_key: dict[str, Row] = {}
         self._is_expanded = is_expanded
         self._cache_key: tuple[object, ...] = ()
         self._cache: dict[tuple[int, bool], Row] = {}  # each row references its service, so its id() cannot be reused
@@ -77,8 +95,8 @@ class ServiceRowBuilder:
             for member in state.members
         )
         stale = is_stale or not state.quorum
-        state = replace(state, members=tuple(members))
-        cache_key = stale, time.localtime(wall_time()).tm_yday, state.members
+        self.state = state = replace(state, members=tuple(members))
+        cache_key = stale, state.read_at // 60, state.members
         # the key holds everything else that a row's text depends on
         before = self._cache if cache_key == self._cache_key else {}
         self.collapsed = {service.name for service in state.services if not self._is_expanded(service.name)}
@@ -90,6 +108,7 @@ class ServiceRowBuilder:
             _stack_row(name, item, [rows_by_name.pop(entry.name) for entry in item])
             for name, item in state.stacks.items()
         ]
+        self.rows_by_key = {row.key: row for row in (*stacks, *self._cache.values())}
         return [*stacks, *rows_by_name.values()]
 
 
@@ -103,9 +122,8 @@ def _stack_row(name: str, services: tuple[SwarmService, ...], children: list[Row
         Cell(text, CellKind.STATE, state=worst.cells[1].state),
         *(EMPTY_CELL,) * 4,
     )
-    key = f" {name}"  # the space avoids a clash with a service of the same name
     return Row(
-        key=key,
+        key=stack_key(name),
         cells=cells,
         children=tuple(children),
         sort=(name, worst.rank),
@@ -145,7 +163,7 @@ def _service_row(state: DockerState, service: SwarmService, is_collapsed: bool, 
     tasks = [
         task for task in service.tasks if task.desired_state == "running" or task.error or task.state == "complete"
     ]
-    newest = {task.slot or task.node_id: task.id for task in reversed(service.tasks)}.values()
+    newest = _newest_task_ids(service)
     tasks = tasks[:1] if is_collapsed and badge_state not in PROBLEM_STATES else tasks
     children = tuple(_task_row(state, service, task, stale, is_replaced=task.id not in newest) for task in tasks)
     name = Cell(spec.name, CellKind.NAME, "container", strong=True)
@@ -155,7 +173,7 @@ def _service_row(state: DockerState, service: SwarmService, is_collapsed: bool, 
     published = service.published_ports
     brief = ", ".join(str(port._replace(mode="ingress")) for port in published)  # the tooltip has the details
     ports = Cell(brief, CellKind.MONO, tip="\n".join(map(str, published)))
-    details = (Cell(node_text, stale=stale), image, ports, Cell(short_time(service.updated), stale=stale))
+    details = (Cell(node_text, stale=stale), image, ports, age_cell(service.updated, stale))
     sort = (spec.name, SEVERITY[badge_state], node_text, spec.image, details[2].text, service.updated)
     rank = SEVERITY[badge_state]
     return Row(
@@ -167,6 +185,32 @@ def _service_row(state: DockerState, service: SwarmService, is_collapsed: bool, 
         open=badge_state in PROBLEM_STATES,
         rank=rank,
     )
+
+
+def _newest_task_ids(service: SwarmService) -> set[str]:
+    """Return the ID of the newest task in each slot."""
+    return set({task.slot or task.node_id: task.id for task in reversed(service.tasks)}.values())
+
+
+def task_tree() -> Tree:
+    """Return the table for `task_rows`."""
+    headers = [(_("Task"), 200), (_("Status"), -1), (_("Node"), 120), (_("Image"), 210), (_("Container"), 130)]
+    headers.append((_("Last change"), 124))
+    return Tree(headers, flat=True, hide_below={4: 1000, 3: 800}, name=_("Tasks"), severity_first=False)
+
+
+def task_rows(state: DockerState, service: SwarmService, is_stale: bool) -> list[Row]:
+    """Return the rows of all tasks that Docker keeps for a service, the current ones first."""
+    newest = _newest_task_ids(service)
+    result = []
+    for task in sorted(service.tasks, key=lambda task: task.id not in newest):
+        row = _task_row(state, service, task, is_stale or not state.quorum, is_replaced=task.id not in newest)
+        name, status, node, _image, _ports, age = row.cells
+        image = Cell(task.image, CellKind.MONO, tip=task.image)
+        container = Cell(task.container[:12], CellKind.MONO)
+        sort = (*row.sort[:3], task.image, task.container, task.since)
+        result.append(row._replace(cells=(name, status, node, image, container, age), sort=sort))
+    return result
 
 
 def _task_row(state: DockerState, service: SwarmService, task: SwarmTask, stale: bool, is_replaced: bool) -> Row:
@@ -181,7 +225,7 @@ def _task_row(state: DockerState, service: SwarmService, task: SwarmTask, stale:
     name = f"{service.name}.{task.slot}" if task.slot else service.name
     node_text = member.name if member else ""
     image = task.image if task.image != service.spec.image else ""
-    since = Cell(short_time(task.since), stale=stale)
+    since = age_cell(task.since, stale)
     status = status_cell(badge_state, task.state.capitalize(), error, stale)
     cells = (
         Cell(name, CellKind.NAME, "container"),
@@ -314,7 +358,7 @@ def container_table(state: DockerState, is_stale: bool) -> TableContent:
     return columns, placed, lambda item: f"{item.node}/{item.container.name}"
 
 
-def object_table(state: DockerState, _is_stale: bool) -> TableContent:
+def object_table(state: DockerState, _is_stale: bool, only_kind: str = "") -> TableContent:
     """Return the table of networks, secrets, configs and volumes, with the services that use them."""
     labels = dict(zip(OBJECT_ICONS, (_("Network"), _("Secret"), _("Config"), _("Volume")), strict=True))
     users: dict[tuple[str, str], set[str]] = defaultdict(set)
@@ -337,6 +381,7 @@ def object_table(state: DockerState, _is_stale: bool) -> TableContent:
         ),
     )
     objects = sorted(
-        state.objects, key=lambda item: ([*OBJECT_ICONS].index(item.kind), natural_sort_key(item.name), item.node)
+        (item for item in state.objects if only_kind in ("", item.kind)),
+        key=lambda item: ([*OBJECT_ICONS].index(item.kind), natural_sort_key(item.name), item.node),
     )
     return columns, objects, lambda item: f"{item.kind}/{item.name}/{item.node}"

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import math
+from collections.abc import Sequence
 from dataclasses import replace
 
-from PySide6.QtCore import QSize, Qt
-from PySide6.QtWidgets import QCompleter, QLineEdit, QSpinBox
+from PySide6.QtCore import QSize
+from PySide6.QtWidgets import QLineEdit, QSpinBox
 
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
@@ -29,7 +30,10 @@ PREVIEW_DAYS = 1.0  # Days of history that the preview covers
 class PolicyDialog(PlanForm):
     """Edits the policy of `service`, or creates one. It can preview the policy on the last day's measurements."""
 
-    def __init__(self, context: DialogContext[ScalingState, ScalingManager], service: str = "") -> None:
+    def __init__(
+        self, context: DialogContext[ScalingState, ScalingManager], service: str = "", choices: Sequence[str] = ()
+    ) -> None:
+        """`choices` are the services to offer for a new policy, besides those that the engines have measured."""
         description = _("The service is scaled up above the upper threshold and scaled down below the lower one.")
         title = _("Scaling policy of {service}").format(service=service) if service else _("Create policy")
         super().__init__(
@@ -38,12 +42,12 @@ class PolicyDialog(PlanForm):
         self._state = context.state
         self._reader = context.reader
         current = context.state.policy(service) or ScalingPolicy(service)
-        self.service = QLineEdit(service)
+        known = sorted({*choices, *(usage.service for usage in context.state.usage)})
+        names = [service] if service else [name for name in known if context.state.policy(name) is None]
+        self.service = combo((name, name) for name in names)
+        self.service.setPlaceholderText(_("No service without a policy"))
         self.query = QLineEdit(current.query)
         self.service.setEnabled(not service)
-        names = QCompleter([use.service for use in context.state.usage], self.service)
-        names.setCaseSensitivity(Qt.CaseSensitivity.CaseInsensitive)
-        self.service.setCompleter(names)
         modes = (_("Observe only"), (True, True)), (_("Scale"), (True, False)), (_("Off"), (False, True))
         self.mode = combo(modes)
         if current.enabled:
@@ -96,7 +100,7 @@ class PolicyDialog(PlanForm):
         """Build the policy from the form. Raises InvalidInput."""
         enabled, observe = self.mode.currentData()
         return replace(
-            ScalingPolicy(self.service.text().strip(), self.metric_combo.currentData(), self.query.text().strip()),
+            ScalingPolicy(self.service.currentText(), self.metric_combo.currentData(), self.query.text().strip()),
             high=_parse_number(self.high, "high"),
             low=_parse_number(self.low, "low"),
             seconds=float(self.seconds.value()),

@@ -18,12 +18,15 @@ from nasclustergui.core.errors import ServiceDown
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.series import SeriesStore
+from nasclustergui.core.units import NBSP
 from nasclustergui.machines.model import Link, NodesState, NodeState
 from nasclustergui.subsystems.docker.health import problems
 from nasclustergui.subsystems.docker.logs import ContainerLogLine, ContainerLogQuery
 from nasclustergui.subsystems.docker.model import DockerState, UpdateStatus
 from nasclustergui.subsystems.docker.page import DockerPage
 from nasclustergui.subsystems.docker.page.actions import DockerTable
+from nasclustergui.subsystems.docker.page.detail import ServiceDetail
+from nasclustergui.subsystems.docker.search import search_items
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.jobs.runner import Jobs
 from nasclustergui.ui.tables.cell import Row
@@ -61,7 +64,7 @@ def page(qtbot: QtBot) -> Iterator[DockerPage]:
     made = open_page(qtbot)
     made.set_state(states.busy())
     yield made
-    for part in made.parts:
+    for part in made.tables.values():
         if part.dialog is not None:
             part.dialog.reject()
 
@@ -158,7 +161,7 @@ def test_task_rows_are_built_when_service_is_expanded(page: DockerPage) -> None:
     tree.expand_key("shop_web")
     assert [row.cells[2].text for row in find_row(page.body, "shop_web").children] == ["node1", "node2", "node3"]
     tree.expand_key("shop_web", False)
-    page.filter.setText("media.3")
+    page.tabs.filter.setText("media.3")
     assert tree.rows.find("media/media-t2").isValid()
     assert not tree.rows.find("agent").isValid()
 
@@ -180,13 +183,14 @@ def test_buttons_match_selected_row_and_explain_when_disabled(page: DockerPage, 
     body = page.body
     body.tree.select_key("media")
     assert list(button_reasons(body)) == [
+        "Open",
+        "Logs",
         "Scale…",
         "Edit…",
         "Roll back…",
         "Restart…",
         "Pull image…",
         "Rebalance…",
-        "Logs",
         "Remove…",
     ]
     body.press("rollback")
@@ -195,7 +199,7 @@ def test_buttons_match_selected_row_and_explain_when_disabled(page: DockerPage, 
     assert "Scale…" not in button_reasons(body)
     assert button_reasons(body)["Roll back…"]
     body.tree.select_key(" shop")
-    assert list(button_reasons(body)) == ["Redeploy…", "Roll back…", "Logs", "Remove…"]
+    assert list(button_reasons(body)) == ["Logs", "Redeploy…", "Roll back…", "Remove…"]
     body.press("remove")
     assert [plan.title for plan in proposed] == [
         "Roll back media",
@@ -210,17 +214,111 @@ def test_keyboard_shortcuts(page: DockerPage, proposed: list[Plan], qtbot: QtBot
     qtbot.keyClick(body.tree, Qt.Key.Key_Delete)
     assert len(proposed) == 1
     qtbot.keyClick(body.tree, Qt.Key.Key_Return)
-    assert body.tree.isExpanded(body.tree.rows.find("media"))
+    assert page.page_layout.detail is not None
+    qtbot.keyClick(page.page_layout.detail, Qt.Key.Key_Escape)
+    assert (body.isVisible(), body.tree.current_key()) == (True, "media")
     qtbot.keyClick(body.tree, Qt.Key.Key_Return, Qt.KeyboardModifier.AltModifier)
     assert body.dialog is not None
+
+
+def test_last_change_is_an_age(page: DockerPage) -> None:
+    page.set_state(states.with_service_changes(states.busy(), "media", updated=time.time() - 7230))
+    assert find_row(page.body, "media").cells[5].text == f"2{NBSP}h ago"
+
+
+def test_details_follow_the_selected_service_task_or_stack(page: DockerPage) -> None:
+    task = find_row(page.body, "shop_worker").children[0]
+    page.body.tree.select_key(task.key)
+    assert page.details.title.name.text() == "shop_worker"
+    page.body.tree.select_key(" shop")
+    assert list(page.details.stack_facts.shown()) == ["shop_web", "shop_worker"]
+    assert not page.details.summary.isVisible()
+
+
+def test_every_search_item_is_handled(page: DockerPage) -> None:
+    for item in search_items(states.busy()):
+        assert page.run_action(item.command), item
+        if page.body.dialog is not None:
+            page.body.dialog.reject()
+    assert not list(search_items(states.no_docker()))
+
+
+# ---- The detail page of a service
+
+
+def open_detail(page: DockerPage, service: str) -> ServiceDetail:
+    assert page.run_action(f"docker.open:{service}")
+    assert page.detail is not None
+    assert page.detail.isVisible()
+    return page.detail
+
+
+def test_summary_says_why_a_service_is_down(page: DockerPage) -> None:
+    summary = open_detail(page, "encode").summary
+    assert summary.banner.isVisible()
+    assert summary.banner.accessibleName().startswith("Service encode is down No suitable node")
+    assert summary.replicas_card.shown()["Running"] == "0/1"
+    detail = open_detail(page, "shop_web")
+    assert not summary.banner.isVisible()
+    assert summary.service_card.shown()["Image"] == page.body.state.services_by_name["shop_web"].spec.image
+    assert summary.replicas_card.shown()["Nodes"] == "node1, node2, node3"
+    assert detail.tasks.tree.rows.rowCount() == 3
+    assert not page.run_action("docker.open:gone")
+
+
+def test_detail_page_acts_on_its_own_service(page: DockerPage, proposed: list[Plan]) -> None:
+    detail = open_detail(page, "media")
+    assert detail.actions_button is not None
+    entries = [action for action in detail.actions_button.filled_menu().actions() if action.text()]
+    entries[-1].trigger()
+    assert [plan.title for plan in proposed] == ["Remove service media"]
+    page.set_state(page.body.state, DOWN)
+    assert not any(button.isEnabled() for button in detail.action_buttons.values())
+    page.set_state(replace(states.busy(), services=()))
+    assert page.page_layout.detail is None
+
+
+def test_configuration_masks_secret_values(page: DockerPage) -> None:
+    spec = page.body.state.services_by_name["media"].spec.with_setting("env", "DB_PASSWORD=hunter2", "MODE=fast")
+    page.set_state(states.with_service_changes(states.busy(), "media", spec=spec))
+    settings = open_detail(page, "media").settings.rows
+    rows = [settings.row(settings.index(number, 0)) for number in range(settings.rowCount())]
+    values = [row.cells[2].text for row in rows if row is not None]
+    assert "MODE=fast" in values
+    assert not any("hunter2" in value for value in values)
+
+
+def test_logs_tab_follows_only_while_visible(qtbot: QtBot) -> None:
+    writer = FakeLogManager()
+    page = open_page(qtbot, BackgroundReader(Jobs(), lambda: writer))
+    page.set_state(states.busy())
+    detail = open_detail(page, "media")
+    assert len(writer.wanted) == 1
+    detail.tasks.press("logs")
+    qtbot.waitUntil(lambda: writer.wanted[-1].paths == ("tasks/media-t0",))
+    detail.tabs.show_tab("summary")
+    qtbot.waitUntil(lambda: writer.ended)
+    detail.tabs.show_tab("logs")
+    qtbot.waitUntil(lambda: writer.wanted[-1].paths == ("services/media",))
+    page.shut_down()
 
 
 # ---- Nodes, containers, networks and data
 
 
+def test_type_filter_shows_one_kind_and_offers_to_create_it(page: DockerPage) -> None:
+    page.tabs.show_tab("objects")
+    table = page.tables["objects"]
+    page.type_filter.setCurrentIndex(page.type_filter.findData("secret"))
+    rows = table.tree.rows
+    assert {rows.key(rows.index(number, 0)).split("/")[0] for number in range(rows.rowCount())} == {"secret"}
+    page.set_state(replace(states.busy(), objects=()))
+    assert (table.stack.showing(), table.empty_button.text()) == ("empty", "Create secret…")
+
+
 def test_nodes_tab_shows_roles_and_actions(page: DockerPage, proposed: list[Plan]) -> None:
-    page.tabs.setCurrentIndex(1)
-    part = page.parts[1]
+    page.tabs.show_tab("nodes")
+    part = page.tables["nodes"]
     assert [cell.text for cell in find_row(part, "node1").cells[1:4]] == ["Manager", "Ready", "3"]
     assert find_row(part, "node1").cells[4].value == pytest.approx(2.5 / 8)
     part.tree.select_key("node4")
@@ -235,8 +333,8 @@ def test_nodes_tab_shows_roles_and_actions(page: DockerPage, proposed: list[Plan
 
 
 def test_service_containers_offer_only_logs_and_shell(page: DockerPage, proposed: list[Plan]) -> None:
-    page.tabs.setCurrentIndex(2)
-    part = page.parts[2]
+    page.tabs.show_tab("containers")
+    part = page.tables["containers"]
     assert part.tree.rows.key(part.tree.rows.index(0, 0)) == "node1/registry"
     assert list(button_reasons(part)) == ["Logs", "Shell", "Restart…", "Stop…", "Convert to service…", "Remove…"]
     part.press("stop")
@@ -248,8 +346,8 @@ def test_service_containers_offer_only_logs_and_shell(page: DockerPage, proposed
 
 
 def test_objects_tab_shows_users_and_protects_used_objects(page: DockerPage, proposed: list[Plan]) -> None:
-    page.tabs.setCurrentIndex(3)
-    part = page.parts[3]
+    page.tabs.show_tab("objects")
+    part = page.tables["objects"]
     assert find_row(part, "secret/shop_key/").cells[5].text == "shop_web"
     part.tree.select_key("secret/shop_key/")
     assert button_reasons(part)["Remove…"]  # it is in use
@@ -270,10 +368,10 @@ def test_swarm_actions_are_disabled_without_quorum(page: DockerPage, proposed: l
     assert find_row(page.body, "shop_web").cells[1].state == "stale"
     page.banner._action_button.click()
     assert len(proposed) == 1
-    page.tabs.setCurrentIndex(2)
-    assert not button_reasons(page.parts[2])["Stop…"]  # a standalone container needs no quorum
-    page.parts[2].tree.select_key("node2/grafana")
-    assert button_reasons(page.parts[2])["Stop…"] == "node2 is not responding."
+    page.tabs.show_tab("containers")
+    assert not button_reasons(page.tables["containers"])["Stop…"]  # a standalone container needs no quorum
+    page.tables["containers"].tree.select_key("node2/grafana")
+    assert button_reasons(page.tables["containers"])["Stop…"] == "node2 is not responding."
     page.set_state(states.busy())
     page.set_problems(problems(states.busy()))
     assert not page.banner.isVisible()
@@ -300,10 +398,11 @@ def test_empty_state_offers_first_step(state: DockerState, title: str, page: Doc
 def test_problem_and_menu_actions_are_dispatched(page: DockerPage, proposed: list[Plan]) -> None:
     notices: list[str] = []
     page.notice.connect(lambda _state, text: notices.append(text))
-    for n, action in enumerate(("service:shop_web", "member:node3", "container:node2/backup")):
+    actions = {"services": "service:shop_web", "nodes": "member:node3", "containers": "container:node2/backup"}
+    for tab_id, action in actions.items():
         assert page.run_action(f"docker.{action}")
-        assert page.tabs.currentIndex() == n
-        assert page.parts[n].tree.current_key() == action.partition(":")[2]
+        assert page.tabs.current_id == tab_id
+        assert page.tables[tab_id].tree.current_key() == action.partition(":")[2]
     assert page.run_action("docker.drain:node4")
     assert page.run_action("docker.promote:node4")
     assert page.run_action("docker.rollback:media")
@@ -350,10 +449,10 @@ def test_logs_are_followed_filtered_copied_and_saved(
 def test_log_pane_keeps_its_height_beside_empty_table(qtbot: QtBot) -> None:
     """The page is as low as when the jobs dock is open."""
     page = open_page(qtbot)
-    page.set_state(replace(states.busy(), objects=()))
+    page.set_state(states.busy())
     page.resize(1200, 460)
     page.body.press("logs")
-    page.tabs.setCurrentIndex(3)
+    page.set_state(replace(states.busy(), services=()))
     qtbot.waitUntil(lambda: page.logs.stack.height() > 130)
     assert page.height() == 460
     page.shut_down()
@@ -379,7 +478,7 @@ def test_ten_megabytes_of_logs_do_not_freeze_the_window(qtbot: QtBot) -> None:
 
 
 def test_dialog_opened_from_another_tab_gets_latest_state(page: DockerPage) -> None:
-    page.tabs.setCurrentIndex(3)
+    page.tabs.show_tab("objects")
     newest = states.large_swarm(1, 1)
     page.set_state(newest)
     page.create_new()

@@ -30,13 +30,15 @@ def test_page(qtbot: QtBot, output: Path) -> None:
         theme.apply_theme(name)
         save_screenshot(window, output / f"docker-{name}.png")
     theme.apply_theme("light")
-    for n, name in enumerate(("nodes", "containers", "things"), 1):
-        page.tabs.setCurrentIndex(n)
+    for name in ("nodes", "containers", "objects"):
+        page.tabs.show_tab(name)
         save_screenshot(window, output / f"docker-{name}.png")
-    page.tabs.setCurrentIndex(0)
+    page.tabs.show_tab("services")
     window.resize(SMALL)
     save_screenshot(window, output / "docker-1280.png")
     assert page.body.tree.rows.shown_count() == 4
+    assert page.run_action("docker.open:shop_worker")
+    save_screenshot(window, output / "docker-service.png")
 
 
 @pytest.mark.parametrize("name", ["no_swarm", "no_docker", "no_quorum", "old", "failed"])

@@ -9,21 +9,37 @@ import pytest
 from pytestqt.qtbot import QtBot
 
 from nasclustergui.core.plan import Plan
+from nasclustergui.subsystems.docker.page import DockerPage
 from nasclustergui.subsystems.scaling.history import PolicyPreview
-from nasclustergui.subsystems.scaling.model import ScalingPause, ScalingState
+from nasclustergui.subsystems.scaling.model import ScalingPause, ScalingPolicy, ScalingState
 from nasclustergui.subsystems.scaling.page import ScalingPage
-from tests.support import cluster_scenes
+from nasclustergui.subsystems.scaling.page.service_tab import ServiceScalingTab
+from nasclustergui.subsystems.scaling.search import search_items
+from tests.support import cluster_scenes, docker_states
 from tests.support.scaling_states import active_scaling
 
 
 @pytest.fixture
-def page(qtbot: QtBot) -> ScalingPage:
-    made = ScalingPage(cluster_scenes.PROFILE, "anna")
-    qtbot.addWidget(made)
-    made.resize(1200, 760)
-    made.set_state(active_scaling())
-    made.show()
-    return made
+def host(qtbot: QtBot) -> DockerPage:
+    docker = DockerPage(docker_states.PROFILE)
+    qtbot.addWidget(docker)
+    docker.resize(1200, 760)
+    docker.show()
+    return docker
+
+
+@pytest.fixture
+def page(host: DockerPage) -> ScalingPage:
+    scaling = ScalingPage(cluster_scenes.PROFILE, "anna")
+    host.embed_page(scaling, "Scaling")
+    host.set_state(docker_states.busy())
+    scaling.set_state(active_scaling())
+    host.show_embedded_page(scaling)
+    return scaling
+
+
+def is_enabled(page: ScalingPage, action_id: str) -> bool:
+    return next(button.isEnabled() for button, action in page.policies.row_actions.items() if action.id == action_id)
 
 
 @pytest.fixture
@@ -33,18 +49,18 @@ def proposed(page: ScalingPage) -> list[Plan]:
     return found
 
 
-def test_page_shows_policies_decisions_and_engines(page: ScalingPage, output: Path) -> None:
-    assert page.grab().save(str(output / "scaling.png"))
-    assert page.subtitle == "3 policies · leader: node1"
-    assert [part.tree.model().rowCount() for part in (page.policies, page.decisions, page.engines)] == [3, 3, 3]
+def test_page_shows_policies_decisions_and_engines(host: DockerPage, page: ScalingPage, output: Path) -> None:
+    assert host.grab().save(str(output / "scaling.png"))
+    assert host.subtitle == "3 policies · leader: node1"
+    assert [tree.rows.rowCount() for tree in (page.policies.tree, page.decisions, page.engines.tree)] == [3, 3, 3]
     page.set_state(ScalingState())
     assert page.policies.stack.showing() == "empty"
     page.set_state(replace(active_scaling(), etcd_error="No endpoint answers."))
-    assert not page.create_button.isEnabled()
+    assert not is_enabled(page, "create")
 
 
 def test_buttons_propose_plans(page: ScalingPage, proposed: list[Plan]) -> None:
-    page.pause_button.click()
+    assert page.policies.press("pause")
     assert page.engines.press("uninstall")
     assert page.run_action("scaling.policy:web")
     assert page.policies.press("remove")
@@ -55,14 +71,17 @@ def test_buttons_propose_plans(page: ScalingPage, proposed: list[Plan]) -> None:
     ]
     page.set_state(replace(active_scaling(), pause=ScalingPause("anna", 1.0)))
     assert page.banner.isVisible()
-    assert not page.pause_button.isEnabled()
+    assert not is_enabled(page, "pause")
 
 
 def test_new_policy_starts_in_observe_mode(page: ScalingPage, proposed: list[Plan]) -> None:
-    page.create_button.click()
+    page.create_new()
     form = page.policies.dialog
-    assert not form.review_button.isEnabled()
-    form.service.setText("shop")
+    choices = [form.service.itemText(index) for index in range(form.service.count())]
+    assert "shop_web" in choices
+    assert "web" not in choices, "it has a policy"
+    assert "agent" not in choices, "it is a global service"
+    form.service.setCurrentText("shop_web")
     form.high.setText("x")
     assert not form.review_button.isEnabled()
     form.high.setText("80,5")
@@ -74,3 +93,39 @@ def test_new_policy_starts_in_observe_mode(page: ScalingPage, proposed: list[Pla
     assert form.preview_label.text() == "", "that was another policy"
     form.review_button.click()
     assert "shop" in proposed[0].steps[0].line
+
+
+def test_policy_cannot_be_created_without_a_service(host: DockerPage, page: ScalingPage) -> None:
+    host.set_state(replace(docker_states.busy(), services=()))
+    page.set_state(replace(active_scaling(), usage=()))
+    host.create_new()
+    assert not page.policies.dialog.review_button.isEnabled()
+    page.policies.dialog.reject()
+
+
+def test_service_detail_page_shows_its_policy(host: DockerPage, page: ScalingPage, proposed: list[Plan]) -> None:
+    assert host.run_action("docker.open:media")
+    assert host.detail is not None
+    tab = host.detail.tabs.content("scaling")
+    assert isinstance(tab, ServiceScalingTab)
+    assert tab.stack.showing() == "empty"
+    tab.create_button.click()
+    page.policies.dialog.review_button.click()
+    page.set_state(replace(active_scaling(), policies=(ScalingPolicy("media", maximum=8),)))
+    assert tab.limits_card.shown()["Limits"] == "1–8"
+    tab.delete_button.click()
+    assert [plan.title for plan in proposed] == [
+        "Save the scaling policy of media",
+        "Delete the scaling policy of media",
+    ]
+    assert host.run_action("docker.open:agent")
+    assert (tab.stack.showing(), tab.create_button.isEnabled()) == ("empty", False)
+
+
+def test_every_search_item_is_handled(page: ScalingPage) -> None:
+    items = list(search_items(active_scaling()))
+    assert "scaling.policy:web" in [item.command for item in items]
+    for item in items:
+        assert page.run_action(item.command), item
+        if page.policies.dialog is not None:
+            page.policies.dialog.reject()

@@ -1,0 +1,195 @@
+"""The detail page of a service: its summary and tasks, its logs, its configuration, and tabs of other subsystems."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import partial
+from itertools import count
+
+from nasclustergui.core.errors import NasError
+from nasclustergui.core.i18n import N_, _
+from nasclustergui.core.profile import Profile
+from nasclustergui.local.files import save_text
+from nasclustergui.subsystems.docker.commands import masked_value
+from nasclustergui.subsystems.docker.flags import FLAGS, short_syntax
+from nasclustergui.subsystems.docker.logs import ContainerLogQuery
+from nasclustergui.subsystems.docker.model import DockerState, ServiceSpec, SwarmService, SwarmTask
+from nasclustergui.subsystems.docker.page import actions, rows
+from nasclustergui.subsystems.docker.page.summary import ServiceSummary
+from nasclustergui.ui.pages.detail_page import SUMMARY_TAB, DetailPage
+from nasclustergui.ui.pages.embedded_page import ObjectTab
+from nasclustergui.ui.pages.menus import MenuEntry, MenuGroups
+from nasclustergui.ui.pages.section import Section, build_table, tool_button
+from nasclustergui.ui.pages.tabs import Tab, TableTab
+from nasclustergui.ui.tables.action_table import ActionTable, RowAction
+from nasclustergui.ui.tables.columns import Column, ColumnKind, build_rows
+from nasclustergui.ui.theme import manager as theme
+from nasclustergui.ui.widgets.log_panel import LogFollowPanel
+from nasclustergui.ui.widgets.parts import Panel, Row, Tree, col
+
+_MIN_TASKS_HEIGHT = 190
+
+
+class LogsTab(Section):
+    """Follows the log of a service or task, but only while it is visible."""
+
+    def __init__(self, services: actions.DockerTable) -> None:
+        super().__init__(services.reader)
+        self._title = ""
+        self._query = ContainerLogQuery()
+        self.panel = LogFollowPanel(services.reader, save_text, embedded=True)
+        self.setLayout(col(self.panel))
+
+    def show_log(self, title: str, path: str) -> None:
+        """`path` is such as "services/web" or "tasks/ID"."""
+        self._title = title
+        self._query = ContainerLogQuery((path,), follow=True)
+        if self.isVisible():
+            self.on_shown()
+
+    def on_shown(self) -> None:
+        query = self._query
+        self.panel.follow(self._title, lambda manager, deliver, job: manager.logs(query, deliver, job))
+
+    def on_hidden(self) -> None:
+        self.panel.stop()
+
+
+class ServiceDetail(DetailPage):
+    """Shows the service named by `show_service`, and is updated through `show_state`.
+
+    Attributes:
+        name: The name of the service.
+        tasks: The table of tasks in the summary.
+    """
+
+    def __init__(
+        self, profile: Profile, services: actions.DockerTable, open_shell: Callable[[SwarmTask], object]
+    ) -> None:
+        """`services` is the table of the Services tab, which proposes the plans and opens the dialogs."""
+        self.name = ""
+        self._services = services
+        self._open_shell = open_shell
+        self._actions = [action for action in actions.service_actions() if action.make is not None]
+        self._object_tabs: list[ObjectTab] = []
+        self._spec: ServiceSpec | None = None
+        self.tasks = ActionTable(
+            reader=services.reader,
+            profile=profile,
+            loading_text=_("Loading Docker data…"),
+            tree=rows.task_tree(),
+            rows=lambda state, stale: rows.task_rows(state, state.services_by_name[self.name], stale),
+            actions=actions.task_actions(),
+            title=_("Tasks"),
+        )
+        self.tasks.default_action = "logs"
+        self.tasks.tree.set_placeholder(_("This service has no tasks."))
+        tasks_card = Panel(col(self.tasks, margins=(1, 1, 1, 8)))
+        tasks_card.setMinimumHeight(theme.px(_MIN_TASKS_HEIGHT))
+        self.summary = ServiceSummary(below=[tasks_card])
+        self.logs = LogsTab(services)
+        self.settings = build_table(_("Service settings"), _setting_columns(), flat=True, severity_first=False)
+        self.action_buttons = {
+            action: tool_button(action.text, action.icon, partial(self._start, action))
+            for action in self._actions
+            if action.button
+        }
+        tabs = [
+            Tab("logs", _("Logs"), self.logs),
+            Tab("configuration", _("Configuration"), TableTab(self.settings, N_("Filter settings"))),
+        ]
+        buttons = list(self.action_buttons.values())
+        super().__init__(_("Services"), self.summary, tabs, buttons=buttons, menu=self._menu_groups)
+        self.tasks.action_requested.connect(self._on_task_action)
+        self.tabs.tab_changed.connect(self._on_tab_changed)
+
+    def add_object_tab(self, tab_id: str, title: str, content: ObjectTab) -> None:
+        self._object_tabs.append(content)
+        self.tabs.add_tab(Tab(tab_id, title, content))
+
+    def show_service(self, name: str) -> None:
+        """Switch to the summary of a service. Call `show_state` next."""
+        self.name = name
+        self.tabs.show_tab(SUMMARY_TAB)
+        self._select_service_log()
+        for content in self._object_tabs:
+            content.show_object(name)
+
+    def show_state(self, state: DockerState, service_row: Row, error: NasError | None) -> None:
+        """Show the service's row of the Services tab, and any error that prevents a newer state."""
+        service = state.services_by_name[self.name]
+        status = service_row.cells[rows.STATUS_COLUMN]
+        self.set_title(self.name, status.state, status.text, subtitle=service.spec.image)
+        self.summary.show_service(state, service_row)
+        self.tasks.show_state(state, error)
+        if service.spec is not self._spec:
+            self._spec = service.spec
+            _show_settings(self.settings, service.spec)
+        for action, action_button in self.action_buttons.items():
+            reason = self._disabled_reason(action, service)
+            action_button.set_enabled(not reason, reason)
+
+    def _disabled_reason(self, action: RowAction, service: SwarmService) -> str:
+        if not action.applies_to(service):
+            return _("A global service runs one task on every node.")  # only scaling depends on the service
+        return self._services.disabled_reason(action.make, self.name)
+
+    def _menu_groups(self) -> MenuGroups:
+        service = self._services.state.services_by_name[self.name]
+        groups: dict[str, list[MenuEntry]] = {}
+        for action in self._actions:
+            if action.applies_to(service):
+                entry = MenuEntry(
+                    icon=action.icon,
+                    text=action.text,
+                    callback=partial(self._start, action),
+                    disabled_reason=self._disabled_reason(action, service),
+                    destructive=action.id == "remove",
+                )
+                groups.setdefault(action.group, []).append(entry)
+        return groups.values()
+
+    def _start(self, action: RowAction) -> None:
+        assert action.make is not None
+        self._services.start_action(action.make, self.name)
+
+    def _select_service_log(self) -> None:
+        self.logs.show_log(self.name, f"services/{self.name}")
+
+    def _on_tab_changed(self, tab_id: str) -> None:
+        if tab_id != "logs":  # the tab may have shown the log of a single task
+            self._select_service_log()
+
+    def _on_task_action(self, action_id: str, task_row: Row) -> None:
+        task = task_row.data
+        assert isinstance(task, SwarmTask)
+        if action_id == "shell":
+            self._open_shell(task)
+        else:
+            self.logs.show_log(task_row.cells[0].text, f"tasks/{task.id}")
+            self.tabs.show_tab("logs")
+
+
+def _setting_columns() -> tuple[Column[tuple[str, str]], ...]:
+    """Return the columns for (flag, value) pairs. Values that may be secret are masked."""
+
+    def title(setting: tuple[str, str]) -> tuple[str, str]:
+        flag = FLAGS.get(setting[0])
+        return (_(flag.title), flag.part and _(flag.part)) if flag and flag.title else (setting[0], "")
+
+    def option(setting: tuple[str, str]) -> str | None:
+        return None if setting[0] in ("image", "args") else f"--{setting[0]}"
+
+    def value(setting: tuple[str, str]) -> str:
+        return masked_value(short_syntax(setting[1]), setting[0])
+
+    return (
+        Column(_("Setting"), title, width=260),
+        Column(_("Option"), option, ColumnKind.MONO, width=220),
+        Column(_("Value"), value, ColumnKind.MONO, width=-1),
+    )
+
+
+def _show_settings(tree: Tree, spec: ServiceSpec) -> None:
+    positions = count()  # a flag can be repeated, and values must stay out of the keys
+    tree.update_rows(build_rows(_setting_columns(), spec.settings, lambda _setting: str(next(positions))))

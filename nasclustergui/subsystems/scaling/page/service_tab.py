@@ -1,0 +1,104 @@
+"""The Scaling tab of a service's detail page: its policy and the decisions about it."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any
+
+from nasclustergui.core.errors import NasError
+from nasclustergui.core.i18n import _
+from nasclustergui.core.units import duration
+from nasclustergui.subsystems.scaling import columns, plans
+from nasclustergui.subsystems.scaling.columns import PolicyRow
+from nasclustergui.subsystems.scaling.dialogs import PolicyDialog
+from nasclustergui.subsystems.scaling.model import ScalingState
+from nasclustergui.subsystems.scaling.page.tables import PoliciesTable, decision_rows, decisions_tree
+from nasclustergui.subsystems.scaling.schedule import format_schedule
+from nasclustergui.ui.pages.action_bar import ActionBar
+from nasclustergui.ui.pages.embedded_page import ObjectTab
+from nasclustergui.ui.pages.section import tool_button
+from nasclustergui.ui.pages.summary import Summary, SummaryCard
+from nasclustergui.ui.widgets.facts import Fact
+from nasclustergui.ui.widgets.parts import ContentStack, Label, Panel, box, button, col, row
+
+
+class ServiceScalingTab(ObjectTab):
+    """Updated through `show_state`. `policies` proposes its plans and opens its dialog."""
+
+    def __init__(self, policies: PoliciesTable) -> None:
+        super().__init__()
+        self._policies = policies
+        self._service = ""
+        self._state: ScalingState | None = None
+        self._error: NasError | None = None
+        self.create_button = button(_("Create policy…"), "primary", "plus", on_click=lambda: self._start(PolicyDialog))
+        self.edit_button = tool_button(_("Edit policy…"), "pencil", lambda: self._start(PolicyDialog))
+        self.delete_button = tool_button(
+            _("Delete policy…"), "trash-2", lambda: self._start(plans.plan_delete_policy), "danger-quiet"
+        )
+        self.policy_card = SummaryCard(_("Scaling policy"))
+        self.limits_card = SummaryCard(_("Replicas"))
+        self.decisions = decisions_tree(_("No decisions yet."))
+        heading = row(Label(_("Decisions"), "strong"), margins=(15, 11, 15, 0))
+        decisions_card = Panel(col(heading, (self.decisions, 1), margins=(1, 1, 1, 8)))
+        summary = Summary([self.policy_card, self.limits_card], below=[decisions_card])
+        content = box(col(ActionBar([self.edit_button, self.delete_button]), (summary, 1), gap=0))
+        self.stack = ContentStack(content, _("Loading policies…"))
+        self.stack.retry.connect(policies.stack.retry)
+        self.setLayout(col(self.stack))
+
+    def show_object(self, name: str) -> None:
+        self._service = name
+        self.stack.reset_to_loading()
+        self.show_state(self._state, self._error)
+
+    def show_state(self, state: ScalingState | None, error: NasError | None) -> None:
+        """Show the latest state (None before the first reading) and any error that prevents a newer one."""
+        self._state = state
+        self._error = error
+        reason = self._policies.disabled_reason(PolicyDialog)
+        for action_button in (self.edit_button, self.delete_button):
+            action_button.set_enabled(not reason, reason)
+        if state is not None:
+            self._show_policy(state, stale=error is not None)
+        if error is not None:
+            self.stack.show_failed(error, state.read_at or None if state else None)
+
+    def _show_policy(self, state: ScalingState, stale: bool) -> None:
+        policy_row = next((item for item in columns.policy_rows(state) if item.policy.service == self._service), None)
+        if policy_row is not None:
+            self.policy_card.show_facts(_policy_facts(policy_row), stale)
+            self.limits_card.show_facts(_limit_facts(policy_row), stale)
+            self.decisions.update_rows(decision_rows(state, stale, self._service))
+            self.stack.show_content()
+        elif not stale:
+            can_scale = self._service in self._policies.services
+            text = _("A policy adds replicas to a service under load. A new policy only observes at first.")
+            text = text if can_scale else _("Only replicated services can be scaled.")
+            self.create_button.set_enabled(can_scale, text)
+            self.stack.show_empty("trending-up", _("No scaling policy"), text, [self.create_button])
+
+    def _start(self, make: Callable[..., Any]) -> None:
+        self._policies.start_action(make, self._service)
+
+
+def _policy_facts(policy_row: PolicyRow) -> list[Fact]:
+    policy = policy_row.policy
+    state, status = policy_row.badge
+    facts = [
+        Fact(_("Status"), status, state),
+        Fact(_("Details"), policy_row.text),
+        Fact(_("Target range"), columns.target_range_text(policy)),
+        Fact(_("Duration"), duration(round(policy.seconds))),
+    ]
+    return [*facts, Fact(_("Query"), policy.query)] if policy.metric == "query" else facts
+
+
+def _limit_facts(policy_row: PolicyRow) -> list[Fact]:
+    policy = policy_row.policy
+    return [
+        Fact(_("Limits"), f"{policy.minimum}–{policy.maximum}"),
+        Fact(_("Step"), str(policy.step)),
+        Fact(_("Cooldown"), duration(round(policy.cooldown))),
+        Fact(_("Schedule"), "\n".join(map(format_schedule, policy.hours))),
+    ]

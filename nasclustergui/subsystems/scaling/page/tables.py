@@ -1,0 +1,98 @@
+"""The tables of policies, decisions and engines."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Sequence
+from functools import partial
+from typing import Any
+
+from nasclustergui.core.i18n import _
+from nasclustergui.core.profile import Profile
+from nasclustergui.subsystems.scaling import columns, plans
+from nasclustergui.subsystems.scaling.dialogs import PolicyDialog
+from nasclustergui.subsystems.scaling.manager import ScalingManager
+from nasclustergui.subsystems.scaling.model import ScalingState
+from nasclustergui.ui.jobs.background_reader import BackgroundReader
+from nasclustergui.ui.pages.section import build_table
+from nasclustergui.ui.tables.action_table import ActionTable, RowAction
+from nasclustergui.ui.tables.columns import build_rows
+from nasclustergui.ui.widgets.parts import Button, Row, Tree, button
+
+_table_action = partial(RowAction, table_wide=True)
+
+
+class PoliciesTable(ActionTable):
+    """The table of policies. `user` is recorded when scaling is paused.
+
+    Attributes:
+        services: The services that a new policy can be created for, besides those that the engines have measured.
+    """
+
+    def __init__(self, reader: BackgroundReader[ScalingManager], profile: Profile, user: str) -> None:
+        actions = (
+            _table_action("create", _("Create policy…"), "plus", PolicyDialog),
+            RowAction("edit", _("Edit…"), "pencil", PolicyDialog),
+            _table_action("pause", _("Pause all…"), "circle-stop", plans.plan_pause_scaling, extra_args=(user,)),
+            RowAction("remove", _("Delete…"), "trash-2", plans.plan_delete_policy, kind="danger-quiet"),
+        )
+        tree = build_table(_("Policies"), columns.policy_columns(), flat=True, severity_first=False)
+        super().__init__(reader, profile, _("Loading policies…"), tree, self._build_rows, actions, title=_("Policies"))
+        self.services: Sequence[str] = ()
+        self._empty_buttons = (
+            button(_("Create policy…"), "primary", "plus", on_click=self.create_new),
+            button(
+                _("Install scaling engine…"), icon="download", on_click=partial(self.command.emit, "scaling.install")
+            ),
+        )
+
+    @staticmethod
+    def _build_rows(state: ScalingState, stale: bool) -> list[Row]:
+        return build_rows(columns.policy_columns(), columns.policy_rows(state), lambda row: row.policy.service, stale)
+
+    def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
+        text = _("A policy adds replicas to a service under load. A new policy only observes at first.")
+        return "trending-up", _("No policies yet"), text, self._empty_buttons
+
+    def create_new(self) -> None:
+        self.press("create")
+
+    def start_action(self, make: Callable[..., Any], *arguments: object) -> None:
+        """Offer the services to the dialog for a new policy."""
+        if make is PolicyDialog and not arguments:
+            arguments = ("", self.services)
+        super().start_action(make, *arguments)
+
+
+def decisions_tree(placeholder: str) -> Tree:
+    tree = build_table(_("Decisions"), columns.decision_columns(), flat=True, severity_first=False)
+    tree.set_placeholder(placeholder)
+    return tree
+
+
+def decision_rows(state: ScalingState, stale: bool, service: str = "") -> list[Row]:
+    """Return the rows of the decisions about a service, or about all services."""
+    decisions = [decision for decision in state.decisions if service in ("", decision.service)]
+    return build_rows(columns.decision_columns(), decisions, lambda decision: str(decision.number), stale)
+
+
+def engines_table(
+    reader: BackgroundReader[ScalingManager], profile: Profile, is_stale: Callable[[], bool]
+) -> ActionTable:
+    """Build the table of engines. It is not given errors, because the policies table already shows them."""
+
+    def engine_rows(state: ScalingState, _stale: bool) -> list[Row]:
+        return build_rows(columns.engine_columns(), state.engines, lambda engine: engine.node, is_stale())
+
+    on_all_nodes = partial(_table_action, extra_args=((),))
+    return ActionTable(
+        reader=reader,
+        profile=profile,
+        loading_text=_("Loading policies…"),
+        tree=build_table(_("Scaling engines"), columns.engine_columns(), flat=True, severity_first=False),
+        rows=engine_rows,
+        actions=(
+            on_all_nodes("install", _("Install…"), "download", plans.plan_install_engine),
+            on_all_nodes("uninstall", _("Remove…"), "trash-2", plans.plan_remove_engine, kind="danger-quiet"),
+        ),
+        title=_("Scaling engines"),
+    )
