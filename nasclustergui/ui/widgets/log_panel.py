@@ -67,7 +67,10 @@ class LogFollowPanel(Panel):
     def __init__(
         self, reader: BackgroundReader[Any], write: Callable[[Path, str], None], embedded: bool = False
     ) -> None:
-        """`write` saves a text to a file, or raises NasError. An `embedded` panel has no outline and no close button."""
+        """`write` saves a text to a file, or raises NasError.
+
+        An `embedded` panel fills a tab, so it shows no outline, filter or close button of its own.
+        """
         self._reader = reader
         self._write = write
         self._job = Job("lines")
@@ -92,6 +95,7 @@ class LogFollowPanel(Panel):
         super().__init__(col(tools, Separator(), (self.stack, 1), gap=0, margins=(1, 1, 1, 8)))
         if embedded:
             self.set_colors(line="")
+            self.filter.hide()
             close.hide()
         self._timer = repeating_timer(self, TICK_MS, self._tick)
         self.pause.toggled.connect(lambda paused: (self._timer.stop if paused else self._timer.start)())

@@ -65,6 +65,10 @@ class DockerTable(ActionTable):
 class ServicesTable(DockerTable):
     """The stacks, services and tasks."""
 
+    def disabled_reason(self, make: Callable[..., Any] | None, *args: object) -> str:
+        """Return why an action is disabled. Those that change nothing also work on a stale state."""
+        return "" if make is None and self.state is not None else super().disabled_reason(make, *args)
+
     def activate_row(self) -> None:
         """Open the detail page of a service, or of a task's service. A stack is expanded or collapsed."""
         if not self.press("open"):

@@ -33,6 +33,8 @@ _MIN_TASKS_HEIGHT = 190
 class LogsTab(Section):
     """Follows the log of a service or task, but only while it is visible."""
 
+    filter_hint = N_("Filter lines")
+
     def __init__(self, services: actions.DockerTable) -> None:
         super().__init__(services.reader)
         self._title = ""
@@ -46,6 +48,9 @@ class LogsTab(Section):
         self._query = ContainerLogQuery((path,), follow=True)
         if self.isVisible():
             self.on_shown()
+
+    def set_filter(self, text: str) -> None:
+        self.panel.filter.setText(text)
 
     def on_shown(self) -> None:
         query = self._query

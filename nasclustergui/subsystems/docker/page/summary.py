@@ -12,12 +12,12 @@ from nasclustergui.core.units import exact_time, percent, size
 from nasclustergui.subsystems.docker.health import service_problems
 from nasclustergui.subsystems.docker.model import DockerState, SwarmService
 from nasclustergui.subsystems.docker.page.rows import STATUS_COLUMN
-from nasclustergui.ui.pages.detail_page import DetailsPane, ObjectTitle
+from nasclustergui.ui.pages.detail_page import ObjectTitle
 from nasclustergui.ui.pages.summary import Summary, SummaryCard
 from nasclustergui.ui.tables.cell import Row, natural_sort_key
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.facts import Fact, FactGrid
+from nasclustergui.ui.widgets.facts import Fact
 from nasclustergui.ui.widgets.log_panel import LogFollowPanel
 from nasclustergui.ui.widgets.parts import Banner, Panel, col, row
 
@@ -49,36 +49,54 @@ class ServiceSummary(Summary):
         self.update_card.show_facts(list(_update_facts(service)), stale)
 
 
+class StackSummary(Summary):
+    """The services of a stack, where they run and what they use."""
+
+    def __init__(self) -> None:
+        self.services_card = SummaryCard(_("Services"))
+        self.usage_card = SummaryCard(_("Replicas"))
+        self.objects_card = SummaryCard(_("Networks and data"))
+        super().__init__([self.services_card, self.usage_card, self.objects_card])
+
+    def show_stack(self, state: DockerState, stack_row: Row) -> None:
+        """Show the stack of a row of the Services tab."""
+        services = state.stacks[stack_row.cells[0].text]
+        stale = stack_row.cells[STATUS_COLUMN].state == DisplayState.STALE
+        ports = [str(port) for service in services for port in service.published_ports]
+        self.services_card.show_facts([_status_fact(child.key, child) for child in stack_row.children], stale)
+        self.usage_card.show_facts(list(_usage_facts(state, services)), stale)
+        self.objects_card.show_facts([Fact(_("Ports"), "\n".join(ports)), *_object_facts(services)], stale)
+
+
 class ServiceDetails(QWidget):
     """The details next to the Services tab: logs while they are open, or else the selected service or stack."""
 
     def __init__(self, logs: LogFollowPanel) -> None:
         super().__init__()
         self._logs = logs
-        self._selected: Row | None = None
+        self._has_selection = False
         self.title = ObjectTitle()
         self.summary = ServiceSummary()
+        self.stack_summary = StackSummary()
         heading = row(self.title, margins=(15, 0, 15, 0))
-        self._service_pane = Panel(col(heading, (self.summary, 1), gap=0, margins=(1, 12, 1, 8)))
-        self.stack_facts = FactGrid()
-        self._stack_pane = DetailsPane(col(self.stack_facts, None))
-        self.setLayout(col(self._service_pane, self._stack_pane, logs, gap=0))
+        self._pane = Panel(col(heading, (self.summary, 1), (self.stack_summary, 1), gap=0, margins=(1, 12, 1, 8)))
+        self.setLayout(col(self._pane, logs, gap=0))
         logs.visibility_changed.connect(self._update_visibility)
         self._update_visibility()
 
     def show_row(self, state: DockerState, selected: Row | None) -> None:
         """Show the row of a service or stack; None for neither."""
-        self._selected = selected
+        self._has_selection = selected is not None
         if selected is not None:
-            name = selected.cells[0].text
+            is_service = isinstance(selected.data, SwarmService)
             status = selected.cells[STATUS_COLUMN]
-            if isinstance(selected.data, SwarmService):
-                self.title.set_title(name, status.state, status.text)
+            self.title.set_title(selected.cells[0].text, status.state, status.text, "" if is_service else _("Stack"))
+            self.summary.setVisible(is_service)
+            self.stack_summary.setVisible(not is_service)
+            if is_service:
                 self.summary.show_service(state, selected)
             else:
-                self._stack_pane.set_title(name, status.state, status.text, subtitle=_("Stack"))
-                facts = [_stack_fact(child) for child in selected.children]
-                self.stack_facts.show_facts(facts, stale=status.state == DisplayState.STALE)
+                self.stack_summary.show_stack(state, selected)
         self._update_visibility()
 
     def sizeHint(self) -> QSize:
@@ -86,18 +104,15 @@ class ServiceDetails(QWidget):
 
     def _update_visibility(self) -> None:
         has_logs = not self._logs.isHidden()
-        selected = None if has_logs else self._selected
-        is_service = selected is not None and isinstance(selected.data, SwarmService)
-        self._service_pane.setVisible(is_service)
-        self._stack_pane.setVisible(selected is not None and not is_service)
-        self.setVisible(has_logs or selected is not None)
+        self._pane.setVisible(not has_logs)
+        self.setVisible(has_logs or self._has_selection)
 
 
-def _stack_fact(service_row: Row) -> Fact:
-    service = service_row.data
-    assert isinstance(service, SwarmService)
+def _status_fact(name: str, service_row: Row) -> Fact:
+    """Return the task count of a service, with a remark if some of its tasks are unknown."""
     status = service_row.cells[STATUS_COLUMN]
-    return Fact(service.name, " · ".join(filter(None, (status.text, service.spec.image, status.sub))), status.state)
+    remark = status.sub if status.state == DisplayState.UNKNOWN else ""
+    return Fact(name, " · ".join(filter(None, (status.text, remark))), status.state, tip=status.tip)
 
 
 def _service_facts(service: SwarmService) -> Iterator[Fact]:
@@ -107,6 +122,11 @@ def _service_facts(service: SwarmService) -> Iterator[Fact]:
     yield Fact(_("Ports"), "\n".join(map(str, service.published_ports)))
     if spec.stack:
         yield Fact(_("Stack"), spec.stack)
+    yield from _object_facts([service])
+
+
+def _object_facts(services: Sequence[SwarmService]) -> Iterator[Fact]:
+    used = dict.fromkeys(entry for service in services for entry in service.spec.used_objects)
     titles = {
         "network": _("Networks"),
         "volume": _("Volumes"),
@@ -115,28 +135,32 @@ def _service_facts(service: SwarmService) -> Iterator[Fact]:
         "config": _("Configs"),
     }
     for kind, title in titles.items():
-        if names := [name for used_kind, name in spec.used_objects if used_kind == kind]:
+        if names := [name for used_kind, name in used if used_kind == kind]:
             yield Fact(title, summarize_names(names), tip="\n".join(names))
 
 
 def _replica_facts(state: DockerState, service: SwarmService, service_row: Row) -> Iterator[Fact]:
-    status = service_row.cells[STATUS_COLUMN]
-    remark = status.sub if status.state == DisplayState.UNKNOWN else ""
-    tasks = " · ".join(filter(None, (status.text, remark)))
-    yield Fact(_("Completed") if service.spec.is_job else _("Running"), tasks, status.state)
-    members = (state.members_by_id.get(task.node_id) for task in service.running)
-    nodes = sorted({member.name for member in members if member is not None}, key=natural_sort_key)
-    yield Fact(_("Nodes"), summarize_names(nodes, limit=8))
+    yield _status_fact(_("Completed") if service.spec.is_job else _("Running"), service_row)
+    yield from _usage_facts(state, [service])
     if constraints := service.spec["constraint"]:
         yield Fact(_("Placement"), "\n".join(constraints))
+
+
+def _usage_facts(state: DockerState, services: Sequence[SwarmService]) -> Iterator[Fact]:
+    """Yield the nodes that the running tasks are on, and the sum of their CPU and memory usage."""
+    names = {service.name for service in services}
+    running = [task for service in services for task in service.running]
+    members = (state.members_by_id.get(task.node_id) for task in running)
+    nodes = sorted({member.name for member in members if member is not None}, key=natural_sort_key)
+    yield Fact(_("Nodes"), summarize_names(nodes, limit=8))
     measured = [
         container
         for engine in state.engines
         if engine.is_usable
         for container in engine.containers
-        if container.service == service.name and container.cpu is not None and container.memory is not None
+        if container.service in names and container.cpu is not None and container.memory is not None
     ]
-    is_complete = 0 < len(service.running) <= len(measured)  # a sum of only some tasks would be too low
+    is_complete = 0 < len(running) <= len(measured)  # a sum of only some tasks would be too low
     cpu = percent(sum(container.cpu or 0 for container in measured))
     memory = size(sum(container.memory or 0 for container in measured))
     yield Fact(_("CPU"), cpu if is_complete else "", tip=_("All tasks together, in percent of one CPU"))

@@ -14,16 +14,12 @@ from tests.plans.docker import UNLOCK_KEY
 from tests.recorded.docker_troubles import TROUBLES, mostly_locked
 from tests.support import docker_states as states
 
-# the page's tabs
-NODES = 1
-CONTAINERS = 2
-
 
 def test_managers_can_be_unlocked_without_quorum(qtbot: QtBot) -> None:
     page = open_page(qtbot)
     page.set_state(mostly_locked())
-    page.tabs.setCurrentIndex(NODES)
-    part = page.parts[NODES]
+    page.tabs.show_tab("nodes")
+    part = page.tables["nodes"]
     part.tree.select_key("node3")
     assert part.press("unlock")
     dialog = part.dialog
@@ -38,7 +34,7 @@ def test_login_targets_managers_unless_workers_are_selected(qtbot: QtBot) -> Non
     page = open_page(qtbot)
     page.set_state(states.busy())
     assert page.run_action("docker.login:node1")
-    dialog = page.parts[NODES].dialog
+    dialog = page.tables["nodes"].dialog
     assert isinstance(dialog, RegistryLoginDialog)
     dialog.registry.setText("hub.example.org")
     dialog.username.setText("ci")
@@ -55,9 +51,9 @@ def test_shell_opens_on_node_of_container_or_task(qtbot: QtBot) -> None:
     page.set_state(states.busy())
     actions: list[str] = []
     page.command.connect(actions.append)
-    page.tabs.setCurrentIndex(CONTAINERS)
-    page.parts[CONTAINERS].tree.select_key("node2/grafana")
-    page.parts[CONTAINERS].press("shell")
+    page.tabs.show_tab("containers")
+    page.tables["containers"].tree.select_key("node2/grafana")
+    page.tables["containers"].press("shell")
     page.open_shell(page.body.state.services_by_name["shop_web"].tasks[2])
     container, task = (shlex.split(action.removeprefix("terminal.run:")) for action in actions)
     assert container[:2] == ["node2", "grafana"]

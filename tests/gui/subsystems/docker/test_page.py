@@ -231,7 +231,7 @@ def test_details_follow_the_selected_service_task_or_stack(page: DockerPage) -> 
     page.body.tree.select_key(task.key)
     assert page.details.title.name.text() == "shop_worker"
     page.body.tree.select_key(" shop")
-    assert list(page.details.stack_facts.shown()) == ["shop_web", "shop_worker"]
+    assert list(page.details.stack_summary.services_card.shown()) == ["shop_web", "shop_worker"]
     assert not page.details.summary.isVisible()
 
 
@@ -380,7 +380,7 @@ def test_swarm_actions_are_disabled_without_quorum(page: DockerPage, proposed: l
 def test_stale_values_are_grey(page: DockerPage) -> None:
     page.set_state(page._state, DOWN)
     assert find_row(page.body, "shop_web").cells[1].state == "stale"
-    assert all(button_reasons(page.body).values())
+    assert {text for text, reason in button_reasons(page.body).items() if not reason} == {"Open", "Logs"}
     assert page.body.stack.showing() == "content"
 
 

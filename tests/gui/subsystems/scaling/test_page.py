@@ -104,19 +104,19 @@ def test_policy_cannot_be_created_without_a_service(host: DockerPage, page: Scal
 
 
 def test_service_detail_page_shows_its_policy(host: DockerPage, page: ScalingPage, proposed: list[Plan]) -> None:
-    assert host.run_action("docker.open:media")
+    assert host.run_action("docker.open:encode")
     assert host.detail is not None
     tab = host.detail.tabs.content("scaling")
     assert isinstance(tab, ServiceScalingTab)
     assert tab.stack.showing() == "empty"
     tab.create_button.click()
     page.policies.dialog.review_button.click()
-    page.set_state(replace(active_scaling(), policies=(ScalingPolicy("media", maximum=8),)))
+    page.set_state(replace(active_scaling(), policies=(ScalingPolicy("encode", maximum=8),)))
     assert tab.limits_card.shown()["Limits"] == "1–8"
     tab.delete_button.click()
     assert [plan.title for plan in proposed] == [
-        "Save the scaling policy of media",
-        "Delete the scaling policy of media",
+        "Save the scaling policy of encode",
+        "Delete the scaling policy of encode",
     ]
     assert host.run_action("docker.open:agent")
     assert (tab.stack.showing(), tab.create_button.isEnabled()) == ("empty", False)
