@@ -7,6 +7,7 @@ from collections.abc import Callable, Sequence
 from PySide6.QtCore import QEvent, QObject, QSize, Qt, Signal
 from PySide6.QtGui import QHideEvent, QKeyEvent, QKeySequence, QMouseEvent, QShortcut, QShowEvent
 from PySide6.QtWidgets import QLayout, QWidget
+from shiboken6 import isValid
 
 from nasclustergui.core.i18n import _
 from nasclustergui.ui.pages.menus import ActionsButton, MenuGroups
@@ -111,7 +112,7 @@ class DetailPage(QWidget):
 
     def hideEvent(self, event: QHideEvent) -> None:
         super().hideEvent(event)
-        if (window := self.window().windowHandle()) is not None:
+        if (window := self.window().windowHandle()) is not None and isValid(window):
             window.removeEventFilter(self)
 
     def eventFilter(self, watched: QObject, event: QEvent) -> bool:
