@@ -6,6 +6,7 @@ All other imports happen inside `main`, where Ctrl-C no longer causes a tracebac
 from __future__ import annotations
 
 import atexit
+import gc
 import os
 import sys
 from collections.abc import Sequence
@@ -84,6 +85,7 @@ def _run_window(options: Namespace) -> int:
 
 def _load_window() -> ModuleType:
     """Import the Qt application. Qt's system libraries may be missing on a server."""
+    gc.disable()  # Imports leave no garbage worth finding. `ui.garbage` takes over once everything is loaded.
     try:
         import nasclustergui.ui  # noqa: F401  # first, so that the source of later imports is not inspected
         from nasclustergui import app

@@ -8,7 +8,6 @@ import traceback
 from collections.abc import Callable
 
 from nasclustergui import __version__
-from nasclustergui.core.command import hide_secrets
 from nasclustergui.core.errors import Cancelled, NasError
 from nasclustergui.core.i18n import _
 
@@ -38,6 +37,8 @@ def version_info() -> str:
 
 def format_traceback(error: BaseException) -> str:
     """Format the traceback with secrets masked, shortening it in the middle if it is too long."""
+    from nasclustergui.core.command import hide_secrets  # Too slow to import before the first paint.
+
     text = hide_secrets("".join(traceback.format_exception(error)))
     if len(text) > MAX_TRACEBACK_LENGTH:
         text = f"{text[: MAX_TRACEBACK_LENGTH // 2]}\n…\n{text[-MAX_TRACEBACK_LENGTH // 2 :]}"

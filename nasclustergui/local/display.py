@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import os
-import platform
 import re
 import sys
 from pathlib import Path
@@ -65,6 +64,8 @@ def missing_library_error(name: str) -> NasError:
 
 def _install_command(name: str) -> str:
     """Return the install command for this system, or "" if the package manager or the package is unknown."""
+    import platform  # Slow to import.
+
     try:
         system = platform.freedesktop_os_release()
     except OSError:

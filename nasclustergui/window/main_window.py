@@ -6,8 +6,8 @@ It does not depend on any cluster code, so that it loads quickly.
 from __future__ import annotations
 
 import sys
-from collections.abc import Collection, Iterator, Sequence
-from functools import partial
+from collections.abc import Collection, Sequence
+from functools import cached_property, partial
 from typing import TYPE_CHECKING
 
 from PySide6.QtCore import QByteArray, QSize, Qt, Signal
@@ -25,14 +25,14 @@ from nasclustergui.ui.widgets.buttons import Button, OverflowButtonRow, button
 from nasclustergui.ui.widgets.card import Background
 from nasclustergui.ui.widgets.environment import EnvironmentStripe
 from nasclustergui.ui.widgets.labels import ElidedLabel, Label
-from nasclustergui.ui.widgets.layout import col, row
+from nasclustergui.ui.widgets.layout import box, col, row
 from nasclustergui.ui.widgets.scrolling import PageScrollArea, PageStack
-from nasclustergui.ui.widgets.sidebar import PageEntry, Sidebar
 from nasclustergui.ui.widgets.status_bar import StatusBar
 from nasclustergui.ui.widgets.toast import ToastManager
 
 if TYPE_CHECKING:
     from nasclustergui.core.profile import Profile
+    from nasclustergui.ui.widgets.sidebar import Sidebar
 
 APP_NAME = "NAS Cluster GUI"
 MINIMUM_SIZE = (1024, 640)
@@ -104,11 +104,11 @@ class MainWindow(QWidget):
         super().__init__()
         self.setWindowTitle(APP_NAME)
         self.environment_stripe = EnvironmentStripe()
-        groups = sidebar_groups()
-        self.page_entries = {entry.id: entry for _heading, members in groups for entry in members}
+        self.page_entries = {entry.id: entry for _heading, members in sidebar_groups() for entry in members}
         self.page_entries |= {entry.id: entry for entry in entries() if entry.tab_of}
         self.profile: Profile | None = None
-        self.sidebar = Sidebar(list(_sidebar_entries(groups)))
+        self._sidebar_layout = row()
+        self._sidebar_area = box(self._sidebar_layout)
         self.headers = QStackedWidget()
         self.stack = PageStack()
         self.status_bar = StatusBar()
@@ -123,23 +123,42 @@ class MainWindow(QWidget):
         self._dock_layout = col()
         self._bar_layout = col()
         right = col((self.headers, 0), (PageScrollArea(self.stack), 1), self._dock_layout, self.status_bar, gap=0)
-        below = row(self.sidebar, (Background("canvas", right), 1), gap=0)
+        below = row(self._sidebar_area, (Background("canvas", right), 1), gap=0)
         self._layout = col(self.environment_stripe, self._bar_layout, (below, 1), gap=0)
         self.setLayout(self._layout)
         self.setMinimumSize(
             QSize(theme.px(MINIMUM_SIZE[0]), theme.px(MINIMUM_SIZE[1])).boundedTo(max_window_size(self))
         )
-        self.focus_regions = FocusRegions(self, [self.sidebar, self.headers, self.stack])
+        self.focus_regions = FocusRegions(self, [self._sidebar_area, self.headers, self.stack])
         signals_by_key = {"F5": self.refresh_requested, "Ctrl+J": self.jobs_requested}
-        self.sidebar.current_changed.connect(self.show_page)
-        self.sidebar.header.clicked.connect(self.chooser_requested)
-        self.sidebar.search_button.clicked.connect(self.search_requested)
-        self.sidebar.add_service_button.clicked.connect(self.add_service_requested)
-        self.sidebar.settings_button.clicked.connect(self.settings_requested)
         self.status_bar.jobs_clicked.connect(self.jobs_requested)
         self.status_bar.hint_clicked.connect(lambda keys: signals_by_key[keys].emit())
 
-    def set_cluster(self, profile: Profile | None, facts: str = "") -> None:
+    @cached_property
+    def sidebar(self) -> Sidebar:
+        """Created on first use, as it is not part of the first paint."""
+        from nasclustergui.ui.widgets.sidebar import PageEntry, Sidebar
+
+        rows: list[PageEntry] = []
+        for heading, members in sidebar_groups():
+            if heading:
+                rows.append(PageEntry(id="", title=heading))
+            rows += (PageEntry(id=entry.id, icon=entry.icon, title=entry.title) for entry in members)
+        sidebar = Sidebar(rows)
+        sidebar.current_changed.connect(self.show_page)
+        sidebar.header.clicked.connect(self.chooser_requested)
+        sidebar.search_button.clicked.connect(self.search_requested)
+        sidebar.add_service_button.clicked.connect(self.add_service_requested)
+        sidebar.settings_button.clicked.connect(self.settings_requested)
+        self._sidebar_layout.addWidget(sidebar)
+        return sidebar
+
+    def restyle(self) -> None:
+        """Narrow the sidebar if the window is too small for it at this text size."""
+        if self.profile is not None:
+            self.sidebar.adapt_to_width(self.width())
+
+    def set_cluster(self, profile: Profile | None, summary: str = "") -> None:
         """Show the cluster in the title, environment stripe and sidebar. None means that no cluster is open."""
         self.profile = profile
         self.navigation_changed.emit()
@@ -152,11 +171,12 @@ class MainWindow(QWidget):
         self._set_navigation_visible(True)
         self.status_bar.set_hints([] if profile.recording_notice else [("F5", _("Refresh")), ("Ctrl+J", _("Jobs"))])
         self.environment_stripe.set_cluster(profile.environment, profile.colour, bool(profile.recording_notice))
-        self.sidebar.header.set_cluster(profile.name, profile.environment, facts, profile.colour)
+        self.sidebar.header.set_cluster(profile.name, profile.environment, summary, profile.colour)
+        self.restyle()
 
     def _set_navigation_visible(self, visible: bool) -> None:
         """Show or hide the sidebar and the environment stripe, which only make sense with an open cluster."""
-        self.sidebar.setVisible(visible)
+        self._sidebar_area.setVisible(visible)
         self.environment_stripe.setVisible(visible)
 
     @property
@@ -283,7 +303,7 @@ class MainWindow(QWidget):
             self.page_changed.emit(page_id)
 
     def resizeEvent(self, event: QResizeEvent) -> None:
-        self.sidebar.adapt_to_width(self.width())
+        self.restyle()
         super().resizeEvent(event)
 
     def paintEvent(self, event: QPaintEvent) -> None:
@@ -296,14 +316,6 @@ class MainWindow(QWidget):
     def closeEvent(self, event: QCloseEvent) -> None:
         self.closing.emit()
         event.accept()
-
-
-def _sidebar_entries(groups: Sequence[tuple[str, Sequence[Entry]]]) -> Iterator[PageEntry]:
-    for heading, members in groups:
-        if heading:
-            yield PageEntry(id="", title=heading)
-        for entry in members:
-            yield PageEntry(id=entry.id, icon=entry.icon, title=entry.title)
 
 
 def _replace_widget(widget: QWidget | None, layout: QLayout) -> None:

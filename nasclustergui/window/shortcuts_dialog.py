@@ -24,7 +24,9 @@ class ShortcutsDialog(DialogFrame):
         subtitle = _("In a terminal, the keys go to the shell instead.")
         super().__init__(_("Keyboard shortcuts"), subtitle, profile=None, size=QSize(720, 600), parent=window)
         self.filter = SearchField(_("Filter"))
-        self.table = Tree([(_("Command"), -1), (_("Shortcut"), 220), (_("Where"), 140)], name=_("Keyboard shortcuts"))
+        self.table = Tree(
+            [(_("Command"), -1), (_("Shortcut"), 220), (_("Where"), 140)], flat=True, name=_("Keyboard shortcuts")
+        )
         self.table.setSortingEnabled(False)
         self.table.update_rows([_shortcut_row(*shortcut) for shortcut in _shortcuts(window)])
         self.filter.textChanged.connect(self.table.set_filter)

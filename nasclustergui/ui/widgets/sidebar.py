@@ -7,7 +7,7 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, NamedTuple
 
 from PySide6.QtCore import QAbstractListModel, QModelIndex, QPersistentModelIndex, QRectF, QSize, Qt, Signal
-from PySide6.QtGui import QPainter, QPaintEvent
+from PySide6.QtGui import QPainter, QPaintEvent, QResizeEvent
 from PySide6.QtWidgets import (
     QAbstractButton,
     QFrame,
@@ -32,6 +32,7 @@ if TYPE_CHECKING:
     from nasclustergui.core.profile import Environment
 
 NARROW_BELOW_WIDTH = 1180  # Window width in pixels
+MIN_ROW_HEIGHT = 24
 SEARCH_SHORTCUT = "Ctrl+K"
 _FOOTER_MARGINS = {False: (18, 3, 8, 5), True: (5, 3, 1, 5)}  # Keyed by whether the sidebar is narrow
 Index = QModelIndex | QPersistentModelIndex
@@ -106,11 +107,14 @@ class PageDelegate(QStyledItemDelegate):
         self._model = model
         self._view = view
         self.narrow = False
+        self.page_height = theme.size("nav")
+
+    @property
+    def heading_height(self) -> int:
+        return px(9 if self.narrow else 26)
 
     def sizeHint(self, _option: QStyleOptionViewItem, index: Index) -> QSize:
-        if self._model.pages[index.row()].id:
-            return QSize(40, theme.size("nav"))
-        return QSize(40, px(9 if self.narrow else 26))
+        return QSize(40, self.page_height if self._model.pages[index.row()].id else self.heading_height)
 
     def paint(self, painter: QPainter, option: QStyleOptionViewItem, index: Index) -> None:
         page = self._model.pages[index.row()]
@@ -193,7 +197,7 @@ class ClusterHeader(QAbstractButton):
     def __init__(self) -> None:
         super().__init__()
         self._name = ""
-        self._facts = ""
+        self._summary = ""
         self._colour = ""
         self._environment: Environment | None = None
         self._narrow = False
@@ -204,15 +208,15 @@ class ClusterHeader(QAbstractButton):
     def restyle(self) -> None:
         self.setFixedHeight(px(60))
 
-    def set_cluster(self, name: str, environment: Environment, facts: str, colour: str = "") -> None:
-        """Show a cluster. `facts` is a single line, such as "7 nodes · Frankfurt"."""
-        new = (name, environment, facts, colour)
-        if new != (self._name, self._environment, self._facts, self._colour):
-            self._name, self._environment, self._facts, self._colour = new
+    def set_cluster(self, name: str, environment: Environment, summary: str, colour: str = "") -> None:
+        """Show a cluster. `summary` is a single line, such as "7 nodes · Frankfurt"."""
+        new = (name, environment, summary, colour)
+        if new != (self._name, self._environment, self._summary, self._colour):
+            self._name, self._environment, self._summary, self._colour = new
             tag_text = environment_label(environment)
             self.setAccessibleName(_("Cluster {name}, {environment}").format(name=name, environment=tag_text))
-            self.setAccessibleDescription(facts)
-            self.setToolTip(f"{name}\n{facts}".strip())
+            self.setAccessibleDescription(summary)
+            self.setToolTip(f"{name}\n{summary}".strip())
             self.update()
 
     def set_narrow(self, narrow: bool) -> None:
@@ -263,7 +267,7 @@ class ClusterHeader(QAbstractButton):
             size=icon_size,
         )
         below = QRectF(16, tag.bottom() + 2, self.width() - 32, px(18))
-        theme.draw_text(painter, rect=below, text=self._facts, style="caption", role="text3", elide=True)
+        theme.draw_text(painter, rect=below, text=self._summary, style="caption", role="text3", elide=True)
 
 
 class SearchButton(QAbstractButton):
@@ -333,17 +337,16 @@ class Sidebar(QWidget):
             self._connection_icon, self._connection, None, self.settings_button, gap=6, margins=_FOOTER_MARGINS[False]
         )
         self._footer = box(self._footer_layout)
-        self.setLayout(
-            col(
-                self.header,
-                row(self.search_button, margins=(8, 0, 8, 6)),
-                (self.view, 1),
-                self._add_service_row,
-                self._footer,
-                gap=0,
-                margins=(0, 0, 1, 0),
-            )
+        self._layout = col(
+            self.header,
+            row(self.search_button, margins=(8, 0, 8, 6)),
+            (self.view, 1),
+            self._add_service_row,
+            self._footer,
+            gap=0,
+            margins=(0, 0, 1, 0),
         )
+        self.setLayout(self._layout)
         self.restyle()
 
     def _make_view(self) -> QListView:
@@ -360,6 +363,18 @@ class Sidebar(QWidget):
     def restyle(self) -> None:
         theme.set_colors(self.view, Base="sidebar")
         self.setFixedWidth(theme.size("sidebar_narrow" if self._narrow else "sidebar"))
+        self._fit_rows()
+
+    def resizeEvent(self, event: QResizeEvent) -> None:
+        super().resizeEvent(event)
+        self._fit_rows()
+
+    def _fit_rows(self) -> None:
+        """Make the rows lower on a small screen, so that the list scrolls only if that is not enough."""
+        pages = len(self.shown_pages())
+        headings = sum(not self.view.isRowHidden(row) for row in range(self._model.rowCount())) - pages
+        fitting = (self.view.height() - headings * self._delegate.heading_height) // max(pages, 1)
+        self._delegate.page_height = min(max(fitting, px(MIN_ROW_HEIGHT)), theme.size("nav"))
         self.view.doItemsLayout()
 
     def show_only(self, page_ids: Collection[str]) -> None:
@@ -370,6 +385,7 @@ class Sidebar(QWidget):
             group_has_pages = bool(entry.id) and (is_shown or group_has_pages)
             if self.view.isRowHidden(position) == is_shown:
                 self.view.setRowHidden(position, not is_shown)
+        self._fit_rows()
 
     def shown_pages(self) -> list[str]:
         """Return the IDs of the pages that are not hidden, from top to bottom."""
@@ -377,7 +393,10 @@ class Sidebar(QWidget):
         return [entry.id for position, entry in entries if entry.id and not self.view.isRowHidden(position)]
 
     def offer_adding_services(self, offered: bool) -> None:
-        self._add_service_row.setVisible(offered)
+        if offered == self._add_service_row.isHidden():
+            self._add_service_row.setVisible(offered)
+            self._layout.activate()
+            self._fit_rows()
 
     def set_connection(self, text: str, state: str = "") -> None:
         """Show a text such as "SSH 6 of 7 · etcd 3 of 3" in the footer; `state` colours its icon."""
