@@ -27,6 +27,7 @@ nav:
       - Getting started:
           - user/getting-started/connect.md
           - user/getting-started/overview.md
+          - user/getting-started/search.md
           - user/getting-started/tables.md
       - Storage:
           - user/storage/volumes.md
@@ -88,6 +89,7 @@ nav:
       - Erste Schritte:
           - de/getting-started/connect.md
           - de/getting-started/overview.md
+          - de/getting-started/search.md
           - de/getting-started/tables.md
       - Speicher:
           - de/storage/volumes.md

@@ -11,7 +11,7 @@ from PySide6.QtCore import QEvent
 from PySide6.QtGui import QAction, QKeyEvent, QKeySequence
 from PySide6.QtWidgets import QApplication
 
-from nasclustergui.core.i18n import N_, _
+from nasclustergui.core.i18n import N_, _, pgettext
 from nasclustergui.ui.pages.page import Page
 from nasclustergui.ui.widgets.sidebar import SEARCH_SHORTCUT
 from nasclustergui.window.main_window import HISTORY_SHORTCUT, MainWindow
@@ -77,12 +77,12 @@ CommandGroups = Sequence[Sequence[WindowCommand]]
 def window_menus(window: MainWindow) -> dict[str, CommandGroups]:
     """Return the groups of commands in each menu, by its title."""
     return {
-        _("File"): _file_menu(window),
-        _("Edit"): _edit_menu(window),
-        _("View"): _view_menu(window),
-        _("Go"): [list(_page_commands(window))],
-        _("Cluster"): _cluster_menu(window),
-        _("Help"): _help_menu(window),
+        pgettext("menu", "File"): _file_menu(window),
+        pgettext("menu", "Edit"): _edit_menu(window),
+        pgettext("menu", "View"): _view_menu(window),
+        pgettext("menu", "Go"): [list(_page_commands(window))],
+        pgettext("menu", "Cluster"): _cluster_menu(window),
+        pgettext("menu", "Help"): _help_menu(window),
     }
 
 

@@ -81,7 +81,7 @@ def test_entries_say_why_they_are_unavailable(menu_bar: MenuBar) -> None:
     assert isinstance(window, MainWindow)
     add_node = entry(menu_bar, "Add node…")
     assert (add_node.isEnabled(), add_node.toolTip()) == (False, "No cluster is open.")
-    window.set_cluster(replace(PROFILE, recorded="This is a recording."))
+    window.set_cluster(replace(PROFILE, recording_notice="This is a recording."))
     assert (add_node.isEnabled(), add_node.toolTip()) == (False, "This is not available in a recording.")
     assert entry(menu_bar, "Jobs").isEnabled()
     window.set_cluster(PROFILE)
