@@ -28,9 +28,8 @@ class _MovedModuleFinder:
 
     @staticmethod
     def find_spec(name: str, path: object = None, target: object = None) -> object:
-        if not name.startswith(
-            ("nasclustergui.console.", "nasclustergui.nodes", "nasclustergui.remote.", "nasclustergui.ui.")
-        ):
+        # Subsystems are probed for optional modules at every start, and none of their modules is public.
+        if not name.startswith("nasclustergui.") or name.startswith("nasclustergui.subsystems."):
             return None
         return import_module("nasclustergui.deprecated").find_moved_module(name)
 

@@ -64,8 +64,8 @@ def _show_audit_entries(path: Path, options: Namespace) -> Exit:
 
 
 def _format_entry(entry: dict[str, Any]) -> str:
-    who = entry.get("who")
-    user = who.get("user", "") if isinstance(who, dict) else ""
+    author = entry.get("who")
+    user = author.get("user", "") if isinstance(author, dict) else ""
     summary = f"$ {entry['command']}" if entry.get("command") else str(entry.get("title", ""))
     marks = [_("undo")] if entry.get("undo") else []
     outcome = str(entry.get("outcome", ""))
@@ -86,7 +86,7 @@ def _check_profile(path: Path, options: Namespace) -> Exit:
     loaded = profiles.read_profile(path)
     errors = profile_validation.profile_errors(loaded)
     if options.json:
-        problems = [{"field": p.field, "error": str(p), "hint": p.hint} for p in errors]
+        problems = [{"field": error.field, "error": str(error), "hint": error.hint} for error in errors]
         print_json({"file": str(path), "cluster": loaded.name, "nodes": len(loaded.nodes), "problems": problems})
     elif not errors:
         n = len(loaded.nodes)

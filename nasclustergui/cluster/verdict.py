@@ -150,8 +150,12 @@ def _unreadable_problem(subsystem_id: str, service: str, error: NasError, read_a
 
 def _without_secondary_problems(problems: list[Problem]) -> list[Problem]:
     """Drop problems that an offline node already explains, such as its disconnected peer or missing registration."""
-    offline = {p.unreachable_node for p in problems if p.unreachable_node and p.severity >= Severity.CRITICAL}
-    return [p for p in problems if not p.explained_by or p.explained_by not in offline]
+    offline = {
+        problem.unreachable_node
+        for problem in problems
+        if problem.unreachable_node and problem.severity >= Severity.CRITICAL
+    }
+    return [problem for problem in problems if not problem.explained_by or problem.explained_by not in offline]
 
 
 class FirstSeenTracker:
@@ -163,8 +167,8 @@ class FirstSeenTracker:
     def stamp(self, problems: tuple[Problem, ...], now: float | None = None) -> tuple[Problem, ...]:
         """Return the problems with `since` filled in, and forget those that are resolved."""
         at = wall_time() if now is None else now
-        self._first_seen = {p.key: self._first_seen.get(p.key, p.since or at) for p in problems}
-        return tuple(replace(p, since=self._first_seen[p.key]) for p in problems)
+        self._first_seen = {problem.key: self._first_seen.get(problem.key, problem.since or at) for problem in problems}
+        return tuple(replace(problem, since=self._first_seen[problem.key]) for problem in problems)
 
 
 def compute_verdict(state: ClusterState, problems: tuple[Problem, ...]) -> Verdict:

@@ -38,9 +38,9 @@ class LockHolder:
     @property
     def description(self) -> str:
         """A description such as "anna@desk-3 is running “Heal volume data” (since 14:02:11)." """
-        who = _("Someone") if self.user == _("someone") else self.user
+        user = _("Someone") if self.user == _("someone") else self.user
         return _("{who} is running “{title}” (since {time}).").format(
-            who=who, title=self.title, time=short_time(self.started or None)
+            who=user, title=self.title, time=short_time(self.started or None)
         )
 
 

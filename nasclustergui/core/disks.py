@@ -52,5 +52,5 @@ class Disk:
 
 def find_mount_point(path: str, mounts: Iterable[str]) -> str | None:
     """Return the longest mount point that contains the path, or None."""
-    candidates = [m for m in mounts if m and (path == m or path.startswith(m.rstrip("/") + "/"))]
+    candidates = [mount for mount in mounts if mount and (path == mount or path.startswith(mount.rstrip("/") + "/"))]
     return max(candidates, key=len, default=None)

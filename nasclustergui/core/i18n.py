@@ -26,9 +26,9 @@ def languages() -> tuple[str, ...]:
 def set_language(language: str | None = None) -> None:
     """Activate a language. None selects it from LANGUAGE, LC_ALL, LC_MESSAGES and LANG."""
     global _language, _translations
-    wanted = [language] if language else _from_environment()
+    preferred = [language] if language else _from_environment()
     known = languages()
-    selected = next((name[:2].lower() for name in wanted if name[:2].lower() in known), "en")
+    selected = next((name[:2].lower() for name in preferred if name[:2].lower() in known), "en")
     if selected == _language:  # The window calls this again after loading the settings.
         return
     _language = selected

@@ -111,11 +111,13 @@ def quorum_breaking_sets(voters: Collection[str], spare: int, losses: int) -> It
 
 def minimal_sets(sets: Iterable[frozenset[str]]) -> tuple[frozenset[str], ...]:
     """Return the sets that do not contain another one of the sets."""
-    kept: set[frozenset[str]] = set()
+    minimal_sets: set[frozenset[str]] = set()
     for nodes in sorted({*sets}, key=len):
-        if not any(frozenset(subset) in kept for n in range(1, len(nodes)) for subset in combinations(nodes, n)):
-            kept.add(nodes)
-    return tuple(sorted(kept, key=lambda nodes: (len(nodes), sorted(nodes))))
+        if not any(
+            frozenset(subset) in minimal_sets for n in range(1, len(nodes)) for subset in combinations(nodes, n)
+        ):
+            minimal_sets.add(nodes)
+    return tuple(sorted(minimal_sets, key=lambda nodes: (len(nodes), sorted(nodes))))
 
 
 def tolerance_text(broken: Collection[frozenset[str]], nodes: int) -> str:

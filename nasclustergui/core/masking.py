@@ -186,8 +186,8 @@ def is_secret_name(name: str) -> bool:
 def _is_secret_name(name: str) -> bool:
     if _SECRET_SUFFIX.search(name) and not _HARMLESS_KEY.search(name):
         return True
-    ends = [match.end() for match in _SECRET_WORD.finditer(name)]
-    return bool(ends) and not _METADATA_SUFFIX.match(name, ends[-1])
+    word_ends = [match.end() for match in _SECRET_WORD.finditer(name)]
+    return bool(word_ends) and not _METADATA_SUFFIX.match(name, word_ends[-1])
 
 
 def _is_own_script(words: Sequence[str], index: int) -> bool:

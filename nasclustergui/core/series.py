@@ -82,19 +82,19 @@ class Series:
             self.generation += 1
 
     def _make_room(self) -> None:
-        kept = slice(self._start, self._end)
+        live_range = slice(self._start, self._end)
         n = self._end - self._start
         if len(self._times) < self._full_size:
             size = min(2 * len(self._times), self._full_size)
             times = np.empty(size, np.float64)
             values = np.empty(size, np.float32)
-            times[:n] = self._times[kept]
-            values[:n] = self._values[kept]
+            times[:n] = self._times[live_range]
+            values[:n] = self._values[live_range]
             self._times = times
             self._values = values
         else:
-            self._times[:n] = self._times[kept]
-            self._values[:n] = self._values[kept]
+            self._times[:n] = self._times[live_range]
+            self._values[:n] = self._values[live_range]
         self._start = 0
         self._end = n
 
@@ -147,10 +147,10 @@ def min_max(times: Times, values: Values, start: float, end: float, count: int) 
     filled = cuts[1:] > cuts[:-1]
     if filled.any():
         # Empty intervals have no elements, so each non-empty one ends where the next one begins.
-        firsts = cuts[:-1][filled]
+        bucket_starts = cuts[:-1][filled]
         used = values[: cuts[-1]]
-        low[filled] = np.fmin.reduceat(used, firsts)
-        high[filled] = np.fmax.reduceat(used, firsts)
+        low[filled] = np.fmin.reduceat(used, bucket_starts)
+        high[filled] = np.fmax.reduceat(used, bucket_starts)
     return low, high
 
 

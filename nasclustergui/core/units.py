@@ -116,25 +116,25 @@ def short_time(at: float | None, now: float | None = None) -> str:
     """Format a local time compactly: "03:02:17" today, "21 Nov 03:02" this year, otherwise "2025-11-21"."""
     if at is None:
         return DASH
-    then = time.localtime(at)
+    local_time = time.localtime(at)
     today = time.localtime(wall_time() if now is None else now)
-    if (then.tm_year, then.tm_yday) == (today.tm_year, today.tm_yday):
-        return time.strftime("%H:%M:%S", then)
-    if then.tm_year == today.tm_year:
-        return f"{day_month(then)} {time.strftime('%H:%M', then)}"
-    return time.strftime("%Y-%m-%d", then)
+    if (local_time.tm_year, local_time.tm_yday) == (today.tm_year, today.tm_yday):
+        return time.strftime("%H:%M:%S", local_time)
+    if local_time.tm_year == today.tm_year:
+        return f"{day_month(local_time)} {time.strftime('%H:%M', local_time)}"
+    return time.strftime("%Y-%m-%d", local_time)
 
 
 def exact_time(at: float | None, now: float | None = None) -> str:
     """Format a local time to the second: "03:02:17", "21 Nov 03:02:17" or "2025-11-21 03:02:17"."""
     if at is None:
         return DASH
-    then = time.localtime(at)
+    local_time = time.localtime(at)
     today = time.localtime(wall_time() if now is None else now)
-    clock_time = time.strftime("%H:%M:%S", then)
-    if then.tm_year != today.tm_year:
-        return f"{time.strftime('%Y-%m-%d', then)} {clock_time}"
-    return clock_time if then.tm_yday == today.tm_yday else f"{day_month(then)} {clock_time}"
+    clock_time = time.strftime("%H:%M:%S", local_time)
+    if local_time.tm_year != today.tm_year:
+        return f"{time.strftime('%Y-%m-%d', local_time)} {clock_time}"
+    return clock_time if local_time.tm_yday == today.tm_yday else f"{day_month(local_time)} {clock_time}"
 
 
 def day_month(date: time.struct_time) -> str:
@@ -149,9 +149,9 @@ def day_time(at: float) -> str:
 
 def day(at: float) -> str:
     """Format a local date as "12 Mar", or "12 Mar 2025" if it is not in the current year."""
-    then = time.localtime(at)
-    text = day_month(then)
-    return text if then.tm_year == time.localtime().tm_year else f"{text} {then.tm_year}"
+    local_time = time.localtime(at)
+    text = day_month(local_time)
+    return text if local_time.tm_year == time.localtime().tm_year else f"{text} {local_time.tm_year}"
 
 
 def month(number: int) -> str:

@@ -76,7 +76,7 @@ class YamlLines:
 
     def _mapping(self, node: Any, path: Path) -> dict[str, Any]:
         merged: dict[str, Any] = {}
-        own: dict[str, Any] = {}
+        own_entries: dict[str, Any] = {}
         for key, value in sorted(node.value, key=lambda pair: not pair[0].tag.endswith(":merge")):
             if key.tag.endswith(":merge"):
                 for source in reversed(value.value) if isinstance(value, yaml.SequenceNode) else [value]:
@@ -91,10 +91,10 @@ class YamlLines:
                     LineMessage(key.start_mark.line + 1, _("A list or a mapping cannot be used as a key."))
                 )
             name = str(key.value)
-            if name in own:
+            if name in own_entries:
                 raise yaml_error(
                     LineMessage(key.start_mark.line + 1, _("The key “{name}” appears twice.").format(name=name))
                 )
-            own[name] = self._value(value, (*path, name))
+            own_entries[name] = self._value(value, (*path, name))
             self._lines[*path, name] = key.start_mark.line + 1
-        return merged | own
+        return merged | own_entries

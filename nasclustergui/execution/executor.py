@@ -21,7 +21,7 @@ from nasclustergui.core.text import elide_scripts
 from nasclustergui.execution.driver import Driver
 from nasclustergui.execution.guard import Guard, NoLockHold
 from nasclustergui.execution.plan_run import PlanRecord, PlanRun, initial_outcomes
-from nasclustergui.local.audit import AuditEntry, AuditLog
+from nasclustergui.local.audit import AuditEntry, AuditKind, AuditLog
 
 
 class Executor:
@@ -174,7 +174,9 @@ class Executor:
         """
         plan = with_follow_ups(plan)
         self._check_matches_cluster(plan)
-        entry = AuditEntry("dry run", plan.cluster, plan_id(plan), plan.title, steps=len(plan.steps), dry_run=True)
+        entry = AuditEntry(
+            AuditKind.DRY_RUN, plan.cluster, plan_id(plan), plan.title, steps=len(plan.steps), dry_run=True
+        )
         for number, step in enumerate(plan.steps, 1):
             job.write(step.node, f"$ {elide_scripts(str(step.command))}")
             try:

@@ -29,7 +29,7 @@ from nasclustergui.core.text import elide_scripts
 from nasclustergui.execution.driver import Driver, ResultDescriber
 from nasclustergui.execution.guard import LockHold
 from nasclustergui.execution.verification import verify
-from nasclustergui.local.audit import AuditEntry
+from nasclustergui.local.audit import AuditEntry, AuditKind
 
 UNDO_TIMEOUT = 120.0  # Seconds. Applies to an undo command without a timeout, since it cannot be cancelled.
 
@@ -64,16 +64,16 @@ class PlanRecord:
     def start(self, confirmed: str) -> None:
         """Log the start of the plan with the job's notices so far. If AuditFailed is raised, nothing may run."""
         remarks = "\n".join(self.job.remarks)
-        entry = replace(self._entry, kind="start", step=1, confirmed=confirmed, output=remarks)
+        entry = replace(self._entry, kind=AuditKind.PLAN_START, step=1, confirmed=confirmed, output=remarks)
         self._audit(replace(entry, touches=self.plan.touches, back=self._undo_json))
 
     def finish(self, outcome: str) -> None:
         """Log the end of the plan. Its steps are already logged, so a write error only appears in the output."""
-        self._try_audit(replace(self._entry, kind="end", outcome=outcome, output=self.job.finding))
+        self._try_audit(replace(self._entry, kind=AuditKind.PLAN_END, outcome=outcome, output=self.job.finding))
 
     def begin_step(self, index: int, command: Command, *, undo: bool = False) -> None:
         """Log a command before it is sent. If AuditFailed is raised, it must not be sent."""
-        self._audit(self._step_entry("begin", index, command, undo=undo))
+        self._audit(self._step_entry(AuditKind.STEP_BEGIN, index, command, undo=undo))
         self.write_output(index, f"$ {elide_scripts(str(command))}")
         if not undo:
             self.set_state(index, StepState.RUNNING)
@@ -88,13 +88,13 @@ class PlanRecord:
         """Log that the step succeeded. Raises AuditFailed."""
         self.set_state(index, StepState.DONE)
         outcome = self.outcomes[index]
-        entry = self._step_entry("result", index, command)
+        entry = self._step_entry(AuditKind.STEP_RESULT, index, command)
         self._audit(replace(entry, outcome=StepState.DONE, exit_code=outcome.exit_code, output=outcome.output))
 
     def step_aborted(self, index: int, command: Command, outcome: str, note: str = "") -> None:
         """Log that the step failed, was cancelled or has an unknown outcome. `note` is used if there is no output."""
         step_outcome = self.outcomes[index]
-        entry = self._step_entry("result", index, command)
+        entry = self._step_entry(AuditKind.STEP_RESULT, index, command)
         text = step_outcome.output or shorten_output(self.mask(note))
         self._try_audit(replace(entry, outcome=outcome, exit_code=step_outcome.exit_code, output=text))
 
@@ -104,7 +104,7 @@ class PlanRecord:
         """Log the result of the step's undo command. `summary` is used as in `store_result`."""
         text = shorten_output(self.mask(output).rstrip())
         self.write_output(index, text if summary is None else self.mask(summary))
-        entry = self._step_entry("result", index, command, undo=True)
+        entry = self._step_entry(AuditKind.STEP_RESULT, index, command, undo=True)
         self._try_audit(replace(entry, outcome=outcome, exit_code=exit_code, output=text))
 
     def set_state(self, index: int, state: StepState) -> None:
@@ -123,7 +123,7 @@ class PlanRecord:
         error.details = self.mask(error.details)
         error.hint = " ".join(part for part in (progress_text(self.outcomes), self.mask(error.hint)) if part)
 
-    def _step_entry(self, kind: str, index: int, command: Command, *, undo: bool = False) -> AuditEntry:
+    def _step_entry(self, kind: AuditKind, index: int, command: Command, *, undo: bool = False) -> AuditEntry:
         node = self.outcomes[index].node
         login = self._logins.get(node, "")
         return replace(self._entry, kind=kind, step=index + 1, node=node, login=login, command=str(command), undo=undo)

@@ -22,6 +22,7 @@ import threading
 from collections.abc import Iterator
 from dataclasses import asdict, dataclass, replace
 from datetime import UTC, datetime
+from enum import StrEnum
 from pathlib import Path
 from typing import Any
 
@@ -38,12 +39,24 @@ MAX_LINE_BYTES = 16 * 2**20  # In bytes. Also applies to incomplete data left by
 _BLOCK = 65536
 
 
+class AuditKind(StrEnum):
+    """What an entry of the audit log records. The values are stored."""
+
+    PLAN_START = "start"
+    PLAN_END = "end"
+    STEP_BEGIN = "begin"
+    STEP_RESULT = "result"
+    DRY_RUN = "dry run"
+    TERMINAL = "terminal"  # A terminal was opened or closed.
+    SEGMENT = "segment"  # The hash chain continues after a line that a crash left incomplete.
+
+
 @dataclass(frozen=True)
 class AuditEntry:
     """One line of the audit log.
 
     Attributes:
-        kind: "start" or "end" of a plan, "begin" or "result" of a step, "dry run", "terminal" or "segment".
+        kind: An `AuditKind`.
         cluster: The profile's name.
         plan: The plan's ID.
         step: The step's number from 1, or 0 for the plan as a whole.
@@ -150,7 +163,9 @@ class AuditLog:
         prev, garbage, complete = _read_tail(handle)
         text = b"" if complete else b"\n"
         if garbage:
-            segment = _fields(AuditEntry("segment", entry.cluster)) | {"cut": hashlib.sha256(garbage).hexdigest()}
+            segment = _fields(AuditEntry(AuditKind.SEGMENT, entry.cluster)) | {
+                "cut": hashlib.sha256(garbage).hexdigest()
+            }
             line, prev = self._hashed_line(segment, prev)
             text += line
         line = self._hashed_line(_fields(entry), prev)[0]
@@ -161,8 +176,8 @@ class AuditLog:
     def _hashed_line(self, fields: dict[str, Any], prev: str) -> tuple[bytes, str]:
         now = datetime.now(UTC)
         stamps = {"at": now.isoformat(timespec="milliseconds"), "local": now.astimezone().isoformat(timespec="seconds")}
-        who = {**self._who, "login": fields.pop("login", "")}
-        body = {**fields, **stamps, "who": who, "prev": prev}
+        author = {**self._who, "login": fields.pop("login", "")}
+        body = {**fields, **stamps, "who": author, "prev": prev}
         hash_value = line_hash(prev, body)
         return _canonical({**body, "hash": hash_value}) + b"\n", hash_value
 

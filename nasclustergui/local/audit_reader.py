@@ -17,6 +17,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.local.audit import (
     GENESIS_HASH,
     MAX_LINE_BYTES,
+    AuditKind,
     AuditVerification,
     line_hash,
     line_too_long,
@@ -26,7 +27,7 @@ from nasclustergui.local.audit import (
 from nasclustergui.local.files import open_regular
 
 _LINES_PER_PAUSE = 100
-_START_KINDS = ("start", "terminal")
+_START_KINDS = (AuditKind.PLAN_START, AuditKind.TERMINAL)
 
 
 def pause_periodically(number: int, job: Job) -> None:
@@ -114,7 +115,7 @@ class _ChainVerifier:
             return _("The line was modified after it was written.")
         if entry.get("prev") != self._prev:
             return _("Lines before it were removed, added or reordered.")
-        if self.garbage or entry.get("kind") == "segment":
+        if self.garbage or entry.get("kind") == AuditKind.SEGMENT:
             if entry.get("cut") != hashlib.sha256(self.garbage.strip(b"\n")).hexdigest():
                 self.broken_line = self.garbage_line or self.line_number
                 return _("The line is incomplete and does not match what was recorded after a crash.")
@@ -168,16 +169,16 @@ class _ChangeBuilder:
             self.nodes[node] = None
         if command := _text(entry, "command"):
             self.commands[command] = None
-        if entry.get("kind") == "end":
+        if entry.get("kind") == AuditKind.PLAN_END:
             self.outcome = _text(entry, "outcome")
             self.ended = _timestamp(entry)
 
     def build(self) -> AuditedChange:
-        who = self.start_entry.get("who")
-        who = who if isinstance(who, dict) else {}
+        author = self.start_entry.get("who")
+        author = author if isinstance(author, dict) else {}
         title = _text(self.start_entry, "title")
-        user = _text(who, "user")
-        host = _text(who, "host")
+        user = _text(author, "user")
+        host = _text(author, "host")
         touches = self.start_entry.get("touches")
         return AuditedChange(
             key=f"{_text(self.start_entry, 'plan')}@{self.offsets[0]}",
@@ -263,7 +264,7 @@ class ChangeReader:
             self._start(entry, plan, offset)
         elif plan in self._running:
             self._builders[self._running[plan]].add(entry, offset)
-            if kind == "end":
+            if kind == AuditKind.PLAN_END:
                 del self._running[plan]
 
     def _start(self, entry: dict[str, Any], plan: str, offset: int) -> None:
@@ -273,7 +274,7 @@ class ChangeReader:
         self._builders[index] = builder
         # A placeholder that is filled in at the end of the reading.
         self._changes.append(AuditedChange("", 0.0, title=""))
-        if entry.get("kind") == "terminal":
+        if entry.get("kind") == AuditKind.TERMINAL:
             builder.outcome = _text(entry, "outcome")
             builder.ended = builder.at
         else:

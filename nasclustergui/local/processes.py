@@ -18,7 +18,7 @@ from nasclustergui.core.os_errors import os_error_text
 _POLL_INTERVAL = 0.2  # In seconds.
 
 
-def run_attached(argv: Sequence[str], environment: Mapping[str, str], lost: Callable[[], bool]) -> int:
+def run_attached(argv: Sequence[str], environment: Mapping[str, str], is_disconnected: Callable[[], bool]) -> int:
     """Run a command on our terminal and return its exit status, or 128 + n if signal n ended it.
 
     `environment` is added to ours. The command gets SIGTERM when we do, or once `lost()` reports that a resource it
@@ -32,18 +32,18 @@ def run_attached(argv: Sequence[str], environment: Mapping[str, str], lost: Call
         raise InvalidInput(text, field="command") from error
     previous_handler = signal.signal(signal.SIGTERM, lambda _number, _frame: _terminate(process))
     try:
-        return _wait(process, lost)
+        return _wait(process, is_disconnected)
     finally:
         signal.signal(signal.SIGTERM, previous_handler)
 
 
-def _wait(process: subprocess.Popen[bytes], lost: Callable[[], bool]) -> int:
+def _wait(process: subprocess.Popen[bytes], is_disconnected: Callable[[], bool]) -> int:
     terminated = False
     while True:
         try:
             status = process.wait(_POLL_INTERVAL)
         except subprocess.TimeoutExpired:
-            if not terminated and lost():
+            if not terminated and is_disconnected():
                 terminated = True
                 _terminate(process)
         except KeyboardInterrupt:

@@ -68,8 +68,8 @@ class BundleDraft:
                 self.file.add((), {AUDIT: self._audit_entries(audit)})
             with parsing_recording():
                 lock_holders = list(lock_holders_in(self.file.stream(ETCD, 0.0, math.inf)))
-            for who in lock_holders:
-                user, _at, host = who.partition("@")
+            for author in lock_holders:
+                user, _at, host = author.partition("@")
                 self._register_person({"user": user, "host": host})
         except BaseException:
             self._folder.cleanup()
@@ -87,13 +87,13 @@ class BundleDraft:
     def _audit_entries(self, audit: Path) -> Iterator[StreamEntry]:
         """Yield the audit log's entries, and register their authors for anonymization."""
         for at, entry in audit_entries_between(audit, self.profile.name, self.since, self.until):
-            if isinstance(who := entry.get("who"), dict):
-                self._register_person(who)
+            if isinstance(author := entry.get("who"), dict):
+                self._register_person(author)
             yield StreamEntry(at, dump_masked(entry))
 
-    def _register_person(self, who: Mapping[str, object]) -> None:
+    def _register_person(self, author: Mapping[str, object]) -> None:
         for kind, prefix in (("user", "admin"), ("host", "workstation"), ("login", "login")):
-            if name := who.get(kind):
+            if name := author.get(kind):
                 self._people.setdefault(str(name), f"{prefix}{len(self._people) + 1}")
 
     def parts(self) -> tuple[BundlePart, ...]:

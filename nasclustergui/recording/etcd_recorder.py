@@ -119,13 +119,13 @@ class EtcdRecorder:
             total = 0
             revision = 0
             readable = tuple(sorted(readable_ranges(self._client, job=self._job), key=lambda span: span[0]))
-        own: tuple[KeyRange, ...] = ((OWN_PREFIX, prefix_end(OWN_PREFIX)),)
+        own_ranges: tuple[KeyRange, ...] = ((OWN_PREFIX, prefix_end(OWN_PREFIX)),)
         if self._watched:
             candidates = [self._watched]
         elif total <= MAX_KEYS:
-            candidates = [readable, own]
+            candidates = [readable, own_ranges]
         else:
-            candidates = [own]
+            candidates = [own_ranges]
         for spans in candidates:
             if (result := self._read_keys(spans)) is not None:
                 return spans, result[0], result[1] or revision
@@ -136,15 +136,15 @@ class EtcdRecorder:
         keys: list[KeyValue] = []
         revision = size = 0
         for start, end in spans:
-            more = True
-            while more:
+            has_more = True
+            while has_more:
                 page = read_page(self._client, start, end, limit=_PAGE_SIZE, job=self._job)
                 keys += page.items
                 revision = revision or page.revision
                 size += sum(len(kv.value) for kv in page.items)
                 if size > MAX_BYTES or len(keys) > MAX_KEYS:
                     return None
-                more = page.more
+                has_more = page.more
                 start = page.items[-1].key + b"\0" if page.items else start
         return keys, revision
 

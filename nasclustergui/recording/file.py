@@ -132,9 +132,9 @@ class RecordingFile:
 
     def _read_metadata(self) -> dict[str, Any]:
         rows = self._db.execute("SELECT name, CAST(value AS BLOB) FROM about")
-        about = {str(name): json.loads(limits.checked_body(value)) for name, value in rows}
-        limits.check_metadata(about)
-        return about
+        metadata = {str(name): json.loads(limits.checked_body(value)) for name, value in rows}
+        limits.check_metadata(metadata)
+        return metadata
 
     def _check_format(self) -> None:
         kind, version = (

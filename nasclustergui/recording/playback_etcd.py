@@ -83,8 +83,8 @@ class PlaybackEtcdClient(EtcdClient):
         if request.keys_only:
             page = [replace(kv, value=b"") for kv in page]
         header = SimpleNamespace(revision=revision)
-        more = bool(request.limit) and len(keys) > request.limit
-        return SimpleNamespace(kvs=page, header=header, more=more, count=len(keys))
+        has_more = bool(request.limit) and len(keys) > request.limit
+        return SimpleNamespace(kvs=page, header=header, more=has_more, count=len(keys))
 
     def replay(
         self, key: str | bytes, start_revision: int = 1, until: int = 0, *, newest: int = 1000, job: Job | None = None

@@ -84,7 +84,7 @@ class StateRecorder:
             data = {"error": write_error(error)}
             recorder.record_answer(self._id, ERROR, hash((type(error), str(error))), lambda: dump_masked(data))
             raise
-        if (timeless := _shift_times(state, to=None)) != self._last_recorded:
+        if (timeless := _shift_times(state, new_read_at=None)) != self._last_recorded:
             self._last_recorded = timeless
             self._fingerprint = self._fingerprint + 1
         recorder.record_answer(self._id, STATE, self._fingerprint, lambda: dump_masked(state))
@@ -144,11 +144,13 @@ class StateRecorder:
             raise NasError(text.format(service=self._name), details=str(error)) from error
 
 
-def _shift_times(state: Any, to: float | None) -> Any:
-    """Shift the state's read times so that it was read at `to`, or clear them if `to` is None."""
+def _shift_times(state: Any, new_read_at: float | None) -> Any:
+    """Shift the state's read times so that it was read at `new_read_at`, or clear them if `new_read_at` is None."""
     read = getattr(state, "read_at", 0.0)
     times = {name: at for name in TIME_FIELDS if (at := getattr(state, name, 0.0)) and read - at < FRESH_SECONDS}
-    return replace(state, **{name: 0.0 if to is None else at + to - read for name, at in times.items()})
+    return replace(
+        state, **{name: 0.0 if new_read_at is None else at + new_read_at - read for name, at in times.items()}
+    )
 
 
 class HasStateRecorder(Protocol):

@@ -85,10 +85,10 @@ class ClusterState:
     @cached_property
     def offline_nodes(self) -> frozenset[str]:
         """The unreachable nodes, except those whose services are reported as working by their peers."""
-        lost = (node for node in self.nodes.nodes if node.link is Link.LOST)
+        unreachable = (node for node in self.nodes.nodes if node.link is Link.LOST)
         return frozenset(
             node.name
-            for node in lost
+            for node in unreachable
             if not any(subsystem.is_serving(state, node) for subsystem, state in self.available_fresh)
         )
 

@@ -139,11 +139,11 @@ def visit(node: Node, job: Job) -> DiscoveredMachine:
     )
 
 
-def unused_node_name(host: str, taken: Iterable[str]) -> str:
+def unused_node_name(host: str, used_names: Iterable[str]) -> str:
     """Return an unused node name for a host name or an address."""
     short = host if _is_address(host) else host.partition(".")[0]
     stem = re.sub(r"[^\w.-]+", "-", short).strip(".-")[:56] or "node"
-    used = {name.casefold() for name in taken}
+    used = {name.casefold() for name in used_names}
     names = (stem if number == 1 else f"{stem}-{number}" for number in range(1, len(used) + 2))
     return next(name for name in names if name.casefold() not in used)
 

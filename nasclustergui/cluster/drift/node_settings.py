@@ -97,9 +97,9 @@ def read_node_drift(session: Session, job: Job) -> Iterator[Drift]:
 
 def not_compared_drift(name: str, error: NasError) -> Drift:
     """Return the entry for something that could not be compared."""
-    what = _("Not compared: {name}").format(name=name)
+    setting = _("Not compared: {name}").format(name=name)
     reason = join_sentences(str(error), error.hint)
-    return Drift(f"unread/{name}", what, explanation=reason, severity=Severity.UNKNOWN)
+    return Drift(f"unread/{name}", setting, explanation=reason, severity=Severity.UNKNOWN)
 
 
 def _read_settings(session: Session, name: str, command: Command, job: Job) -> NodeSettings:
@@ -206,7 +206,7 @@ def _version_drift(machines: Mapping[str, NodeSettings]) -> Iterator[Drift]:
         if differing := [
             name for name, version in machine.package_versions.items() if version != most_common_versions[name]
         ]:
-            wanted, installed = (
+            desired, installed = (
                 summarize_names((f"{name} {versions[name]}" for name in differing), 2)
                 for versions in (most_common_versions, machine.package_versions)
             )
@@ -215,7 +215,7 @@ def _version_drift(machines: Mapping[str, NodeSettings]) -> Iterator[Drift]:
                 key=f"nodes/versions/{node}",
                 setting=_("Package versions"),
                 node=node,
-                desired_value=wanted,
+                desired_value=desired,
                 file_value="",
                 running_value=installed,
                 explanation=reason,

@@ -131,8 +131,8 @@ def _first_seen(session: Session, drifts: Iterable[Drift]) -> Mapping[str, float
         }
     keys = [item.key for item in drifts]
     now = wall_time()
-    kept = known if any(item.severity is Severity.UNKNOWN for item in drifts) else {}
-    first = kept | {key: known.get(key, now) for key in keys}
+    first_seen_times = known if any(item.severity is Severity.UNKNOWN for item in drifts) else {}
+    first = first_seen_times | {key: known.get(key, now) for key in keys}
     if first != known:
         with suppress(NasError):
             save_text(path, json.dumps(first))

@@ -80,8 +80,8 @@ def _print_summary(
     sizes = {part_names.get(part.id, part.id): part.size for part in collected.draft.parts()}
     parts = {name: part_size for name, part_size in sizes.items() if name not in options.without}
     names = anonymizer.replacements if anonymizer else {}
-    if anonymizer and (kept := unreplaced_words_note(anonymizer)):
-        print_note(kept)
+    if anonymizer and (unreplaced_note := unreplaced_words_note(anonymizer)):
+        print_note(unreplaced_note)
     if options.json:
         missing = [str(error) for error in collected.errors]
         print_json({"file": str(target), "size": file_size, "parts": parts, "names": names, "missing": missing})

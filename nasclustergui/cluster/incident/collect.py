@@ -38,11 +38,11 @@ class CollectedIncident(NamedTuple):
     logs_truncated: bool = False
 
 
-def default_time_range(began: float, now: float) -> tuple[float, float]:
-    """Return the time range around a problem that started at `began`, or the last hour if it is 0."""
-    if not began:
+def default_time_range(started_at: float, now: float) -> tuple[float, float]:
+    """Return the time range around a problem that started at `started_at`, or the last hour if it is 0."""
+    if not started_at:
         return now - HOUR, now
-    return began - LEAD_TIME, now if now - began < DAY else began + HOUR
+    return started_at - LEAD_TIME, now if now - started_at < DAY else started_at + HOUR
 
 
 def parse_past_time(text: str, session: Session) -> float:

@@ -165,14 +165,14 @@ class MaintenanceDriver:
             working_now = working_components(state)
             # resumed after an interruption: the earlier state is unknown
             working_before = working_before or {**working_now, **node_components(state, node)}
-            lost = {key: name for key, name in working_before.items() if key not in working_now}
-            failed_elsewhere = [name for (host, _key), name in lost.items() if host != node]
+            not_recovered = {key: name for key, name in working_before.items() if key not in working_now}
+            failed_elsewhere = [name for (host, _key), name in not_recovered.items() if host != node]
             if failed.update(bool(failed_elsewhere)):
                 text = _("Something else failed during the maintenance of {node}: {problems}.")
                 hint = _("No further nodes are changed. Fix this first, then resume the maintenance.")
                 raise NasError(text.format(node=node, problems=summarize_names(failed_elsewhere)), hint=hint)
             pending = (
-                next(iter(lost.values()), "")
+                next(iter(not_recovered.values()), "")
                 or _lagging_component(state, node)
                 or self._not_recovered(before, state, node, job)
             )
@@ -248,8 +248,8 @@ def _lagging_component(state: ClusterState, node: str) -> str:
         own_sets = [group for group in volume.sets if any((brick.node or brick.host) == node for brick in group)]
         if not own_sets or volume.status is not VolumeStatus.STARTED or volume.type is VolumeType.DISTRIBUTE:
             continue
-        if lost := next((brick.name for group in own_sets for brick in group if brick.orphaned), ""):
-            return lost
+        if offline_brick := next((brick.name for group in own_sets for brick in group if brick.orphaned), ""):
+            return offline_brick
         if any(brick.heal_pending is None for group in own_sets for brick in group if brick.online):
             return _("heal status of {volume}").format(volume=volume.name)
         clean = (pair for group in own_sets for pair in zip(group, up_to_date_bricks(volume, group), strict=True))

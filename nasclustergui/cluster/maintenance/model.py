@@ -28,8 +28,8 @@ class MaintenanceWork:
     def title(self) -> str:
         """A title with a `{node}` placeholder."""
         if self.command and self.upgrade:
-            both = _("Run a command, upgrade and reboot {node}")
-            return both if self.reboot else _("Run a command on {node} and upgrade it")
+            upgrade_and_reboot_title = _("Run a command, upgrade and reboot {node}")
+            return upgrade_and_reboot_title if self.reboot else _("Run a command on {node} and upgrade it")
         if self.command:
             return _("Run a command on {node} and reboot it") if self.reboot else _("Run a command on {node}")
         if self.upgrade:

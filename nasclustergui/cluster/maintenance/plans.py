@@ -175,11 +175,11 @@ def _node_steps(
     facts: MaintenanceFacts, nodes: tuple[str, ...], work: MaintenanceWork, is_start: bool
 ) -> Iterator[Step]:
     node = nodes[0]
-    gate = Command(("nasclustergui", "node", "may-reboot", node), root=False)
+    reboot_check = Command(("nasclustergui", "node", "may-reboot", node), root=False)
     yield Step(
         _("Wait until {node} can be taken down").format(node=node),
         node="",
-        command=gate,
+        command=reboot_check,
         driver=DRIVER,
         check="go",
         args=_gate_args(node, work),

@@ -172,8 +172,8 @@ def reserve_reboot(session: Session, checks: LiveChecks, nodes: Collection[str],
     replaces = {}
     # sorted by boot id, so that the order does not depend on a profile's node names
     for name in sorted(boot_ids, key=boot_ids.__getitem__):
-        fulfilled = checks.probes[name].reservation
-        replaces[name] = fulfilled.token if fulfilled else ""
+        fulfilled_reservation = checks.probes[name].reservation
+        replaces[name] = fulfilled_reservation.token if fulfilled_reservation else ""
     return reserve(session.nodes, reservation, replaces, job)
 
 

@@ -68,12 +68,12 @@ def parse_reservation(line: str, uptime: float) -> Reservation | None:
         return None
     try:
         data = json.loads(details)
-        who = str(data["who"])
+        user = str(data["who"])
         boot_ids = {str(node): str(boot_id) for node, boot_id in data["boot_ids"].items()}
     except (ValueError, KeyError, TypeError, AttributeError, RecursionError):
-        who = _("someone")
+        user = _("someone")
         boot_ids = {}
-    return Reservation(token, who, boot_ids, int(expires) - uptime)
+    return Reservation(token, user, boot_ids, int(expires) - uptime)
 
 
 def reserve(nodes: Nodes, reservation: Reservation, replaces: Mapping[str, str], job: Job) -> bool:

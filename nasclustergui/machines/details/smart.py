@@ -230,15 +230,17 @@ def _ata_fields(data: Mapping[str, Any]) -> dict[str, Any]:
     pending = _sector_count(by_id.get(197), PENDING)
     uncorrectable = _sector_count(by_id.get(198), UNCORRECTABLE)
     # An SSD that is not in smartctl's database gets the attribute names of a hard disk.
-    guessed = data.get("in_smartctl_database") is False and data.get("rotation_rate") == 0
-    doubted = [as_text(by_id[id].get("name")) for id, n in ((197, pending), (198, uncorrectable)) if guessed and n]
+    model_unknown = data.get("in_smartctl_database") is False and data.get("rotation_rate") == 0
+    uncertain = [
+        as_text(by_id[id].get("name")) for id, n in ((197, pending), (198, uncorrectable)) if model_unknown and n
+    ]
     return {
         "reallocated": _sector_count(by_id.get(5), REALLOCATED),
-        "pending": None if guessed and pending else pending,
-        "uncorrectable": None if guessed and uncorrectable else uncorrectable,
-        "uncertain_counters": tuple(doubted),
+        "pending": None if model_unknown and pending else pending,
+        "uncorrectable": None if model_unknown and uncorrectable else uncorrectable,
+        "uncertain_counters": tuple(uncertain),
         "at_limit": tuple(as_text(row.get("name")) for row in failing if row.get("id") not in TEMPERATURE_ATTRIBUTES),
-        "wear": _ata_wear(data, () if guessed else table),
+        "wear": _ata_wear(data, () if model_unknown else table),
         "logged_errors": as_bounded_int(
             log if log is not None else get_nested(data, "ata_smart_error_log", "extended", "count")
         ),

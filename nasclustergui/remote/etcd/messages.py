@@ -163,7 +163,9 @@ def member_status(endpoint: str, reply: Any, seconds: float | None = None) -> Me
 
 
 def alarms(reply: Any) -> tuple[Alarm, ...]:
-    return tuple(Alarm(int(a.memberID), _ALARMS.get(int(a.alarm), str(int(a.alarm)))) for a in reply.alarms)
+    return tuple(
+        Alarm(int(alarm.memberID), _ALARMS.get(int(alarm.alarm), str(int(alarm.alarm)))) for alarm in reply.alarms
+    )
 
 
 def disarm_request(alarm: Alarm) -> Any:

@@ -164,10 +164,12 @@ class _LoginAttempt:
             self.authenticator.credentials.forget_rejected("password", user, host)
             hint = _("Reconnect to enter it again. It is not retried automatically, to avoid locking the account.")
             return SecretRefused(self.node, self.rejection_message, hint=hint, details=details)
-        problem = next((p for p in self.problems if p.wrong_passphrase), next(iter(self.problems), None))
+        problem = next(
+            (problem for problem in self.problems if problem.wrong_passphrase), next(iter(self.problems), None)
+        )
         if problem is not None:
             kind = SecretRefused if problem.wrong_passphrase else LoginRefused
-            all_problems = "\n".join(str(p) for p in self.problems)
+            all_problems = "\n".join(str(problem) for problem in self.problems)
             return kind(self.node, str(problem), hint=problem.hint, details=f"{all_problems}\n{details}")
         if "Too many authentication failures" in details:
             message = _("{host} rejected the login of {user} after too many keys were tried")

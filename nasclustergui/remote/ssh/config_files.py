@@ -83,16 +83,16 @@ def split_words(text: str) -> tuple[str, ...]:
     return (*words, *([] if word is None else [word]))
 
 
-def _parse_line(text: str, place: str) -> ConfigLine | None:
+def _parse_line(text: str, location: str) -> ConfigLine | None:
     """Parse a line, or return None for an empty line or a comment."""
     text = text.rstrip(_BLANKS + "\f").lstrip(_BLANKS)
     if not text or text.startswith("#"):
         return None
     try:
         keyword, rest = next_word(text)
-        return ConfigLine(place, keyword.lower(), split_words(rest), rest)
+        return ConfigLine(location, keyword.lower(), split_words(rest), rest)
     except ValueError:
-        return ConfigLine(place, text.split()[0].lower(), (), text, malformed=True)
+        return ConfigLine(location, text.split()[0].lower(), (), text, malformed=True)
 
 
 class ConfigRefused(Exception):

@@ -119,7 +119,7 @@ class _HostConfigParser:
         An exec criterion only runs if the result still depends on it.
         """
         rest = line.raw_arguments
-        holds = True
+        matches = True
         try:
             while rest and not rest.startswith("#"):
                 word, rest = next_word(rest)
@@ -127,19 +127,19 @@ class _HostConfigParser:
                 name = word.removeprefix("!").lower()
                 if name in ("final", "canonical"):
                     self.needs_final_pass |= name == "final"
-                    holds &= self.is_final_pass is not negated
+                    matches &= self.is_final_pass is not negated
                 elif name == "all":
-                    return holds and not negated
+                    return matches and not negated
                 else:
                     value, rest = next_word(rest)
-                    if not value or (result := self._criterion(name, value, holds and reached)) is None:
+                    if not value or (result := self._criterion(name, value, matches and reached)) is None:
                         raise ValueError(line.raw_arguments)
-                    holds &= result is not negated
+                    matches &= result is not negated
         except ValueError:
             text = _("{location}: this Match cannot be parsed, so its section is ignored")
             self._note(text.format(location=line.location))
             return False
-        return holds
+        return matches
 
     def _criterion(self, name: str, value: str, needed: bool) -> bool | None:
         """Evaluate one criterion, or return None if it is not supported."""

@@ -32,24 +32,24 @@ class ProxyCommand(socket.socket):
     """
 
     def __init__(self, line: str, piped: bool = sys.platform == "win32") -> None:
-        ours, theirs = socket.socketpair()
-        super().__init__(ours.family, ours.type, ours.proto, ours.detach())
+        local_end, relay_end = socket.socketpair()
+        super().__init__(local_end.family, local_end.type, local_end.proto, local_end.detach())
         self._stderr = b""
         self._hung_up = False
         try:
-            self._process = _start(line, subprocess.PIPE if piped else theirs.fileno())
+            self._process = _start(line, subprocess.PIPE if piped else relay_end.fileno())
         except BaseException:
             super().close()
-            theirs.close()
+            relay_end.close()
             raise
         _running.add(self)
         self._stderr_reader = threading.Thread(target=self._read_stderr, name="proxy-command", daemon=True)
         self._stderr_reader.start()
         if piped:
             for relay in (_relay_input, _relay_output):
-                threading.Thread(target=relay, args=(theirs, self._process), daemon=True).start()
+                threading.Thread(target=relay, args=(relay_end, self._process), daemon=True).start()
         else:
-            theirs.close()
+            relay_end.close()
 
     def getpeername(self) -> tuple[str, int]:
         """Return a placeholder, since the real peer is unknown."""
@@ -125,22 +125,22 @@ def _start(line: str, channel: int) -> subprocess.Popen[bytes]:
     )
 
 
-def _relay_input(theirs: socket.socket, process: subprocess.Popen[bytes]) -> None:
+def _relay_input(relay_end: socket.socket, process: subprocess.Popen[bytes]) -> None:
     assert process.stdin is not None
     with suppress(OSError), process.stdin as stream:
-        while data := theirs.recv(CHUNK):
+        while data := relay_end.recv(CHUNK):
             while data:
                 data = data[stream.write(data) :]
 
 
-def _relay_output(theirs: socket.socket, process: subprocess.Popen[bytes]) -> None:
+def _relay_output(relay_end: socket.socket, process: subprocess.Popen[bytes]) -> None:
     assert process.stdout is not None
     with suppress(OSError), process.stdout as stream:
         while data := stream.read(CHUNK):
-            theirs.sendall(data)
+            relay_end.sendall(data)
     with suppress(OSError):
-        theirs.shutdown(socket.SHUT_RDWR)  # Also wakes the other relay thread.
-    theirs.close()
+        relay_end.shutdown(socket.SHUT_RDWR)  # Also wakes the other relay thread.
+    relay_end.close()
 
 
 @atexit.register

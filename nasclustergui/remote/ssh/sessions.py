@@ -122,17 +122,19 @@ class SessionPool:
             raise
 
     @contextmanager
-    def _translate_errors(self, transport: SshTransport, sent: Callable[[], bool] = lambda: False) -> Iterator[None]:
+    def _translate_errors(
+        self, transport: SshTransport, was_sent: Callable[[], bool] = lambda: False
+    ) -> Iterator[None]:
         """Translate errors in the block, and mark whether the command had been sent."""
         import paramiko  # Already imported at this point.
 
         try:
             yield
         except DeadlineExceeded as exceeded:
-            exceeded.sent = sent()
+            exceeded.sent = was_sent()
             raise
         except (paramiko.SSHException, EOFError, OSError) as error:
-            raise connection_lost_error(self._node, transport, error, started=sent()) from error
+            raise connection_lost_error(self._node, transport, error, started=was_sent()) from error
 
     def _open(self, transport: SshTransport, deadline: Deadline) -> SshChannel:
         """Take a slot and open a session.

@@ -111,9 +111,9 @@ class ConfigSection:
 
     def own_directives(self, *prefixes: str) -> list[ConfigLine]:
         """Return its own directives that start with one of the prefixes."""
-        wanted = {tuple(prefix.split()) for prefix in prefixes}
-        lengths = {len(words) for words in wanted}
-        return [line for line in self.body if any(line.words[:length] in wanted for length in lengths)]
+        prefix_words = {tuple(prefix.split()) for prefix in prefixes}
+        lengths = {len(words) for words in prefix_words}
+        return [line for line in self.body if any(line.words[:length] in prefix_words for length in lengths)]
 
     def setting(self, *key: str) -> str:
         """Return the effective value of a directive, inherited or its own; "" if it is not set."""
@@ -233,8 +233,8 @@ def _active_lines(lines: Iterable[ConfigLine]) -> Iterator[ConfigLine]:
             if len(open_blocks) > MAX_NESTING:
                 raise _nesting_error(line)
         elif word in (".elif", ".else") and open_blocks:
-            taken = open_blocks.pop()[1]
-            open_blocks.append((not taken and _may_be_true(line), taken or _may_be_true(line)))
+            branch_taken = open_blocks.pop()[1]
+            open_blocks.append((not branch_taken and _may_be_true(line), branch_taken or _may_be_true(line)))
         elif word == ".endif" and open_blocks:
             open_blocks.pop()
         elif word and word[0] != "." and all(is_active for is_active, _taken in open_blocks):

@@ -87,8 +87,17 @@ def _weight_drift(state: BalancerState) -> Iterator[Drift]:
             subject = subject.format(server=server.name, balancer=balancer.name)
             adopt = partial(plan_change, state, balancer.name, replace(spec, servers=servers))
             enforce = partial(plan_weight, state, balancer.name, server.name, weight)
-            values = "", str(weight), str(server.weight)
-            yield Drift(key, subject, server.node, *values, reason, Severity.INFO, enforce, adopt)
+            yield Drift(
+                key=key,
+                setting=subject,
+                node=server.node,
+                file_value=str(weight),
+                running_value=str(server.weight),
+                explanation=reason,
+                severity=Severity.INFO,
+                enforce=enforce,
+                adopt=adopt,
+            )
 
 
 def _server_address_drift(state: BalancerState) -> Iterator[Drift]:
@@ -141,12 +150,12 @@ def _vip_drift(state: BalancerState) -> Iterator[Drift]:
         subject = _("Virtual IP {name}").format(name=name)
         for node, actual in nodes.items():
             if actual != desired:
-                wanted, actual_text = ("{} ({})".format(*vip) for vip in (desired, actual))
+                desired_text, actual_text = ("{} ({})".format(*vip) for vip in (desired, actual))
                 drift = Drift(
                     key=f"balancer/address/{name}/{node}",
                     setting=subject,
                     node=node,
-                    desired_value=wanted,
+                    desired_value=desired_text,
                     file_value=actual_text,
                     explanation=reason,
                 )

@@ -65,5 +65,7 @@ def measure_failover(read: Callable[[Job], BalancerState], step: Step, job: Job)
         raise NasError(text, hint=_("Check keepalived on {node}.").format(node=step.node))
 
 
+# The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS = {"reached": check_reached}
+# The functions that wait for the work that a step has started, selected by `Step.follow`.
 FOLLOWS = {"serves": wait_until_serving, "drill": measure_failover}

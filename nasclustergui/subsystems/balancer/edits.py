@@ -110,13 +110,13 @@ def _require_unused_name_and_binds(
     listeners = [listener for listener in configured_listeners(document.raw) if listener.raw_address not in released]
     for bind in added:
         owner = owners.get(bind)
-        if wanted := parse_listener(bind):
-            rivals = (
+        if new_listener := parse_listener(bind):
+            conflicting = (
                 listener
                 for listener in listeners
-                if listener.is_wildcard == wanted.is_wildcard and listener.overlaps(wanted)
+                if listener.is_wildcard == new_listener.is_wildcard and listener.overlaps(new_listener)
             )
-            owner = next((rival.owner for rival in rivals), owner)
+            owner = next((other_listener.owner for other_listener in conflicting), owner)
         if owner:
             message = _("{address} is already used by {balancer}.").format(address=bind, balancer=owner)
             raise InvalidInput(message, field="binds")

@@ -125,7 +125,9 @@ def _unassigned_ip_problem(balancer: Balancer, unassigned: str) -> Problem:
 def _host_problems(state: BalancerState) -> Iterator[Problem]:
     """Yield the problems of HAProxy nodes. A node that cannot be read is treated as if it were down."""
     running_nodes = [host.node for host in state.hosts if host.running]
-    stranded = {node for address in state.virtual_ips for node in _holders_without_haproxy(state, address)}
+    holders_without_haproxy = {
+        node for address in state.virtual_ips for node in _holders_without_haproxy(state, address)
+    }
     for host in state.hosts:
         if host.running and not host.error:
             continue
@@ -146,7 +148,7 @@ def _host_problems(state: BalancerState) -> Iterator[Problem]:
             text = _("The cluster profile lists it as an HAProxy node.")
             advice = _("Install it: apt install haproxy")
         others = _("Clients are served by {nodes}.").format(nodes=", ".join(running_nodes))
-        others = others if running_nodes and host.node not in stranded else ""
+        others = others if running_nodes and host.node not in holders_without_haproxy else ""
         text = join_sentences(text, others)
         severity = WARN if running_nodes else CRITICAL
         key = f"balancer/host/{host.node}"

@@ -112,11 +112,11 @@ def foreign_listeners(state: BalancerState) -> list[Listener]:
     """Return the listeners of other processes on the HAProxy nodes. Their `owner` is the node."""
     listeners = []
     for host in state.usable_hosts:
-        own = configured_listeners(host.text, host.variables) if host.running else []
+        haproxy_listeners = configured_listeners(host.text, host.variables) if host.running else []
         for address in host.listening:
             # ss prints "*" for a dual-stack socket and "[::]" for an IPv6-only one.
             listener = parse_listener(address.replace("*:", ":::"), v6only=address.startswith("["), owner=host.node)
-            if listener and not first_overlap(listener, own):
+            if listener and not first_overlap(listener, haproxy_listeners):
                 listeners.append(listener)
     return listeners
 

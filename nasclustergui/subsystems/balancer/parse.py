@@ -210,8 +210,8 @@ def _limit_error(text: bytes, sections: Mapping[str, str]) -> str:
 def _parse_pending(text: str) -> PendingConfig | None:
     if not text.strip():
         return None
-    since, ends, _sum, title = text.strip().split(" ", 3)
-    return PendingConfig(title, float(since), float(ends))
+    since, expires_at, _sum, title = text.strip().split(" ", 3)
+    return PendingConfig(title, float(since), float(expires_at))
 
 
 def _rollback_reason(reason: str, _end: str, title: str) -> str:

@@ -48,9 +48,9 @@ def haproxy_runs(node: str, *, running: bool) -> Postcondition:
 
 def server_states_are(node: str, states: Mapping[str, str]) -> Postcondition:
     """Expect server states, given as "web/node1" → "drain", "maint" or "ready"."""
-    wanted = [f"{server}={state}" for server, state in states.items()]
-    description = _("HAProxy on {node} reports {states}").format(node=node, states=summarize_names(wanted))
-    return _condition(description, "server_states", [node], states=" ".join(wanted))
+    expected_states = [f"{server}={state}" for server, state in states.items()]
+    description = _("HAProxy on {node} reports {states}").format(node=node, states=summarize_names(expected_states))
+    return _condition(description, "server_states", [node], states=" ".join(expected_states))
 
 
 def weight_is(node: str, server: str, weight: int) -> Postcondition:
@@ -157,12 +157,12 @@ def _verify_rolled_back(state: BalancerState, args: Arguments) -> str:
 
 def _verify_server_states(state: BalancerState, args: Arguments) -> str:
     servers = _loaded_servers(state)
-    for name, _equals, wanted in (word.rpartition("=") for word in args["states"].split()):
+    for name, _equals, expected in (word.rpartition("=") for word in args["states"].split()):
         if name not in servers:
             return _not_loaded_message(state, name)
         status = servers[name].status
         # HAProxy shows a drained server that fails its check as DOWN. It gets no clients either way.
-        if ADMIN_STATES.get(status, AdminState.READY) != wanted and (status, wanted) != (
+        if ADMIN_STATES.get(status, AdminState.READY) != expected and (status, expected) != (
             ServerStatus.DOWN,
             AdminState.DRAIN,
         ):
@@ -225,6 +225,7 @@ def _verify_released(state: BalancerState, args: Arguments) -> str:
     )
 
 
+# The functions that read back a step's effect, selected by `Postcondition.verifier`.
 VERIFIERS: Mapping[str, Callable[[BalancerState, Arguments], str]] = {
     "configuration": _verify_configuration,
     "trial_ended": _verify_not_pending,

@@ -52,22 +52,24 @@ def preset(
     return replace(spec, binds=(join_host_port(address, free),)), notes
 
 
-def _free_port(state: BalancerState, address: str, wanted: int) -> int:
+def _free_port(state: BalancerState, address: str, preferred: int) -> int:
     foreign = foreign_listeners(state)
-    own = [listener for host in state.usable_hosts for listener in configured_listeners(host.text, host.variables)]
-    candidates: list[int] = [wanted, *range(wanted + 10_000, wanted + 10_100)]
+    haproxy_listeners = [
+        listener for host in state.usable_hosts for listener in configured_listeners(host.text, host.variables)
+    ]
+    candidates: list[int] = [preferred, *range(preferred + 10_000, preferred + 10_100)]
     for port in candidates:
         listener = parse_listener(join_host_port(address, port))
         # If only HAProxy uses the standard port, keep it: the plan reports that the load balancer already exists.
-        if listener and not first_overlap(listener, foreign if port == wanted else foreign + own):
+        if listener and not first_overlap(listener, foreign if port == preferred else foreign + haproxy_listeners):
             return port
-    return wanted
+    return preferred
 
 
 def free_router_id(state: BalancerState) -> int:
     """Return an unused virtual router ID, starting at 51 like keepalived's own examples."""
-    taken = {address.router_id for address in state.virtual_ips}
-    return next((n for n in (*range(51, 256), *range(1, 51)) if n not in taken), 51)
+    used_ids = {address.router_id for address in state.virtual_ips}
+    return next((n for n in (*range(51, 256), *range(1, 51)) if n not in used_ids), 51)
 
 
 def smb_locks_warning() -> str:

@@ -72,11 +72,11 @@ def frontends(raw: bytes) -> tuple[Frontend, ...]:
 
 def _build_balancer(section: ConfigSection, incoming: Sequence[BackendRoute]) -> Balancer:
     incoming = incoming if section.kind == "backend" else ()
-    fronts = [section] if section.kind == "listen" else list(dict.fromkeys(route.frontend for route in incoming))
+    frontends = [section] if section.kind == "listen" else list(dict.fromkeys(route.frontend for route in incoming))
     return Balancer(
         name=section.name,
-        frontend=fronts[0].name if fronts else "",
-        binds=tuple(bind for front in fronts for bind in front.binds),
+        frontend=frontends[0].name if frontends else "",
+        binds=tuple(bind for front in frontends for bind in front.binds),
         path=incoming[0].path if incoming and all(route.path for route in incoming) else "",
         mode=section.setting("mode") or "tcp",
         balance=section.setting("balance"),
@@ -216,16 +216,16 @@ def read_spec(raw: bytes, name: str) -> BalancerSpec:
     """
     document = HaproxyConfig(raw)
     backend = backend_section(document, name)
-    fronts = frontend_sections(document, backend)
-    route = next((route for route in routes(document) if route.backend == name and not fronts), None)
-    own_lines = [line for section in dict.fromkeys((*fronts, backend)) for line in section.body]
+    frontends = frontend_sections(document, backend)
+    route = next((route for route in routes(document) if route.backend == name and not frontends), None)
+    own_lines = [line for section in dict.fromkeys((*frontends, backend)) for line in section.body]
     balance = last_value(own_lines, "balance")
     cookie = last_value(own_lines, "cookie")
     sticky_by_source = balance == "source" and last_value(own_lines, "hash-type") == "consistent"
     return BalancerSpec(
         name=name,
         mode=backend.setting("mode") or "tcp",
-        binds=tuple(bind for front in fronts for bind in front.binds),
+        binds=tuple(bind for front in frontends for bind in front.binds),
         servers=tuple(
             ServerSpec(server.name, server.address, server.weight, server.backup)
             for server in configured_servers(backend)
@@ -295,8 +295,8 @@ def _health_check(backend: ConfigSection) -> str:
     kinds = [line for line in backend.lines if is_check_directive(line) and line.words[0] == "option"]
     if not kinds or kinds[-1].words[1] != "httpchk":
         return "tcp"
-    sent = [line for line in backend.lines if line.starts_with("http-check send")]
-    return next((word for line in (*sent[-1:], kinds[-1]) for word in line.words if word[:1] == "/"), "/")
+    send_lines = [line for line in backend.lines if line.starts_with("http-check send")]
+    return next((word for line in (*send_lines[-1:], kinds[-1]) for word in line.words if word[:1] == "/"), "/")
 
 
 def is_check_directive(line: ConfigLine) -> bool:

@@ -85,9 +85,9 @@ def _haproxy_at_boot(state: BalancerState, host: HaproxyNode, cluster: Cluster, 
             for candidate in state.balancers
             if any(server.is_serving_on(host.node) for server in candidate.servers)
         )
-        if lost := [balancer.name for balancer in running if balancer.name not in on_disk]:
+        if missing := [balancer.name for balancer in running if balancer.name not in on_disk]:
             title = _("HAProxy would start without {names} on {node}").format(
-                names=summarize_names(lost), node=host.node
+                names=summarize_names(missing), node=host.node
             )
             yield _bad_configuration(
                 state, host, cluster, title, text=_("The file was changed, but HAProxy was not reloaded.")
@@ -145,9 +145,9 @@ def _keepalived_at_boot(state: BalancerState, node: str, cluster: Cluster, job: 
         yield _unknown_effect("keepalived", node, result)
     else:
         at_boot = {(ip, instance.router_id) for instance in vrrp_nodes.parse_boot(result.stdout) for ip in instance.ips}
-        if lost := [ip for address in running for ip in address.ips if (ip, address.router_id) not in at_boot]:
+        if missing := [ip for address in running for ip in address.ips if (ip, address.router_id) not in at_boot]:
             title = _("{node} would not be a standby for {ip} after the reboot").format(
-                node=node, ip=summarize_names(lost)
+                node=node, ip=summarize_names(missing)
             )
             yield Effect(
                 Harm.OUTAGE, title, _("keepalived's configuration on disk differs from the running one."), advice

@@ -203,8 +203,8 @@ def write_instance(raw: bytes, spec: VrrpInstanceSpec) -> bytes:
         return _add_instance(raw, spec)
     new = _change_instance(raw, existing, spec)
     written = _require_only_changed(raw, new, spec.name)
-    wanted = (set(spec.addresses), spec.router_id, spec.priority)
-    if written is None or (set(written.addresses), written.router_id, written.routers[0].base_priority) != wanted:
+    desired = (set(spec.addresses), spec.router_id, spec.priority)
+    if written is None or (set(written.addresses), written.router_id, written.routers[0].base_priority) != desired:
         raise _manual_edit_error(spec.name)
     return new
 
@@ -279,8 +279,8 @@ def _block_lines(word: str, entries: Sequence[str]) -> tuple[str, ...]:
 
 def _change_instance(raw: bytes, block: KeepalivedBlock, spec: VrrpInstanceSpec) -> bytes:
     draft = LineEdits(TextFile(raw))
-    wanted = {"interface": spec.interface, "virtual_router_id": str(spec.router_id), "priority": str(spec.priority)}
-    for word, value in wanted.items():
+    desired = {"interface": spec.interface, "virtual_router_id": str(spec.router_id), "priority": str(spec.priority)}
+    for word, value in desired.items():
         _set_option(draft, block, word, value)
     # excluded addresses fail over with the others, but are not advertised
     excluded = [entry.words[0] for entry in block.entries("virtual_ipaddress_excluded")]
@@ -296,8 +296,8 @@ def remove_instance(raw: bytes, name: str) -> bytes:
     draft = LineEdits(TextFile(raw))
     parts = parse(raw).children
     removed = [part for part in parts if part.words[:2] == ["vrrp_instance", name]]
-    kept = [part for part in parts if part.words[:2] != ["vrrp_instance", name]]
-    used = {entry.words[0] for part in kept for entry in part.entries("track_script")}
+    other_parts = [part for part in parts if part.words[:2] != ["vrrp_instance", name]]
+    used = {entry.words[0] for part in other_parts for entry in part.entries("track_script")}
     if removed and TRACK_SCRIPT not in used:
         removed += [part for part in parts if part.words[:2] == ["vrrp_script", TRACK_SCRIPT]]
     for part in removed:
@@ -308,11 +308,11 @@ def remove_instance(raw: bytes, name: str) -> bytes:
     return b"" if remaining.split() == _GLOBAL_DEFS.encode().split() else remaining
 
 
-def _set_entries(draft: LineEdits[TextFile], block: KeepalivedBlock, wanted: Sequence[str]) -> None:
+def _set_entries(draft: LineEdits[TextFile], block: KeepalivedBlock, desired: Sequence[str]) -> None:
     """Set the entries of a block. Unchanged entries keep their lines, and a replaced entry keeps its position."""
     existing = {entry.words[0]: entry for entry in block.children}
-    new = [value for value in wanted if value not in existing]
-    for old in [value for value in existing if value not in wanted]:
+    new = [value for value in desired if value not in existing]
+    for old in [value for value in existing if value not in desired]:
         if new:
             _replace_word(draft, existing[old].first_line, old, new.pop(0))
         else:

@@ -60,8 +60,8 @@ def plan_failover_test(state: BalancerState, name: str, cluster: str) -> Plan:
     ips = [strip_prefix_length(ip) for vip in moving_vips for ip in vip.addresses]
     links = [
         f"{ip} dev {link}"
-        for link, own in state.interface_addresses[node].items()
-        for ip in own
+        for link, link_addresses in state.interface_addresses[node].items()
+        for ip in link_addresses
         if strip_prefix_length(ip) in ips
     ]
     resume_option = f"--property=ExecStopPost=/usr/bin/{_RESUME_KEEPALIVED}"

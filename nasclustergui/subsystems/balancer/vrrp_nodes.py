@@ -179,28 +179,32 @@ def virtual_ips(nodes: Mapping[str, KeepalivedReading]) -> tuple[VirtualIp, ...]
     """
     by_name: dict[str, VirtualIp] = {}
     for node, keepalived in nodes.items():
-        held = {address.partition("/")[0] for own in keepalived.interface_addresses.values() for address in own}
+        held_ips = {
+            address.partition("/")[0]
+            for link_addresses in keepalived.interface_addresses.values()
+            for address in link_addresses
+        }
         running = {instance.name: instance for instance in keepalived.running}
-        own = [
+        link_addresses = [
             instance
             for instance in _effective_instances(keepalived)
             if instance.addresses and _is_fully_parsed(instance)
         ]
-        matches = _match_instances(own, by_name)
-        for instance in own:
+        matches = _match_instances(link_addresses, by_name)
+        for instance in link_addresses:
             name = matches.get(instance.name) or _unused_name(instance.name, node, by_name)
             known = by_name.get(name, replace(instance, name=name, routers=()))
             actual = running.get(instance.name, instance)
             state, priority = keepalived.routers.get(instance.name, ("", 0))
-            holds = bool((_ips(instance) | _ips(actual)) & held)
+            holds_address = bool((_ips(instance) | _ips(actual)) & held_ips)
             if state in ("master", "backup"):
-                state = "master" if holds else "backup"
+                state = "master" if holds_address else "backup"
             mismatched = actual.router_id != known.router_id or not _ips(known) <= _ips(actual)
             router = replace(
                 instance.routers[0],
                 node=node,
                 state=state,
-                holds_address=holds,
+                holds_address=holds_address,
                 priority=priority,
                 mismatched=mismatched,
             )
@@ -240,7 +244,7 @@ def _match_instances(local_instances: list[VirtualIp], known_vips: Mapping[str, 
     return matches
 
 
-def _unused_name(name: str, node: str, taken: Mapping[str, VirtualIp]) -> str:
-    while name in taken:
+def _unused_name(name: str, node: str, used_names: Mapping[str, VirtualIp]) -> str:
+    while name in used_names:
         name = f"{name}-{node}"
     return name

@@ -399,7 +399,7 @@ def _choose_interface(state: BalancerState, node: str, spec: VirtualIpSpec, inst
     If several interfaces are in its network, the one from the spec wins. An address outside all of the node's networks
     stays on its configured interface.
     """
-    wanted = ip_interface(_split_addresses(spec.address)[0])
+    new_address = ip_interface(_split_addresses(spec.address)[0])
     existing = vrrp.instance_block(state.keepalived_configs[node], instance)
     configured = [entry.words[0] for entry in existing.entries("virtual_ipaddress")] if existing else []
     configured_interface = (
@@ -410,10 +410,10 @@ def _choose_interface(state: BalancerState, node: str, spec: VirtualIpSpec, inst
         key=lambda link: link[0] != (spec.interface_by_node.get(node) or configured_interface),
     )
     for name, ip in links:
-        if ip.network.num_addresses > 2 and wanted.ip in (ip.network[0], ip.network[-1]):
+        if ip.network.num_addresses > 2 and new_address.ip in (ip.network[0], ip.network[-1]):
             text = _("{address} is a network or broadcast address: choose another one.")
-            raise InvalidInput(text.format(address=wanted.ip), field="address")
-        if ip.version == wanted.version and (wanted.ip in ip.network or name == configured_interface):
+            raise InvalidInput(text.format(address=new_address.ip), field="address")
+        if ip.version == new_address.version and (new_address.ip in ip.network or name == configured_interface):
             return name, (existing.value("unicast_src_ip") if existing else "") or str(ip.ip)
     text = _("{node} has no interface in the network of {address}.").format(node=node, address=spec.address)
     raise InvalidInput(text, field="address", hint=_("Choose an unused address in the nodes' network."))
@@ -446,11 +446,13 @@ def _validate_spec(state: BalancerState, spec: VirtualIpSpec) -> None:
     if not addresses:
         raise InvalidInput(_("Enter an address such as 10.0.0.100/24."), field="address")
     others = [vip for vip in state.virtual_ips if vip.name != spec.name]
-    taken = {str(ip.ip): node for node in state.interface_addresses for _name, ip in _static_addresses(state, node)}
-    taken |= {strip_prefix_length(entry): vip.name for vip in others for entry in vip.addresses}
-    if duplicate := next((ip for ip in addresses if ip in taken), None):
-        text = _("{address} is already used by {owner}.").format(owner=taken[duplicate], address=duplicate)
+    used_addresses = {
+        str(ip.ip): node for node in state.interface_addresses for _name, ip in _static_addresses(state, node)
+    }
+    used_addresses |= {strip_prefix_length(entry): vip.name for vip in others for entry in vip.addresses}
+    if duplicate := next((ip for ip in addresses if ip in used_addresses), None):
+        text = _("{address} is already used by {owner}.").format(owner=used_addresses[duplicate], address=duplicate)
         raise NameTaken(text, field="address")
-    if same := next((vip for vip in others if vip.router_id == spec.router_id), None):
+    if conflicting := next((vip for vip in others if vip.router_id == spec.router_id), None):
         text = _("Router ID {number} is already used by {name}: choose another one.")
-        raise NameTaken(text.format(name=same.name, number=spec.router_id), field="router_id")
+        raise NameTaken(text.format(name=conflicting.name, number=spec.router_id), field="router_id")

@@ -162,20 +162,20 @@ def _mounts(raw: InspectData) -> Iterator[str]:
 
 def _tmpfs(target: str, options: str) -> tuple[str, list[str]]:
     """Convert `--tmpfs TARGET:OPTIONS` into a mount. Also return the options that a mount does not support."""
-    kept = {}
+    retained = {}
     dropped = []
     for option in options.split(","):
         name, _equals, value = option.partition("=")
         try:
             if name == "size":
-                kept["tmpfs-size"] = str(parse_size(value.upper()))
+                retained["tmpfs-size"] = str(parse_size(value.upper()))
             elif name == "mode":
-                kept["tmpfs-mode"] = f"{int(value, 8):o}"
+                retained["tmpfs-mode"] = f"{int(value, 8):o}"
             elif name != "ro" and name not in _TMPFS_DEFAULTS:
                 dropped.append(f"--tmpfs {target}:{option}")
         except (ValueError, InvalidInput):  # a size in percent
             dropped.append(f"--tmpfs {target}:{option}")
-    written = [f"{name}={kept[name]}" for name in ("tmpfs-size", "tmpfs-mode") if name in kept]
+    written = [f"{name}={retained[name]}" for name in ("tmpfs-size", "tmpfs-mode") if name in retained]
     return format_mount(
         kind="tmpfs", source="", target=target, read_only="ro" in options.split(","), options=written
     ), dropped

@@ -87,7 +87,9 @@ def find_bind_mounts(
             if outer.mount_point != "/":
                 container_mounts = mounts_in(container) if container_mounts is None else container_mounts
                 inner = next((mount for mount in reversed(container_mounts) if mount.mount_point == destination), None)
-            beneath = {mount.device for mount in node_mounts if mount != outer and mount_of(outer.mount_point, [mount])}
+            underlying_devices = {
+                mount.device for mount in node_mounts if mount != outer and mount_of(outer.mount_point, [mount])
+            }
             yield BindMount(
                 container=container.name,
                 service=container.service,
@@ -95,7 +97,9 @@ def find_bind_mounts(
                 mount_point=outer.mount_point,
                 filesystem=outer.filesystem,
                 device=outer.device,
-                sees_hidden_directory=inner is not None and inner.device != outer.device and inner.device in beneath,
+                sees_hidden_directory=inner is not None
+                and inner.device != outer.device
+                and inner.device in underlying_devices,
             )
 
 

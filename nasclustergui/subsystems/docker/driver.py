@@ -84,10 +84,10 @@ class _ServiceMonitor:
         )
         if reason := self._failure_reason(state, service, is_job):
             text, hint = explain_error(reason)
-            aftermath = _("Tasks that have started are left in place: {state}.")
+            timeout_hint = _("Tasks that have started are left in place: {state}.")
             if service.update_status.state == "rollback_completed":
-                aftermath = _("Docker rolled the change back automatically: {state}.")
-            hint = " ".join((hint, aftermath.format(state=progress))).strip()
+                timeout_hint = _("Docker rolled the change back automatically: {state}.")
+            hint = " ".join((hint, timeout_hint.format(state=progress))).strip()
             node_names = {
                 state.members_by_id[task.node_id].name
                 for task in service.tasks
@@ -195,6 +195,7 @@ def wait_for_quorum(read: StateReader, step: Step, job: Job) -> None:
     )
 
 
+# The functions that wait for the work that a step has started, selected by `Step.follow`.
 FOLLOWS = {
     "service": wait_for_service,
     "drained": wait_until_drained,

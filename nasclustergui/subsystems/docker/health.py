@@ -370,8 +370,8 @@ def service_problems(state: DockerState, service: SwarmService) -> Iterator[Prob
 
 def _is_new(state: DockerState, service: SwarmService) -> bool:
     """Return whether the service was created recently and has never run, so that nothing depends on it yet."""
-    ran = service.previous_spec or any(task.container for task in service.tasks)
-    return not ran and state.swarm_read_at - service.updated < NEW_SERVICE_SECONDS
+    has_run = service.previous_spec or any(task.container for task in service.tasks)
+    return not has_run and state.swarm_read_at - service.updated < NEW_SERVICE_SECONDS
 
 
 def _remedy(service: SwarmService, reason: str) -> tuple[str, Action]:

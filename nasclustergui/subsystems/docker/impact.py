@@ -82,8 +82,8 @@ def _lost_managers(state: DockerState, scenario: FailureScenario) -> list[SwarmN
 
 
 def _quorum_effect(state: DockerState, scenario: FailureScenario) -> Effect:
-    lost = _lost_managers(state, scenario)
-    spare = spare_managers(state, len(lost))
+    lost_managers = _lost_managers(state, scenario)
+    spare = spare_managers(state, len(lost_managers))
     others = (
         frozenset(member.node for member in state.members if member.manager and is_reachable(member))
         - scenario.offline_nodes
@@ -95,7 +95,9 @@ def _quorum_effect(state: DockerState, scenario: FailureScenario) -> Effect:
     down = [
         member.name
         for member in state.members
-        if member.manager and member.node not in scenario.nodes and (member in lost or not is_reachable(member))
+        if member.manager
+        and member.node not in scenario.nodes
+        and (member in lost_managers or not is_reachable(member))
     ]
     advice = (
         _("Bring {nodes} back online first.") if down else _("Add managers first: promote other nodes or add new ones.")
@@ -135,12 +137,16 @@ def _task_effects(state: DockerState, scenario: FailureScenario) -> Iterator[Eff
             yield from _outage_effects(state, service, moves_by_service[service.name])
         else:
             yield from _unschedulable_effects(service, moves_by_service[service.name])
-    placed = [move for service_moves in moves_by_service.values() for move in service_moves if move.target_nodes]
-    if n := sum(move.count for move in placed):
+    possible_moves = [
+        move for service_moves in moves_by_service.values() for move in service_moves if move.target_nodes
+    ]
+    if n := sum(move.count for move in possible_moves):
         title = ngettext("{n} Swarm task can move to {nodes}", "{n} Swarm tasks can move to {nodes}", n)
         yield Effect(
             Harm.NONE,
-            title.format(n=count(n), nodes=summarize_names(node for move in placed for node in move.target_nodes)),
+            title.format(
+                n=count(n), nodes=summarize_names(node for move in possible_moves for node in move.target_nodes)
+            ),
         )
 
 

@@ -334,13 +334,13 @@ def build_state(
     )
     managers = sum(member.manager for member in members)
     reachable = sum(member.manager and member.reachable for member in members)
-    lost = silent_seconds > ELECTION_TIMEOUT or (
+    quorum_lost = silent_seconds > ELECTION_TIMEOUT or (
         2 * reachable <= managers and any(snapshot.leaderless for snapshot in snapshots)
     )
     return replace(
         state,
         swarm_id=before.swarm_id or "?",
-        quorum=not lost and (before.quorum or not before.swarm_id),
+        quorum=not quorum_lost and (before.quorum or not before.swarm_id),
         manager_count=managers,
         reachable_managers=reachable,
         members=reuse_unchanged(members, before.members),

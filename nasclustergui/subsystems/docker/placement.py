@@ -36,7 +36,7 @@ def ineligibility_reason(spec: ServiceSpec, member: SwarmNode, state: DockerStat
     )
 
 
-def ineligibility_reason_with_tasks(spec: ServiceSpec, member: SwarmNode, placed: Iterable[ServiceSpec]) -> str:
+def ineligibility_reason_with_tasks(spec: ServiceSpec, member: SwarmNode, assigned: Iterable[ServiceSpec]) -> str:
     """Like `ineligibility_reason`, given the spec of each task that is already on the node."""
     name = member.name
     if not member.ready:
@@ -54,7 +54,7 @@ def ineligibility_reason_with_tasks(spec: ServiceSpec, member: SwarmNode, placed
         return ""
     reserved = spec.reserved_resources
     max_per_node = int(spec.value("replicas-max-per-node"))
-    neighbours = [*placed]
+    neighbours = [*assigned]
     if max_per_node and sum(item.name == spec.name for item in neighbours) >= max_per_node:
         return _("{node} already runs the maximum number of tasks of {service}.").format(node=name, service=spec.name)
     cpus = member.cpus - sum(item.reserved_resources.cpus for item in neighbours)
@@ -66,10 +66,10 @@ def ineligibility_reason_with_tasks(spec: ServiceSpec, member: SwarmNode, placed
         text = _("{node} has {free} of memory free, but {required} is needed.")
         return text.format(node=name, free=size(max(memory, 0)), required=size(reserved.memory))
     for item in neighbours:
-        for taken in item.host_ports:
-            if taken in spec.host_ports:
+        for used_port in item.host_ports:
+            if used_port in spec.host_ports:
                 text = _("Port {port} on {node} is in use by {service}.")
-                return text.format(port=taken[0], node=name, service=item.name)
+                return text.format(port=used_port[0], node=name, service=item.name)
     return ""
 
 

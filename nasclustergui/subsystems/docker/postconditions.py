@@ -43,15 +43,15 @@ def comparable_values(spec: ServiceSpec, flag: str) -> list[str]:
     return sorted(values)
 
 
-def service_has_settings(wanted: ServiceSpec, before: ServiceSpec | None = None) -> Postcondition:
-    """Expect the service to exist with the settings in which `wanted` differs from `before` or from Docker's
+def service_has_settings(desired: ServiceSpec, before: ServiceSpec | None = None) -> Postcondition:
+    """Expect the service to exist with the settings in which `desired` differs from `before` or from Docker's
     defaults.
     """
     before = before or ServiceSpec()
-    changed = [flag for flag in FORM_FLAGS if flag != "option" and before[flag] != wanted[flag]]
-    settings = json.dumps({flag: comparable_values(wanted, flag) for flag in changed})
-    description = _("Service {name} has the requested settings").format(name=wanted.name)
-    return _swarm_condition(description, "service_settings", service=wanted.name, settings=settings)
+    changed = [flag for flag in FORM_FLAGS if flag != "option" and before[flag] != desired[flag]]
+    settings = json.dumps({flag: comparable_values(desired, flag) for flag in changed})
+    description = _("Service {name} has the requested settings").format(name=desired.name)
+    return _swarm_condition(description, "service_settings", service=desired.name, settings=settings)
 
 
 def _tasks_description(spec: ServiceSpec) -> str:

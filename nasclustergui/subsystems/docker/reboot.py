@@ -157,10 +157,10 @@ def _expected_tasks(before: DockerState | None, state: DockerState, service: Swa
         return 0
     drained = member.availability != "active"
     waiting = sum(task.desired_state == "running" and not task.node_id for task in service.tasks) if drained else 0
-    wanted = service.desired_tasks - waiting
+    desired = service.desired_tasks - waiting
     if service.spec.is_global:
-        wanted = sum(not ineligibility_reason(service.spec, item, state) for item in state.members)
+        desired = sum(not ineligibility_reason(service.spec, item, state) for item in state.members)
     if before is None:
-        return wanted if any(task.node_id == member.id for task in service.tasks) else 0
+        return desired if any(task.node_id == member.id for task in service.tasks) else 0
     earlier = before.services_by_name.get(service.name)
-    return min(len(earlier.running), wanted) if earlier else 0
+    return min(len(earlier.running), desired) if earlier else 0

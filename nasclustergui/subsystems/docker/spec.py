@@ -99,18 +99,20 @@ def update_arguments(old: ServiceSpec, new: ServiceSpec) -> tuple[str, ...]:
 
 def _list_arguments(flag: str, before: tuple[str, ...], after: tuple[str, ...]) -> Iterator[str]:
     """Yield the `--…-rm` and `--…-add` arguments for a repeatable flag."""
-    kept = {*before} & {*after}
-    removed = [value for value in before if value not in kept or flag == "placement-pref"]  # their order matters
+    unchanged = {*before} & {*after}
+    removed = [value for value in before if value not in unchanged or flag == "placement-pref"]  # their order matters
     keys = {_removal_key(flag, value) for value in removed}
     remaining_keys = {_removal_key(flag, value) for value in after}
     must_remove_first = flag in _REMOVE_BEFORE_ADD
     for key in sorted(keys if must_remove_first else keys - remaining_keys):
         yield from (f"--{flag}-rm", key)
-    added = [value for value in after if value not in kept or (must_remove_first and _removal_key(flag, value) in keys)]
-    if flag == "publish" and (both := [value for value in added if value in kept]):
+    added = [
+        value for value in after if value not in unchanged or (must_remove_first and _removal_key(flag, value) in keys)
+    ]
+    if flag == "publish" and (in_both := [value for value in added if value in unchanged]):
         text = _("Docker cannot remove just one of several published ports that have the same target as {port}.")
         hint = _("Remove all of them first, then publish the remaining ones again.")
-        raise InvalidInput(text.format(port=both[0]), field=flag, hint=hint)
+        raise InvalidInput(text.format(port=in_both[0]), field=flag, hint=hint)
     yield from _flag_arguments(f"{flag}-add", added)
 
 

@@ -56,8 +56,8 @@ def _service_settings(manager: DockerManager, condition: Postcondition, job: Job
     service = _read_swarm(manager, job).services_by_name.get(condition.args["service"])
     if service is None:
         return _missing_service_message(condition)
-    wanted = json.loads(condition.args["settings"])
-    different = [flag for flag, values in wanted.items() if comparable_values(service.spec, flag) != values]
+    desired = json.loads(condition.args["settings"])
+    different = [flag for flag, values in desired.items() if comparable_values(service.spec, flag) != values]
     titles = dict.fromkeys(_(FLAGS[flag].title) for flag in different)
     return _("These settings differ: {settings}.").format(settings=", ".join(titles)) if titles else ""
 
@@ -277,11 +277,13 @@ def _note_join_token(manager: DockerManager, step: Step, job: Job) -> None:
     manager.old_token_digests[role] = _join_token_digest(manager, role, job)
 
 
+# The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS = {
     "container_is_kept": _check_container_is_kept,
     "no_autolock": _check_no_autolock,
     "note_join_token": _note_join_token,
 }
+# The functions that read back a step's effect, selected by `Postcondition.verifier`.
 VERIFIERS = {
     "service_settings": _service_settings,
     "service_tasks": _service_tasks,

@@ -34,12 +34,12 @@ def drain_key(node: str) -> str:
 
 def serialize_drain(drain: Drain) -> str:
     """Serialize a drain as JSON with the fields who, when (UTC) and why."""
-    when = (
+    timestamp = (
         datetime.fromtimestamp(drain.created_at, UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
         if drain.created_at is not None
         else ""
     )
-    return json.dumps({"who": drain.created_by, "when": when, "why": drain.reason}, ensure_ascii=False)
+    return json.dumps({"who": drain.created_by, "when": timestamp, "why": drain.reason}, ensure_ascii=False)
 
 
 def parse_drain(node: str, text: str) -> Drain:
@@ -53,8 +53,8 @@ def parse_drain(node: str, text: str) -> Drain:
         fields = None
     if not isinstance(fields, Mapping):
         return Drain(node, reason=sanitize_line(text))
-    who, when, why = (str(fields.get(name) or "") for name in ("who", "when", "why"))
-    return Drain(node, sanitize_line(who), _parse_time(when), sanitize_line(why))
+    user, timestamp, reason = (str(fields.get(name) or "") for name in ("who", "when", "why"))
+    return Drain(node, sanitize_line(user), _parse_time(timestamp), sanitize_line(reason))
 
 
 def sanitize_line(text: str) -> str:
@@ -63,9 +63,9 @@ def sanitize_line(text: str) -> str:
     return line if len(line) <= MAX_REASON_LENGTH else f"{line[: MAX_REASON_LENGTH - 1]}…"
 
 
-def _parse_time(when: str) -> float | None:
+def _parse_time(timestamp: str) -> float | None:
     try:
-        parsed = datetime.fromisoformat(when)
+        parsed = datetime.fromisoformat(timestamp)
     except ValueError:
         return None
     return (parsed if parsed.tzinfo else parsed.replace(tzinfo=UTC)).timestamp()

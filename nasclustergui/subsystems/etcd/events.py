@@ -59,7 +59,7 @@ def _alarm_changes(old: EtcdState, new: EtcdState) -> Iterator[EventFields]:
     for alarm in new.alarms:
         if alarm not in old.alarms:
             yield Severity.CRITICAL, alarm_title(alarm), "", alarm.member
-    if new.alarms_hidden or not any(m.healthy for m in new.members):
+    if new.alarms_hidden or not any(member.healthy for member in new.members):
         return  # no information does not mean that the alarms are cleared
     for alarm in old.alarms:
         if alarm not in new.alarms:

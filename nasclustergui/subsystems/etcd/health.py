@@ -36,7 +36,7 @@ def problems(state: EtcdState, offline_nodes: Collection[str] = ()) -> tuple[Pro
 
 
 def _quorum_problems(state: EtcdState, offline_nodes: Collection[str]) -> Iterator[Problem]:
-    offline = [m for m in state.members if not m.healthy and not m.learner]
+    offline = [member for member in state.members if not member.healthy and not member.learner]
     start_advice = tuple(_start_advice(member, offline_nodes) for member in offline)
     member_nodes = tuple(member.node or member.label for member in offline)
     if (state.members or state.members_hidden) and not state.has_leader:
@@ -49,7 +49,7 @@ def _quorum_problems(state: EtcdState, offline_nodes: Collection[str]) -> Iterat
             needed = needed.format(n=state.quorum.majority)
             text = f"{text} {online_count_text(state)}; {needed}"
         network = _("Check the network between the manager nodes: the members are online but cannot reach each other.")
-        action = _open_members_action(next((m.label for m in state.members if m.healthy), ""))
+        action = _open_members_action(next((member.label for member in state.members if member.healthy), ""))
         subject = offline[0].label if offline else "etcd"
         todo = start_advice or (network,)
         yield Problem(
@@ -68,7 +68,7 @@ def _quorum_problems(state: EtcdState, offline_nodes: Collection[str]) -> Iterat
         text = _tolerance_text(state)
         # Recovering a member needs a leader and a login on the member's node.
         recover = _("If the data of {member} is lost, run: nasclustergui etcd recover member {member}")
-        recover_advice = [recover.format(member=m.label) for m in offline if m.node not in offline_nodes]
+        recover_advice = [recover.format(member=member.label) for member in offline if member.node not in offline_nodes]
         yield Problem(
             key="etcd/members",
             severity=Severity.WARN,
@@ -227,7 +227,7 @@ def _registration_problems(state: EtcdState) -> Iterator[Problem]:
 
 
 def _version_problems(state: EtcdState) -> Iterator[Problem]:
-    versions = sorted({m.version for m in state.members if m.version})
+    versions = sorted({member.version for member in state.members if member.version})
     data_loss_text = _(
         "After a crash, a power failure or an out-of-memory kill, the members may hold different data "
         "without reporting it."
@@ -266,29 +266,29 @@ def _certificate_problems(state: EtcdState) -> Iterator[Problem]:
     text = _("Once it has expired, clients, nodes and members that verify it can no longer connect.")
     todo = (_("Replace it with a new certificate from the same CA, then restart the services that use it."),)
     action = Action("config.access", "certificates", _("Open certificates"))
-    for where, expires_at in state.certificates:
+    for owner, expires_at in state.certificates:
         seconds_left = expires_at - state.read_at
         if seconds_left <= EXPIRY_CRITICAL_DAYS * SECONDS_PER_DAY:
             severity = Severity.CRITICAL if seconds_left <= 0 else Severity.WARN
             yield Problem(
-                key=f"etcd/certificate/{where}",
+                key=f"etcd/certificate/{owner}",
                 severity=severity,
-                title=_expiry_title(where, seconds_left),
+                title=_expiry_title(owner, seconds_left),
                 text=text,
                 todo=todo,
                 action=action,
-                subject=where,
+                subject=owner,
             )
 
 
-def _expiry_title(where: str, seconds_left: float) -> str:
+def _expiry_title(owner: str, seconds_left: float) -> str:
     if seconds_left <= 0:
-        return _("The certificate of {owner} has expired").format(owner=where)
+        return _("The certificate of {owner} has expired").format(owner=owner)
     days = int(seconds_left / SECONDS_PER_DAY)
     text = ngettext(
         "The certificate of {owner} expires in {n} day", "The certificate of {owner} expires in {n} days", days
     )
-    return text.format(owner=where, n=days)
+    return text.format(owner=owner, n=days)
 
 
 def _drain_problems(state: EtcdState) -> Iterator[Problem]:
@@ -337,13 +337,13 @@ def _maintenance_problems(state: EtcdState) -> Iterator[Problem]:
 
 def drain_note(drain: Drain) -> str:
     """Describe who drained the node, when and why, for example "By anna@desk since 12:03: new disks." """
-    who = drain.created_by or _("someone")
+    user = drain.created_by or _("someone")
     text = (
-        _("By {who} since {time}").format(who=who, time=short_time(drain.created_at))
+        _("By {who} since {time}").format(who=user, time=short_time(drain.created_at))
         if drain.created_at
         else _("By {who}")
     )
-    note = text.format(who=who)
+    note = text.format(who=user)
     return f"{note}: {drain.reason.rstrip('.')}." if drain.reason else f"{note}."
 
 

@@ -23,10 +23,14 @@ def impact(state: EtcdState, scenario: FailureScenario) -> Iterator[Effect]:
         return
     voters = [member for member in state.members if not member.learner]
     unlocated = [member.label for member in voters if not member.node]
-    if not unlocated and not any(m.node in scenario.nodes and (m.healthy or state.has_leader) for m in voters):
+    if not unlocated and not any(
+        voter.node in scenario.nodes and (voter.healthy or state.has_leader) for voter in voters
+    ):
         return
-    other_voters = frozenset(m.node for m in voters if m.healthy and m.node) - scenario.offline_nodes
-    remaining = count_quorum(replace(m, healthy=m.healthy and m.node not in scenario.offline_nodes) for m in voters)
+    other_voters = frozenset(voter.node for voter in voters if voter.healthy and voter.node) - scenario.offline_nodes
+    remaining = count_quorum(
+        replace(voter, healthy=voter.healthy and voter.node not in scenario.offline_nodes) for voter in voters
+    )
     if remaining.has_quorum and remaining.spare_voters >= len(unlocated):
         if remaining.spare_voters:
             yield Effect(Harm.NONE, _("etcd would keep quorum"), "", related_nodes=frozenset())
@@ -57,7 +61,9 @@ def impact(state: EtcdState, scenario: FailureScenario) -> Iterator[Effect]:
         remaining.majority,
     ).format(online=remaining.online_voters, voters=remaining.voters, majority=remaining.majority)
     down = [
-        m.label for m in voters if m.node not in scenario.nodes and (not m.healthy or m.node in scenario.unreachable)
+        voter.label
+        for voter in voters
+        if voter.node not in scenario.nodes and (not voter.healthy or voter.node in scenario.unreachable)
     ]
     todo = (
         _("Bring {nodes} back online first.").format(nodes=summarize_names(down))

@@ -75,7 +75,7 @@ class EtcdManager:
         statuses = member_queries.read_statuses(self.store, (), job)
         infos = member_queries.read_members(self.store, job)
         statuses += self._query_remaining_members(infos or (), statuses, job)
-        replies = [s for s in statuses if not s.error]  # trust the member with the highest Raft term
+        replies = [status for status in statuses if not status.error]  # trust the member with the highest Raft term
         leader = max(replies, key=lambda s: (s.raft_term, s.leader_id != 0)).leader_id if replies else 0
         members = tuple(self._build_member(info, _status_of(info, statuses), leader) for info in infos or ())
         hidden = any(status.denied_reason for status in statuses)
@@ -83,7 +83,7 @@ class EtcdManager:
         refused = error is not None and error.login_failed
         hidden_leader = hidden and not leader and not (error is not None and _NO_LEADER in error.details)
         listed_alarms = self._alarm_cache.current(self.store, job) if hidden and (leader or hidden_leader) else ()
-        alarms = _merge_alarms(statuses, listed_alarms, {m.id: m.label for m in members})
+        alarms = _merge_alarms(statuses, listed_alarms, {member.id: member.label for member in members})
         # Remember the roles, so that an offline node keeps its last one.
         self._roles |= {registration.name: registration.role for registration in registrations if registration.role}
         return EtcdState(
@@ -153,7 +153,9 @@ class EtcdManager:
         self, infos: tuple[MemberInfo, ...], statuses: tuple[MemberStatus, ...], job: Job | None
     ) -> tuple[MemberStatus, ...]:
         """Query the members that none of the profile's endpoints leads to, at their advertised URLs."""
-        known = {s.member_id for s in statuses if not s.error} | {_host_and_port(s.endpoint) for s in statuses}
+        known = {status.member_id for status in statuses if not status.error} | {
+            _host_and_port(status.endpoint) for status in statuses
+        }
         urls = [
             i.client_urls[0] for i in infos if i.client_urls and not known & {i.id, *map(_host_and_port, i.client_urls)}
         ]
@@ -235,9 +237,9 @@ def _host_and_port(url: str) -> str:
 
 def _status_of(info: MemberInfo, statuses: tuple[MemberStatus, ...]) -> MemberStatus | None:
     """Return the member's own status, or else the failed request to one of its addresses."""
-    answer = next((s for s in statuses if s.member_id == info.id and not s.error), None)
+    answer = next((status for status in statuses if status.member_id == info.id and not status.error), None)
     addresses = {_host_and_port(url) for url in info.client_urls}
-    return answer or next((s for s in statuses if _host_and_port(s.endpoint) in addresses), None)
+    return answer or next((status for status in statuses if _host_and_port(status.endpoint) in addresses), None)
 
 
 def _merge_alarms(
@@ -245,7 +247,9 @@ def _merge_alarms(
 ) -> tuple[MemberAlarm, ...]:
     """Merge the listed alarms with those in the members' status errors, such as "memberID:1911… alarm:NOSPACE"."""
     raised = {(alarm.member_id, alarm.kind) for alarm in listed_alarms}
-    raised |= {(int(m[1]), m[2]) for s in statuses for error in s.errors if (m := _ALARM_PATTERN.search(error))}
+    raised |= {
+        (int(m[1]), m[2]) for status in statuses for error in status.errors if (m := _ALARM_PATTERN.search(error))
+    }
     named = {MemberAlarm(kind, labels.get(member_id, f"{member_id:x}")) for member_id, kind in raised}
     return tuple(sorted(named, key=lambda alarm: (alarm.kind, alarm.member)))
 
@@ -261,7 +265,7 @@ def readers(store: Callable[[], Store]) -> Mapping[type, Reader]:
 
     def member(old: Member, replanner: Replanner) -> Member:
         members = replanner.read_once(EtcdState, lambda job: store().read(job)).members
-        current = next((m for m in members if m.id == old.id), None)
+        current = next((member for member in members if member.id == old.id), None)
         if current is None:
             raise InvalidInput(_("{member} is no longer an etcd member.").format(member=old.label))
         return current

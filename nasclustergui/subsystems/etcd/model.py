@@ -92,8 +92,8 @@ class QuorumCounts:
 
 def count_quorum(members: Iterable[Member]) -> QuorumCounts:
     all_members = tuple(members)
-    voters = [m for m in all_members if not m.learner]
-    return QuorumCounts(len(voters), sum(m.healthy for m in voters), len(all_members) - len(voters))
+    voters = [member for member in all_members if not member.learner]
+    return QuorumCounts(len(voters), sum(voter.healthy for voter in voters), len(all_members) - len(voters))
 
 
 @dataclass(frozen=True)
@@ -153,7 +153,7 @@ class EtcdState:
     @property
     def leader(self) -> Member | None:
         """The leader, or None if there is none or only root may see it. Use `has_leader` to distinguish the two."""
-        return next((m for m in self.members if m.leader), None)
+        return next((member for member in self.members if member.leader), None)
 
     @property
     def has_leader(self) -> bool:
@@ -162,7 +162,7 @@ class EtcdState:
 
     def role(self, node: str) -> str:
         """Return "leader", "member" or "learner", or "" if the node is not a member."""
-        member = next((m for m in self.members if m.node == node), None)
+        member = next((member for member in self.members if member.node == node), None)
         if member is None:
             return ""
         if member.leader:

@@ -152,4 +152,5 @@ def _wait_unregistered(store: Store, step: Step, job: Job) -> None:
     )
 
 
+# The functions that wait for the work that a step has started, selected by `Step.follow`.
 FOLLOWS = {"node_registered": _wait_registered, "node_unregistered": _wait_unregistered}

@@ -147,11 +147,11 @@ def _lease_alive(store: Store, step: Step, job: Job) -> bool:
 def _lock_held(store: Store, step: Step, job: Job) -> bool:
     """Return whether the oldest key under the name belongs to a lease of this application."""
     name = next(word for word in step.command.argv[2:] if not word.startswith("--ttl="))
-    for held in store.holdings.all():
-        if held.name == name and held.key:
-            queue = store.client.get_prefix(held.key.rpartition(b"/")[0] + b"/", job=job).items
+    for holding in store.holdings.all():
+        if holding.name == name and holding.key:
+            queue = store.client.get_prefix(holding.key.rpartition(b"/")[0] + b"/", job=job).items
             owner = min(queue, key=lambda kv: kv.create_revision, default=None)
-            if owner is not None and owner.key == held.key:
+            if owner is not None and owner.key == holding.key:
                 return True
     return False
 
@@ -206,6 +206,7 @@ def _expect(predicate: Predicate, expected: bool) -> Verifier:
     return verifier
 
 
+# The functions that read back a step's effect, selected by `Postcondition.verifier`.
 VERIFIERS: dict[str, Verifier] = {
     KEYS_WRITTEN: _keys_written,
     "key.updated": _key_updated,

@@ -124,19 +124,23 @@ def _delete_blocker(state: GlusterState) -> str:
 
 def _heal_blocker(volume: Volume, state: GlusterState) -> str:
     disconnected = [
-        b.node or b.host for b in volume.bricks if b.online is False and b.host_uuid in state.disconnected_uuids
+        brick.node or brick.host
+        for brick in volume.bricks
+        if brick.online is False and brick.host_uuid in state.disconnected_uuids
     ]
     if disconnected:
         text = _("Disconnected: {node}. The bricks there are healed automatically after reconnecting.")
         return text.format(node=", ".join(dict.fromkeys(disconnected)))
-    healed = volume.heal_pending == 0 and all(b.online for b in volume.bricks)
+    healed = volume.heal_pending == 0 and all(brick.online for brick in volume.bricks)
     return _("No heals are pending.") if healed else ""
 
 
 def has_failed_disk(volume: Volume, state: GlusterState) -> bool:
     """Return whether a brick is offline although its peer is connected, which suggests a failed disk."""
     started = volume.status is VolumeStatus.STARTED
-    return started and any(b.online is False and b.host_uuid not in state.disconnected_uuids for b in volume.bricks)
+    return started and any(
+        brick.online is False and brick.host_uuid not in state.disconnected_uuids for brick in volume.bricks
+    )
 
 
 def removal_blocker(volume: Volume, busy: str) -> str:

@@ -43,8 +43,8 @@ def replace_localhost(peers: Sequence[Peer], names: Sequence[str]) -> tuple[Peer
 
 
 def _with_hostnames(peer: Peer, names: Sequence[str]) -> Peer:
-    own = (name for name in peer.hostnames if name != LOCALHOST)
-    return replace(peer, hostnames=tuple(dict.fromkeys((*names, *own))) or (peer.node,))
+    real_names = (name for name in peer.hostnames if name != LOCALHOST)
+    return replace(peer, hostnames=tuple(dict.fromkeys((*names, *real_names))) or (peer.node,))
 
 
 def resolve_brick_nodes(
@@ -54,8 +54,14 @@ def resolve_brick_nodes(
     by_id = {peer.uuid: peer.node for peer in peers if peer.node}
     by_host = {host: peer.node for peer in peers if peer.node for host in peer.hostnames} | dict(node_names)
     return tuple(
-        replace(v, bricks=tuple(replace(b, node=by_id.get(b.host_uuid) or by_host.get(b.host, "")) for b in v.bricks))
-        for v in volumes
+        replace(
+            volume,
+            bricks=tuple(
+                replace(brick, node=by_id.get(brick.host_uuid) or by_host.get(brick.host, ""))
+                for brick in volume.bricks
+            ),
+        )
+        for volume in volumes
     )
 
 
@@ -80,13 +86,13 @@ def merge_status(
     disconnected_hosts = {host for peer in peers if peer.state in DISCONNECTED_STATES for host in peer.hostnames}
     merged = (
         _merge_volume(
-            volume=v,
+            volume=volume,
             peers=peers,
             reading=reading,
             disconnected_uuids=disconnected_uuids,
             disconnected_hosts=disconnected_hosts,
         )
-        for v in volumes
+        for volume in volumes
     )
     return tuple(_mark_lost_nodes_unknown(volume, unreachable_nodes, refreshing) for volume in merged)
 
@@ -163,7 +169,9 @@ def _merge_volume(
     missing = find_missing_changes(volume, indices, before) if any(index.marks for index in indices.values()) else {}
     return replace(
         volume,
-        bricks=tuple(replace(b, missing_changes=missing[b.name]) if b.name in missing else b for b in bricks),
+        bricks=tuple(
+            replace(brick, missing_changes=missing[brick.name]) if brick.name in missing else brick for brick in bricks
+        ),
         tasks=_merge_tasks(report, reading.task_progress.get(volume.name)),
         shd_online=_self_heal_daemons(report, peers),
     )

@@ -79,4 +79,6 @@ def _online_bricks(volume: Volume, reports: Mapping[str, StatusReport]) -> list[
         return []
     online = [brick for brick in report.bricks if brick.online]
     keys = {(brick.host_uuid, brick.path) for brick in online} | {(brick.host, brick.path) for brick in online}
-    return [b for b in volume.bricks if (b.host_uuid, b.path) in keys or (b.host, b.path) in keys]
+    return [
+        brick for brick in volume.bricks if (brick.host_uuid, brick.path) in keys or (brick.host, brick.path) in keys
+    ]

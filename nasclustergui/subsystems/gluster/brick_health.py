@@ -72,8 +72,8 @@ def brick_problems(volume: Volume, state: GlusterState) -> list[Problem]:
         return [_with_causes(_no_access_problem(volume, offline_bricks, state), _hosts(offline_bricks))]
     problems = []
     for number, brick_set in enumerate(volume.sets, 1):
-        lost = [brick for brick in brick_set if brick.online is False]
-        if lost:
+        offline = [brick for brick in brick_set if brick.online is False]
+        if offline:
             tolerates_another_failure = tolerated_failures(volume, number - 1, state.peers) > 0
             advice = _recovery_advice(volume, lost, state)
             problem = _set_problem(volume, number, lost, tolerates_another_failure, *advice)
@@ -162,13 +162,13 @@ def _recovery_advice(
             len(hung),
         )
         todo.append(text.format(bricks=_brick_names(hung)))
-    elif lost := [brick for brick in offline_bricks if brick.orphaned]:
+    elif orphaned := [brick for brick in offline_bricks if brick.orphaned]:
         text = ngettext(
             "{bricks} is running, but glusterd has lost track of it. Start the offline bricks to reconnect it.",
             "{bricks} are running, but glusterd has lost track of them. Start the offline bricks to reconnect them.",
-            len(lost),
+            len(orphaned),
         )
-        todo.append(text.format(bricks=_brick_names(lost)))
+        todo.append(text.format(bricks=_brick_names(orphaned)))
     elif any_on_connected_peer:
         todo += [_("If the node is online, start the offline bricks."), _("If the disk has failed, replace the brick.")]
     if any(brick.online is not False for brick in volume.bricks):
@@ -267,10 +267,13 @@ def worst_case_problem(volume: Volume, state: GlusterState) -> Problem | None:
     Return None if the status of every brick is known or still pending.
     """
     if volume.status is not VolumeStatus.STARTED or not any(
-        b.online is None and not b.status_pending for b in volume.bricks
+        brick.online is None and not brick.status_pending for brick in volume.bricks
     ):
         return None
-    bricks = (replace(b, online=False) if b.online is None and not b.status_pending else b for b in volume.bricks)
+    bricks = (
+        replace(brick, online=False) if brick.online is None and not brick.status_pending else brick
+        for brick in volume.bricks
+    )
     problems = brick_problems(replace(volume, bricks=tuple(bricks)), state)
     return max(problems, key=lambda problem: (problem.severity, problem.urgency), default=None)
 

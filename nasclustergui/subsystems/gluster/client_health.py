@@ -52,7 +52,9 @@ def client_problems(volume: Volume) -> list[Problem]:
 def client_effects(volume: Volume, state: GlusterState, scenario: FailureScenario) -> Iterator[Effect]:
     """Yield an effect for clients that would lose access in the scenario although other clients keep it."""
     clients = [
-        c for c in volume.partial_clients if c.host not in scenario.nodes and _loses_access(c, volume, state, scenario)
+        client
+        for client in volume.partial_clients
+        if client.host not in scenario.nodes and _loses_access(client, volume, state, scenario)
     ]
     if not clients:
         return
@@ -69,8 +71,8 @@ def client_effects(volume: Volume, state: GlusterState, scenario: FailureScenari
 
 
 def _loses_access(client: PartialClient, volume: Volume, state: GlusterState, scenario: FailureScenario) -> bool:
-    def access(view: Volume, without: frozenset[str]) -> list[Access]:
-        (outcome,) = node_loss_impact(replace(state, volumes=(view,)), without).volumes
+    def access(view: Volume, unreachable_bricks: frozenset[str]) -> list[Access]:
+        (outcome,) = node_loss_impact(replace(state, volumes=(view,)), unreachable_bricks).volumes
         return [min(set_outcome.access, set_outcome.unhealed_access) for set_outcome in outcome.sets]
 
     view = _as_seen_by(client, volume)

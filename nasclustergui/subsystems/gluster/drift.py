@@ -40,7 +40,7 @@ def checksum_drifts(state: GlusterState, diagnosis: PeerDiagnosis) -> Iterator[D
     reason = _("Volume changes do not reach this node.")
     for volume in diagnosis.volumes:
         subject = _("Configuration of volume {volume}").format(volume=volume.volume)
-        wanted = _("same as on {node}")
+        desired = _("same as on {node}")
         for node in volume.nodes:
             lines = ((line.key, value, nodes) for line in volume.settings for value, nodes in line.values.items())
             differences = summarize_names((f"{key} {value}" for key, value, nodes in lines if node in nodes), 2)
@@ -51,7 +51,7 @@ def checksum_drifts(state: GlusterState, diagnosis: PeerDiagnosis) -> Iterator[D
                 key=key,
                 setting=subject,
                 node=node,
-                desired_value=wanted.format(node=diagnosis.agreeing_nodes[0]),
+                desired_value=desired.format(node=diagnosis.agreeing_nodes[0]),
                 file_value=actual,
                 running_value="",
                 explanation=reason,

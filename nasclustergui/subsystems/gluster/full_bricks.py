@@ -36,7 +36,9 @@ def full_brick_effects(volume: Volume, scenario: FailureScenario) -> Iterator[Ef
         full = [brick for brick in group if is_full(volume, brick)]
         running = [brick for brick in group if brick.online is not False and brick.node not in scenario.unreachable]
         remaining = [
-            b for b in running if (b.node or b.host) not in scenario.nodes and (b.node, b.device) not in scenario.disks
+            brick
+            for brick in running
+            if (brick.node or brick.host) not in scenario.nodes and (brick.node, brick.device) not in scenario.disks
         ]
         writable_now, writable_afterwards, writable_if_none_full = (
             set_access(volume, [brick in up and brick not in refusing for brick in group]) is Access.FULL

@@ -241,10 +241,10 @@ def raise_name_conflict(spec: VolumeSpec, existing: Volume) -> NoReturn:
 
 def matches_spec(spec: VolumeSpec, volume: Volume) -> bool:
     """Return whether the volume has the spec's type and bricks. More bricks may have been added since."""
-    wanted = preview_volume(normalize_spec(spec))
-    return _type_signature(volume) == _type_signature(wanted) and _brick_locations(volume)[
-        : len(wanted.bricks)
-    ] == _brick_locations(wanted)
+    requested = preview_volume(normalize_spec(spec))
+    return _type_signature(volume) == _type_signature(requested) and _brick_locations(volume)[
+        : len(requested.bricks)
+    ] == _brick_locations(requested)
 
 
 def _type_signature(volume: Volume) -> tuple[object, ...]:
@@ -299,7 +299,7 @@ def _location_findings(brick: BrickSpec) -> list[LayoutFinding]:
 
 
 def _check_peer(brick: BrickSpec, state: GlusterState) -> None:
-    peer = next((p for p in state.peers if brick.host in p.hostnames), None)
+    peer = next((peer for peer in state.peers if brick.host in peer.hostnames), None)
     if peer is None:
         hint = _("Use the host name that the pool knows, or add the node to the pool first.")
         raise InvalidInput(_("{host} is not a member of the pool.").format(host=brick.host), field="host", hint=hint)
@@ -328,5 +328,7 @@ def _paths_overlap(a: str, b: str) -> bool:
 
 def normalize_spec(spec: VolumeSpec) -> VolumeSpec:
     """Return the spec without trailing slashes in its paths, which is how GlusterFS stores them."""
-    bricks = tuple(replace(b, path=b.path.rstrip("/") if len(b.path) > 1 else b.path) for b in spec.bricks)
+    bricks = tuple(
+        replace(brick, path=brick.path.rstrip("/") if len(brick.path) > 1 else brick.path) for brick in spec.bricks
+    )
     return replace(spec, bricks=bricks)

@@ -95,20 +95,20 @@ class GlusterManager(Manager[GlusterState]):
         """
         volumes, peers, queried_node = self._query_volumes_and_peers(job)
         peers = self._peer_resolver.resolve(peers, queried_node, job)
-        placed = self._thin_arbiters.annotate(assemble.resolve_brick_nodes(volumes, peers, self._node_by_host), job)
+        resolved = self._thin_arbiters.annotate(assemble.resolve_brick_nodes(volumes, peers, self._node_by_host), job)
         disconnected = tuple(peer.node for peer in peers if peer.node and peer.state is PeerState.DISCONNECTED)
-        self._status_cache.refresh(placed, disconnected, self._client.faults)
+        self._status_cache.refresh(resolved, disconnected, self._client.faults)
         self._status_cache.wait(status_timeout, job)
         reading = self._status_cache.reading
         late = self._status_cache.is_overdue
         faults = self._client.faults
-        lost = {name for name, fault in faults.items() if fault.unreachable} if reading.error or late else set()
+        unreachable = {name for name, fault in faults.items() if fault.unreachable} if reading.error or late else set()
         refreshing = late and not reading.error
         merged = assemble.merge_status(
-            volumes=placed,
+            volumes=resolved,
             peers=peers,
             reading=reading,
-            unreachable_nodes=lost,
+            unreachable_nodes=unreachable,
             refreshing=refreshing,
         )
         merged = assemble.with_split_brain(merged, self._split_brain_watch.counts)
@@ -159,7 +159,9 @@ class GlusterManager(Manager[GlusterState]):
         return state if self._liveness.findings == findings else self.read(job)
 
     def disconnected_nodes(self, job: Job) -> frozenset[str]:
-        return frozenset(p.node for p in self._read_without_status(job).peers if p.state is PeerState.DISCONNECTED)
+        return frozenset(
+            peer.node for peer in self._read_without_status(job).peers if peer.state is PeerState.DISCONNECTED
+        )
 
     def with_details(self, state: GlusterState, job: Job) -> GlusterState:
         """Read again if the brick status is incomplete, because the lock was busy or a node has just booted."""
@@ -199,8 +201,8 @@ class GlusterManager(Manager[GlusterState]):
         """Read only the volumes and peers, which does not need glusterd's lock."""
         volumes, peers, queried_node = self._query_volumes_and_peers(job)
         peers = self._peer_resolver.resolve(peers, queried_node, job)
-        placed = assemble.resolve_brick_nodes(volumes, peers, self._node_by_host)
-        return GlusterState(placed, peers, queried_node=queried_node, read_at=wall_time())
+        resolved = assemble.resolve_brick_nodes(volumes, peers, self._node_by_host)
+        return GlusterState(resolved, peers, queried_node=queried_node, read_at=wall_time())
 
     def run(self, node: str, command: Command, job: Job) -> Result:
         """Run a step's command.
@@ -281,11 +283,11 @@ class GlusterManager(Manager[GlusterState]):
 
     def _with_tasks(self, volumes: tuple[Volume, ...], name: str, job: Job) -> tuple[Volume, ...]:
         """Return the volumes, with freshly read tasks for the named one."""
-        if not any(v.name == name and v.status is VolumeStatus.STARTED for v in volumes):
+        if not any(volume.name == name and volume.status is VolumeStatus.STARTED for volume in volumes):
             return volumes
         reports, __ = self._client.query(commands.volume_status(name, "tasks"), parse_status, job)
         tasks = tuple(task for report in reports for task in report.tasks)
-        return tuple(replace(v, tasks=tasks) if v.name == name else v for v in volumes)
+        return tuple(replace(volume, tasks=tasks) if volume.name == name else volume for volume in volumes)
 
     def _query_volumes_and_peers(self, job: Job) -> tuple[tuple[Volume, ...], tuple[Peer, ...], str]:
         """Return the volumes and peers as seen by one node, and that node's name."""
@@ -331,7 +333,7 @@ class GlusterManager(Manager[GlusterState]):
 
     def _with_heal_progress(self, volumes: tuple[Volume, ...], at: float) -> tuple[Volume, ...]:
         """Return the volumes with their peak heal backlog and estimated remaining heal time."""
-        pending = {v.uuid: v.heal_pending for v in volumes if v.heal_pending}
+        pending = {volume.uuid: volume.heal_pending for volume in volumes if volume.heal_pending}
         self._heal_meters = {uuid: self._heal_meters.get(uuid) or BacklogMeter() for uuid in pending}
         for uuid, meter in self._heal_meters.items():
             if at > meter.updated_at:  # skip a reading that was already added

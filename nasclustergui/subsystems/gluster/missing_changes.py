@@ -20,7 +20,8 @@ def find_missing_changes(volume: Volume, indices: IndexByBrick, before: IndexByB
     missing: dict[str, MissingChanges] = {}
     for group in volume.sets:
         known, earlier = (
-            {b.name: reading[b.name] for b in group if b.name in reading} for reading in (indices, before)
+            {brick.name: reading[brick.name] for brick in group if brick.name in reading}
+            for reading in (indices, before)
         )
         if any(index.marks for index in known.values()):
             missing |= (

@@ -291,7 +291,7 @@ class Volume:
 
         Every good brick of a set lists the same entries, so only the largest count of each set is added up.
         """
-        per_set = [[b.heal_pending for b in group if b.heal_pending is not None] for group in self.sets]
+        per_set = [[brick.heal_pending for brick in group if brick.heal_pending is not None] for group in self.sets]
         known = [max(counts) for counts in per_set if counts]
         return sum(known) if known else None
 
@@ -312,7 +312,11 @@ class Volume:
     def unreported_bricks(self) -> tuple[Brick, ...]:
         """The bricks of a started volume whose status or size is unknown."""
         started = self.status is VolumeStatus.STARTED
-        return tuple(b for b in self.bricks if started and (b.online is None or (b.size is None and not b.arbiter)))
+        return tuple(
+            brick
+            for brick in self.bricks
+            if started and (brick.online is None or (brick.size is None and not brick.arbiter))
+        )
 
     def known_total(self, attribute: str) -> int | None:
         """Return the total "size" or "free" of those sets for which it is known, or None if there are none."""
@@ -325,9 +329,10 @@ class Volume:
         any_known = False
         for group in self.sets:
             known = [
-                getattr(b, attribute) // (bricks_per_file_system[b.file_system_id] if b.file_system_id else 1)
-                for b in group
-                if not b.arbiter and getattr(b, attribute) is not None
+                getattr(brick, attribute)
+                // (bricks_per_file_system[brick.file_system_id] if brick.file_system_id else 1)
+                for brick in group
+                if not brick.arbiter and getattr(brick, attribute) is not None
             ]
             if not known and skip_unknown:
                 continue
@@ -385,7 +390,7 @@ class GlusterState:
     standalone_nodes: tuple[str, ...] = ()
 
     def volume(self, name: str) -> Volume | None:
-        return next((v for v in self.volumes if v.name == name), None)
+        return next((volume for volume in self.volumes if volume.name == name), None)
 
     def possible_hosts(self, node: str) -> tuple[str, ...]:
         """Return the disconnected, unidentified brick hosts that this node might be, if it matches no peer."""
@@ -395,7 +400,9 @@ class GlusterState:
             name for peer in self.peers if not (peer.node or peer.connected) for name in peer.hostnames
         }
         return tuple(
-            dict.fromkeys(b.host for volume in self.volumes for b in volume.bricks if b.host in unidentified_hosts)
+            dict.fromkeys(
+                brick.host for volume in self.volumes for brick in volume.bricks if brick.host in unidentified_hosts
+            )
         )
 
     @property

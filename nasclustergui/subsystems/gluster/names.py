@@ -43,11 +43,11 @@ def check_brick_path(path: str) -> None:
     if any("\udc80" <= char <= "\udcff" for char in path):
         text = _("The brick path “{path}” is not valid UTF-8.").format(path=shown)
         raise _invalid("path", text, _("Such a path would prevent GlusterFS from listing any volumes."))
-    bad = next((char for char in path if not (char.isalnum() or char in PATH_PUNCTUATION)), "")
-    if bad:
-        text = _bad_character_message(bad)
+    invalid = next((char for char in path if not (char.isalnum() or char in PATH_PUNCTUATION)), "")
+    if invalid:
+        text = _bad_character_message(invalid)
         hint = _("Use only letters, digits and the characters - _ . + = @ , ~.")
-        raise _invalid("path", text.format(path=shown, character=_for_display(bad)), hint)
+        raise _invalid("path", text.format(path=shown, character=_for_display(invalid)), hint)
     if {"", ".", ".."} & set(path[1:].rstrip("/").split("/")) or path == "/":
         text = _("The brick path “{path}” must name a directory and must not contain “.”, “..” or empty components.")
         raise _invalid("path", text.format(path=shown))

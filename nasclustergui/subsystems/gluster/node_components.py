@@ -74,16 +74,18 @@ def _volumes_suffix(volumes: Sequence[str]) -> str:
 def _dependent_volumes(started: Sequence[HostedBrick], node: str) -> tuple[str, ...]:
     """Return the volumes that depend on this node because other bricks of the same set are already offline."""
     volumes = {volume.name: volume for volume, _brick in started}.values()
-    return tuple(v.name for v in volumes if any(_set_depends_on(v, group, node) for group in v.sets))
+    return tuple(
+        volume.name for volume in volumes if any(_set_depends_on(volume, group, node) for group in volume.sets)
+    )
 
 
 def _set_depends_on(volume: Volume, group: Collection[Brick], node: str) -> bool:
     """Return whether the set is degraded, has an online brick on the node, and lacks full access without that node."""
     up = [brick.online is True for brick in group]
-    without = [online and brick_node(brick) != node for online, brick in zip(up, group, strict=True)]
-    if without == up or all(up) or volume.type is VolumeType.DISTRIBUTE:
+    online_without_node = [online and brick_node(brick) != node for online, brick in zip(up, group, strict=True)]
+    if online_without_node == up or all(up) or volume.type is VolumeType.DISTRIBUTE:
         return False
-    return set_access(volume, without) is not Access.FULL
+    return set_access(volume, online_without_node) is not Access.FULL
 
 
 def _brick_component(node: str, volume: Volume, brick: Brick, indispensable: bool) -> NodeComponent:
@@ -185,8 +187,10 @@ def _describe_access_without(
         Availability.READ: _("Without it, the files of {volumes} are read-only."),
         Availability.FULL: _("The files of {volumes} remain accessible without it."),
     }
-    by_availability: dict[Availability, list[str]] = {reach: [] for reach in texts}
+    by_availability: dict[Availability, list[str]] = {availability: [] for availability in texts}
     for volume_impact in node_loss_impact(state, offline_nodes).volumes:
         if volume_impact.volume in volumes:
             by_availability[volume_impact.availability].append(volume_impact.volume)
-    return [texts[reach].format(volumes=", ".join(names)) for reach, names in by_availability.items() if names]
+    return [
+        texts[availability].format(volumes=", ".join(names)) for availability, names in by_availability.items() if names
+    ]

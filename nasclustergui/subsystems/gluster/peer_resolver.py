@@ -131,12 +131,16 @@ class PeerResolver:
     def _names_from_peers(self, local_peer: Peer, peers: Sequence[Peer], job: Job) -> tuple[str, ...]:
         """Return the names that other peers use for this one, or () if none of them can be queried."""
         faults = self._client.faults
-        available = [p.node for p in peers if p is not local_peer and p.node and p.state is not PeerState.DISCONNECTED]
+        available = [
+            peer.node
+            for peer in peers
+            if peer is not local_peer and peer.node and peer.state is not PeerState.DISCONNECTED
+        ]
         sources = {
             node for node in [n for n in available if n not in faults][:MAX_NAME_SOURCES] if node != local_peer.node
         }
-        views = self._query_peer_lists(sources, job).values()
-        names = (name for view in views for p in view if p.uuid == local_peer.uuid for name in p.hostnames)
+        peer_lists = self._query_peer_lists(sources, job).values()
+        names = (name for view in peer_lists for p in view if p.uuid == local_peer.uuid for name in p.hostnames)
         return tuple(dict.fromkeys(name for name in names if name != LOCALHOST))
 
     def _own_names(self, node: str, job: Job) -> tuple[str, ...]:

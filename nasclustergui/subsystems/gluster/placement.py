@@ -13,7 +13,7 @@ from nasclustergui.subsystems.gluster.model import GlusterState, Peer
 
 def pool_host_name(state: GlusterState, node: str) -> str:
     """Return a node's host name in the pool. Raises InvalidInput (field "host") if it is not a peer."""
-    peer = next((p for p in state.peers if p.node == node), None)
+    peer = next((peer for peer in state.peers if peer.node == node), None)
     if peer is None:
         raise InvalidInput(_("{host} is not a member of the pool.").format(host=node), field="host")
     return preferred_host_name(peer, state)
@@ -23,8 +23,8 @@ def preferred_host_name(peer: Peer, state: GlusterState) -> str:
     """Return the name to use for a peer, preferring the one that its existing bricks use."""
     bricks = [brick for volume in state.volumes for brick in volume.bricks]
     used = {brick.host for brick in bricks if brick.host in peer.hostnames}
-    own = (brick.host for brick in bricks if brick.host_uuid == peer.uuid)
-    return next((name for name in peer.hostnames if name in used), next(own, peer.hostnames[0]))
+    brick_hosts = (brick.host for brick in bricks if brick.host_uuid == peer.uuid)
+    return next((name for name in peer.hostnames if name in used), next(brick_hosts, peer.hostnames[0]))
 
 
 def resolve_host(state: GlusterState, host: str) -> str:
@@ -54,7 +54,9 @@ def arrange_disks(disks: Sequence[Disk], set_size: int, sets: int = 0) -> tuple[
     Each set is spread over racks first, then over nodes, and then matched by size. Only usable disks without bricks are
     used. Fewer sets are returned if there are not enough nodes.
     """
-    free = sorted((d for d in disks if d.usable and d.mount and not d.used_by), key=lambda d: (-d.free, d.key))
+    free = sorted(
+        (disk for disk in disks if disk.usable and disk.mount and not disk.used_by), key=lambda d: (-d.free, d.key)
+    )
     arranged: list[tuple[Disk, ...]] = []
     while not sets or len(arranged) < sets:
         disks_per_node: dict[str, int] = {}

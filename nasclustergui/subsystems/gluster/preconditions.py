@@ -36,8 +36,8 @@ def _check_exists(args: CheckArgs, state: GlusterState) -> str:
 
 def _check_same_volume(args: CheckArgs, state: GlusterState) -> str:
     volume = _find_volume(args, state)
-    same = volume is not None and volume.uuid == args["id"]
-    return "" if same else _("{volume} is no longer the same volume as when the plan was made.")
+    unchanged = volume is not None and volume.uuid == args["id"]
+    return "" if unchanged else _("{volume} is no longer the same volume as when the plan was made.")
 
 
 def _check_started(args: CheckArgs, state: GlusterState) -> str:
@@ -78,17 +78,17 @@ def _check_rebalance_running(args: CheckArgs, state: GlusterState) -> str:
 def _check_bricks_unused(args: CheckArgs, state: GlusterState) -> str:
     """Check that no volume uses the bricks. Compare by peer UUID, because a peer can have several names."""
     ids = {host: peer.uuid for peer in state.peers for host in peer.hostnames}
-    wanted = {(ids.get(host, host), path) for host, path in map(split_brick, args["bricks"].splitlines())}
+    expected_bricks = {(ids.get(host, host), path) for host, path in map(split_brick, args["bricks"].splitlines())}
     for volume in state.volumes:
         for brick in volume.bricks:
-            if (brick.host_uuid or ids.get(brick.host, brick.host), brick.path) in wanted:
+            if (brick.host_uuid or ids.get(brick.host, brick.host), brick.path) in expected_bricks:
                 text = _("{brick} is now a brick of volume {other}.")
                 return text.format(brick=_escape_braces(brick.name), other=volume.name)
     return ""
 
 
 def _check_peers_connected(args: CheckArgs, state: GlusterState) -> str:
-    disconnected = [p.node or p.hostnames[0] for p in state.peers if p.state is PeerState.DISCONNECTED]
+    disconnected = [peer.node or peer.hostnames[0] for peer in state.peers if peer.state is PeerState.DISCONNECTED]
     text = _("GlusterFS would reject this while peers are disconnected: {nodes}.")
     return text.format(nodes=_escape_braces(", ".join(disconnected))) if disconnected else ""
 

@@ -51,7 +51,7 @@ def plan_input_readers(pool: Pool, read: Callable[[Job], GlusterState]) -> Mappi
         return current
 
     def peer(old: Peer, replanner: Replanner) -> Peer:
-        current = next((p for p in state(replanner).peers if p.uuid == old.uuid), None)
+        current = next((peer for peer in state(replanner).peers if peer.uuid == old.uuid), None)
         return _require(current, _("{host} is no longer a member of the pool.").format(host=old.hostnames[0]))
 
     def options(old: OptionSet, replanner: Replanner) -> OptionSet:

@@ -78,7 +78,7 @@ class PoolImpact:
     @property
     def worst_availability(self) -> Availability:
         order = list(Availability)
-        return max((v.availability for v in self.volumes), key=order.index, default=Availability.FULL)
+        return max((volume.availability for volume in self.volumes), key=order.index, default=Availability.FULL)
 
 
 def node_loss_impact(state: GlusterState, failed_nodes: Collection[str]) -> PoolImpact:
@@ -87,13 +87,13 @@ def node_loss_impact(state: GlusterState, failed_nodes: Collection[str]) -> Pool
     Nodes are given by peer UUID, node name or, if not in the profile, host name. Bricks with unknown status count as
     online.
     """
-    lost = [
+    inaccessible = [
         peer for peer in state.peers if peer.uuid in failed_nodes or (peer.node or peer.hostnames[0]) in failed_nodes
     ]
     failed_ids = frozenset(failed_nodes) | {
-        name for peer in lost for name in (peer.uuid, peer.node, *peer.hostnames) if name
+        name for peer in inaccessible for name in (peer.uuid, peer.node, *peer.hostnames) if name
     }
-    connected = sum(peer.connected and peer not in lost for peer in state.peers)
+    connected = sum(peer.connected and peer not in inaccessible for peer in state.peers)
     started = [volume for volume in state.volumes if volume.status is VolumeStatus.STARTED]
     return PoolImpact(
         frozenset(failed_nodes),
@@ -181,7 +181,9 @@ def node_ids(bricks: Sequence[Brick]) -> tuple[str, ...]:
     This is the peer UUID, because a host can have several names. A planned brick has none, so its node name is used.
     """
     ids = {name: brick.host_uuid for brick in bricks if brick.host_uuid for name in (brick.host, brick.node) if name}
-    return tuple(b.host_uuid or ids.get(b.node) or ids.get(b.host) or b.node or b.host for b in bricks)
+    return tuple(
+        brick.host_uuid or ids.get(brick.node) or ids.get(brick.host) or brick.node or brick.host for brick in bricks
+    )
 
 
 def _volume_impact(volume: Volume, failed_ids: frozenset[str], peer_count: int, connected_count: int) -> VolumeImpact:
@@ -214,8 +216,10 @@ def _set_impact(
     """Evaluate one set. Without server quorum, glusterd stops the volume's bricks on all remaining nodes."""
     if volume.thin_arbiter_node in failed_ids:
         volume = replace(volume, thin_arbiter_online=False)
-    up = [b.online is not False and not _is_on_failed_node(b, failed_ids) and not lost_quorum for b in group]
-    counts = [b.heal_pending for b in group if b.heal_pending is not None]
+    up = [
+        brick.online is not False and not _is_on_failed_node(brick, failed_ids) and not lost_quorum for brick in group
+    ]
+    counts = [brick.heal_pending for brick in group if brick.heal_pending is not None]
     return SetImpact(
         number=number,
         up=sum(up),
@@ -232,7 +236,7 @@ def _unhealed_access(volume: Volume, group: Sequence[Brick], up: Sequence[bool])
     Directory entries need a quorum of up-to-date bricks. Even if the quorum setting requires fewer, one good brick next
     to one with outdated entries makes deleted files reappear. For file contents, one good replica is enough.
     """
-    clean = [is_up and good for is_up, good in zip(up, up_to_date_bricks(volume, group), strict=True)]
+    clean = [is_up and is_current for is_up, is_current in zip(up, up_to_date_bricks(volume, group), strict=True)]
     access = set_access(volume, clean)
     lacking_names = sum(
         is_up and brick.missing_changes is MissingChanges.ENTRY for is_up, brick in zip(up, group, strict=True)
@@ -242,11 +246,11 @@ def _unhealed_access(volume: Volume, group: Sequence[Brick], up: Sequence[bool])
     if (
         access is Access.FULL
         or volume.type is VolumeType.DISPERSE
-        or any(b.missing_changes is MissingChanges.ENTRY for b in group)
+        or any(brick.missing_changes is MissingChanges.ENTRY for brick in group)
     ):
         return access
     has_changelog = any(brick.missing_changes is not None for brick in group)
-    has_good_data = any(good and not brick.arbiter for good, brick in zip(clean, group, strict=True))
+    has_good_data = any(is_current and not brick.arbiter for is_current, brick in zip(clean, group, strict=True))
     return set_access(volume, up) if has_changelog and has_good_data else access
 
 

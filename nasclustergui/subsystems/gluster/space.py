@@ -30,7 +30,11 @@ def fullest_set(volume: Volume) -> SetUsage | None:
     """
     usages = []
     for group in volume.sets:
-        known = [(b.free, b.size, b) for b in group if not b.arbiter and b.size and b.free is not None]
+        known = [
+            (brick.free, brick.size, brick)
+            for brick in group
+            if not brick.arbiter and brick.size and brick.free is not None
+        ]
         if known:
             free, _size, brick = min(known, key=lambda entry: entry[0])
             usages.append(SetUsage(brick, 1 - free / min(size for _free, size, _brick in known)))
@@ -44,11 +48,13 @@ def combined_space(volumes: Iterable[Volume]) -> tuple[int, int] | None:
     """
     known = [volume for volume in volumes if volume.usable is not None and volume.available is not None]
     file_systems = [{brick.file_system_id for brick in volume.bricks} for volume in known]
-    volume_counts = Counter(file_system for own in file_systems for file_system in own if file_system)
+    volume_counts = Counter(
+        file_system for brick_file_systems in file_systems for file_system in brick_file_systems if file_system
+    )
     shared = {file_system for file_system, volumes in volume_counts.items() if volumes > 1}
     adjusted = [
-        volume if shared.isdisjoint(own) else _with_divided_space(volume, volume_counts)
-        for volume, own in zip(known, file_systems, strict=True)
+        volume if shared.isdisjoint(brick_file_systems) else _with_divided_space(volume, volume_counts)
+        for volume, brick_file_systems in zip(known, file_systems, strict=True)
     ]
     return (sum(v.usable or 0 for v in adjusted), sum(v.available or 0 for v in adjusted)) if adjusted else None
 

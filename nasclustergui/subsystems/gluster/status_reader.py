@@ -204,8 +204,8 @@ class StatusReader:
             return result
 
         result = gather({name: partial(sample_one, name) for name in available})
-        good = {name: response for name, response in result.items() if not isinstance(response, NasError)}
-        return good if len(good) == len(paths) else {}
+        successful = {name: response for name, response in result.items() if not isinstance(response, NasError)}
+        return successful if len(successful) == len(paths) else {}
 
     def _with_samples(self, before: StatusReading) -> StatusReading:
         """Add the direct node samples to the reading if the status has never been read under the lock."""
@@ -336,7 +336,7 @@ def _blocked_by_hung_glusterd(hung: Sequence[str]) -> BlockingNodes:
 
 def _status_fingerprint(volumes: Sequence[Volume], samples: Mapping[str, BrickNodeSample]) -> Fingerprint:
     """Return everything that `volume status` depends on: the volumes, their bricks and each node's fingerprint."""
-    shape = tuple((v.uuid, v.status, tuple(brick.name for brick in v.bricks)) for v in volumes)
+    shape = tuple((volume.uuid, volume.status, tuple(brick.name for brick in volume.bricks)) for volume in volumes)
     return shape, tuple((name, samples[name].fingerprint) for name in sorted(samples))
 
 
@@ -349,7 +349,11 @@ def _mismatched_bricks(
     """
     mismatched = set()
     for volume in started:
-        reported = {(b.host, b.path): b.online for b in reports[volume.name].bricks} if volume.name in reports else {}
+        reported = (
+            {(brick.host, brick.path): brick.online for brick in reports[volume.name].bricks}
+            if volume.name in reports
+            else {}
+        )
         for brick in volume.bricks:
             is_running = samples[brick.node].is_brick_running(brick.path)
             if bool(reported.get((brick.host, brick.path))) != is_running:
@@ -362,7 +366,7 @@ def _running_but_reported_offline(
 ) -> set[tuple[str, str]]:
     """Return the bricks that are reported as offline although their process is running."""
     mismatched = _mismatched_bricks(reports, started, samples)
-    down = {(name, b.name) for name, report in reports.items() for b in report.bricks if b.online is False}
+    down = {(name, brick.name) for name, report in reports.items() for brick in report.bricks if brick.online is False}
     return mismatched & down
 
 
@@ -382,7 +386,7 @@ def _with_current_sizes(
         return brick if space is None or brick.size is None else replace(brick, **vars(space))
 
     return {
-        name: replace(reported, bricks=tuple(with_size(name, b) for b in reported.bricks))
+        name: replace(reported, bricks=tuple(with_size(name, brick) for brick in reported.bricks))
         for name, reported in details.items()
     }
 

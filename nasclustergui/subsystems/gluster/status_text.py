@@ -73,7 +73,9 @@ def volume_data(volume: Volume) -> dict[str, Any]:
         "name": volume.name,
         "type": volume_type(volume),
         "status": volume.status.value,
-        "bricks": [{"node": b.node or b.host, "path": b.path, "online": b.online} for b in volume.bricks],
+        "bricks": [
+            {"node": brick.node or brick.host, "path": brick.path, "online": brick.online} for brick in volume.bricks
+        ],
         "heal_pending": volume.heal_pending,
         "replica": volume.replica,
         "arbiter": volume.arbiter,

@@ -51,8 +51,8 @@ class ThinArbiterCache:
         if any(volume.replica == 2 and volume.uuid not in self._locations for volume in volumes):
             self._read_locations(job)
         return tuple(
-            self._with_thin_arbiter(v, location, job) if (location := self._locations.get(v.uuid)) else v
-            for v in volumes
+            self._with_thin_arbiter(volume, location, job) if (location := self._locations.get(volume.uuid)) else volume
+            for volume in volumes
         )
 
     def _with_thin_arbiter(self, volume: Volume, location: str, job: Job) -> Volume:

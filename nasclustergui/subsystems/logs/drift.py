@@ -33,7 +33,7 @@ def collection_drifts(state: LogCollectionState) -> Iterator[Drift]:
     collector = state.collector
     if collector is None or not (address := address_of(state, collector.node)):
         return
-    wanted = _("collected on {node}")
+    desired = _("collected on {node}")
     reason = _("If this node goes offline, its most recent logs will be unavailable.")
     enforce = partial(plan_collect, state, collector.node, address, collector.retention_days)
     for setup in state.setups:
@@ -52,7 +52,7 @@ def collection_drifts(state: LogCollectionState) -> Iterator[Drift]:
                 key=key,
                 setting=subject,
                 node=setup.node,
-                desired_value=wanted.format(node=collector.node),
+                desired_value=desired.format(node=collector.node),
                 file_value=on_disk,
                 running_value=stopped_text,
                 explanation=reason,

@@ -146,9 +146,11 @@ class LogSession:
             self._condition.notify_all()
         return LogUpdate(logs, pages, new_entries, older)
 
-    def read_older(self, wanted: dict[tuple[str, str], LogPosition]) -> None:
+    def read_older(self, start_positions: dict[tuple[str, str], LogPosition]) -> None:
         """Read one more page of each (node, source). A later `LogUpdate` signals completion."""
-        threading.Thread(target=self._read_older_pages, args=(dict(wanted),), name="logs older", daemon=True).start()
+        threading.Thread(
+            target=self._read_older_pages, args=(dict(start_positions),), name="logs older", daemon=True
+        ).start()
 
     def read_fields(self, entry: LogEntry, job: Job) -> tuple[tuple[str, str], ...]:
         """Read all fields of a journal entry. Blocks, and raises NasError or Cancelled."""
@@ -226,12 +228,12 @@ class LogSession:
     def _read_first_pages(self, node: StreamNode, logs: NodeLogs) -> tuple[dict[str, LogPosition], dict[str, LogEntry]]:
         positions = dict(logs.end_positions)
         last_entries = {}
-        wanted: dict[tuple[str, str], LogPosition | None] = {}
+        start_positions: dict[tuple[str, str], LogPosition | None] = {}
         for source in self.query.selected_sources(logs):
             # Read a file up to where following starts. For the journal, include the entries written since.
             end = None if source.id == JOURNAL else logs.end_positions[source.id]
-            wanted[node.name, source.id] = end if end is not None and end.offset else None
-        for page in self._read_pages(wanted, MAX_CONCURRENT_READS):
+            start_positions[node.name, source.id] = end if end is not None and end.offset else None
+        for page in self._read_pages(start_positions, MAX_CONCURRENT_READS):
             if page.entries:
                 newest = last_entries[page.source] = page.entries[-1]
                 if page.source == JOURNAL:  # with a filter, the newest entry may be older than the journal's end
@@ -240,9 +242,11 @@ class LogSession:
         self._update_status(node.name, phase=LogPhase.READ, error=None)
         return positions, last_entries
 
-    def _read_pages(self, wanted: Mapping[tuple[str, str], LogPosition | None], concurrency: int) -> Iterator[LogPage]:
+    def _read_pages(
+        self, start_positions: Mapping[tuple[str, str], LogPosition | None], concurrency: int
+    ) -> Iterator[LogPage]:
         """Read the page before each position (None for the latest), with at most `concurrency` reads at a time."""
-        items = list(wanted.items())
+        items = list(start_positions.items())
         for start in range(0, len(items), concurrency):
             tasks = {
                 f"{key}": partial(self._read_page, *key, position)
@@ -274,9 +278,9 @@ class LogSession:
         with self._condition:
             self._pages.append(page)
 
-    def _read_older_pages(self, wanted: dict[tuple[str, str], LogPosition]) -> None:
+    def _read_older_pages(self, start_positions: dict[tuple[str, str], LogPosition]) -> None:
         try:
-            for _page in self._read_pages(wanted, 16):
+            for _page in self._read_pages(start_positions, 16):
                 pass
         except Cancelled:
             return

@@ -91,8 +91,10 @@ class MetricHistory:
         series: dict[str, tuple[Times, Values]] = {}
         error: NasError | None = None
         for batch in (servers[:1], servers[1:]):
-            wanted = [node for node in nodes if node not in series or _has_gaps(series[node], since, until, step)]
-            batch = [server_node for server_node in batch if server_node in wanted or server_node == servers[0]]
+            nodes_to_fetch = [
+                node for node in nodes if node not in series or _has_gaps(series[node], since, until, step)
+            ]
+            batch = [server_node for server_node in batch if server_node in nodes_to_fetch or server_node == servers[0]]
             queries = {
                 server_node: partial(self._query, server_node, query, since, until, step) for server_node in batch
             }
@@ -101,9 +103,9 @@ class MetricHistory:
                     error = result
                     continue
                 for query_series in result:
-                    if (node := node_of(query_series.labels, hosts, server)) in wanted:
-                        gridded = to_grid(query_series, step)
-                        series[node] = _fill_gaps(series[node], gridded, step) if node in series else gridded
+                    if (node := node_of(query_series.labels, hosts, server)) in nodes_to_fetch:
+                        resampled = to_grid(query_series, step)
+                        series[node] = _fill_gaps(series[node], resampled, step) if node in series else resampled
         return series, error
 
     def _from_recordings(

@@ -216,7 +216,9 @@ class MonitoringManager(Manager[MonitoringState]):
         nodes = rule.nodes or [node.name for node in self._cluster.profile.nodes]
         points = int(min(MAX_POINTS, MAX_PREVIEW_VALUES / len(nodes), span / max(1.0, rule.for_seconds / 5)))
         if rule.metric:
-            return preview_on_history(rule, self.history.load(rule.metric, nodes, now - span, now, points, job))
+            return preview_on_history(
+                rule, self.history.load(rule.metric, nodes, since=now - span, until=now, points=points, job=job)
+            )
         curves = self._by_series(self.query_range(rule.query, now - span, now, points, job), self._query_server(job))
         step = span / points
         return preview_on_history(rule, {series: to_exact_grid(curve, step) for series, curve in curves.items()})

@@ -143,8 +143,16 @@ def parse_silences(data: Any) -> tuple[Silence, ...]:
                 continue
             rules = (f"monitoring/{matchers['alertname']}/",) if "alertname" in matchers else ("monitoring/",)
             nodes = (matchers[NODE_LABEL],) if NODE_LABEL in matchers else ()
-            span = (parse_timestamp(silence["startsAt"]), parse_timestamp(silence["endsAt"]))
-            yield Silence(silence["id"], rules, nodes, *span, silence["comment"], silence["createdBy"], external=True)
+            yield Silence(
+                id=silence["id"],
+                key_prefixes=rules,
+                nodes=nodes,
+                starts_at=parse_timestamp(silence["startsAt"]),
+                ends_at=parse_timestamp(silence["endsAt"]),
+                reason=silence["comment"],
+                created_by=silence["createdBy"],
+                external=True,
+            )
 
     return tuple(parse_entries())
 

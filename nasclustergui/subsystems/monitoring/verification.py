@@ -69,8 +69,10 @@ def _verify_targets(node: SshNode, args: Mapping[str, str], job: Job) -> str:
 
 def _verify_silences(node: SshNode, args: Mapping[str, str], job: Job) -> str:
     def count(response: Any) -> int:
-        own: int = sum(silence["id"] == args["id"] and silence["status"]["state"] != "expired" for silence in response)
-        return own + api.managed_silence_ids(response).count(args["id"])
+        matching: int = sum(
+            silence["id"] == args["id"] and silence["status"]["state"] != "expired" for silence in response
+        )
+        return matching + api.managed_silence_ids(response).count(args["id"])
 
     actual = _get(node, component=ALERTMANAGER, path="/api/v2/silences", job=job, parse=count)
     expected = int(args["count"])
@@ -98,6 +100,7 @@ def _verify_receivers(node: SshNode, args: Mapping[str, str], job: Job) -> str:
     return text.format(node=node.name)
 
 
+# The functions that read back a step's effect, selected by `Postcondition.verifier`.
 VERIFIERS: Mapping[str, Callable[[SshNode, Mapping[str, str], Job], str]] = {
     MonitoringVerifier.RULES: _verify_rules,
     MonitoringVerifier.TARGETS: _verify_targets,

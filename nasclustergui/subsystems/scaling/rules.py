@@ -17,6 +17,7 @@ from nasclustergui.core.units import count, decimal, duration, percent
 from nasclustergui.subsystems.scaling.model import ScalingDecision, ScalingPolicy
 
 METRIC_NAMES = {"cpu": N_("CPU"), "memory": N_("memory"), "query": N_("the query")}
+# The keys are the codes that the engine on the nodes writes to etcd, so they cannot change.
 REASON_TEXTS = {
     "high": N_("{metric} was at {value} for {time}, above {limit}"),
     "low": N_("{metric} was at {value} for {time}, below {limit}"),
@@ -81,7 +82,7 @@ def clamp_to_limits(policy: ScalingPolicy, tasks: int, at: float) -> int:
 
 
 def simulate_policy(
-    policy: ScalingPolicy, past: Iterable[tuple[float, float]], tasks: int
+    policy: ScalingPolicy, measurements: Iterable[tuple[float, float]], tasks: int
 ) -> tuple[ScalingDecision, ...]:
     """Return the decisions that the policy would have made, oldest first.
 
@@ -89,13 +90,13 @@ def simulate_policy(
 
     Args:
         policy: The policy to simulate.
-        past: (Unix time, value) pairs, oldest first. Gaps may be NaN.
+        measurements: (Unix time, value) pairs, oldest first. Gaps may be NaN.
         tasks: The initial number of tasks.
     """
     decide = _engine_rules()["decide"]
     change_type = _engine_rules()["Change"]
     policy_data = to_plain(policy)
-    points = [(at, value) for at, value in past if isfinite(value)]
+    points = [(at, value) for at, value in measurements if isfinite(value)]
     max_gap = 3 * median([b[0] - a[0] for a, b in pairwise(points)] or [10.0])
     current_tasks = tasks
     samples: list[tuple[float, float]] = []

@@ -58,5 +58,5 @@ def format_schedule(limits: ScheduledLimits) -> str:
     last = DAYS[limits.days[-1]]
     is_range = len(limits.days) > 2 and limits.days == tuple(range(limits.days[0], limits.days[-1] + 1))
     days = f"{first}-{last}" if is_range else ",".join(DAYS[day] for day in limits.days)
-    begins, ends = (f"{at // 60:02}:{at % 60:02}" for at in (limits.start_minute, limits.end_minute))
-    return f"{days} {begins}-{ends} {limits.minimum}-{limits.maximum}"
+    start_text, end_text = (f"{at // 60:02}:{at % 60:02}" for at in (limits.start_minute, limits.end_minute))
+    return f"{days} {start_text}-{end_text} {limits.minimum}-{limits.maximum}"

@@ -273,8 +273,8 @@ class TerminalSession:
         """Mark the node as not responding since a monotonic time, or as responding if None. Session thread only."""
         phase = TerminalPhase.OPEN if since is None else TerminalPhase.UNRESPONSIVE
         if self.alive and self.status.phase is not phase:
-            ago = 0.0 if since is None else time.monotonic() - since
-            self.status = replace(self.status, phase=phase, since=time.time() - ago)
+            age = 0.0 if since is None else time.monotonic() - since
+            self.status = replace(self.status, phase=phase, since=time.time() - age)
             self._on_change()
 
     def set_processes(self, processes: ShellProcesses | None) -> None:

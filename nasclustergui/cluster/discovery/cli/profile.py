@@ -64,12 +64,12 @@ def _starting_profile(stored: Profile | None, options: Namespace) -> tuple[Profi
     if stored is not None and options.name:
         raise InvalidInput(_("--name is for a new profile and cannot be used with --cluster."), field="name")
     profile = stored or Profile(options.name or "cluster", ())
-    given = parse_destination(options.host)
-    for problem in profile_validation.host_errors(given.host, "host"):
+    destination = parse_destination(options.host)
+    for problem in profile_validation.host_errors(destination.host, "host"):
         raise problem
-    node = profile.node(options.host) or next((item for item in profile.nodes if item.host == given.host), None)
+    node = profile.node(options.host) or next((item for item in profile.nodes if item.host == destination.host), None)
     if node is None:
-        node = replace(given, name=unused_node_name(given.host, (item.name for item in profile.nodes)))
+        node = replace(destination, name=unused_node_name(destination.host, (item.name for item in profile.nodes)))
         profile = with_node(profile, node)
     ssh = replace(
         profile.ssh,
@@ -95,15 +95,15 @@ def _absolute(path: str) -> str:
 def _crawl_with_host_keys(profile: Profile, fingerprints: Sequence[str]) -> tuple[DiscoveredMachine, ...]:
     """Repeat the crawl as long as the user accepts new host keys, since each machine may lead to more."""
     credentials = StoredCredentials(SecretStore(), ask_secret)
-    asked: set[str] = set()
+    already_prompted: set[str] = set()
     while True:
         nodes = SshNodes(profile, credentials)
         try:
             machines = run_job(Job("discover", quiet=True), partial(crawl, profile, nodes, credentials))
         finally:
             nodes.close()
-        unknown = [(node, error) for node, error in unknown_host_keys(machines) if error.host not in asked]
-        asked.update(error.host for _node, error in unknown)
+        unknown = [(node, error) for node, error in unknown_host_keys(machines) if error.host not in already_prompted]
+        already_prompted.update(error.host for _node, error in unknown)
         accepted = [(node, error) for node, error in unknown if confirm_host_key(error, fingerprints)]
         if not accepted:
             return machines

@@ -186,12 +186,16 @@ def _unknown_host_key(report: JoinReport) -> HostKeyUnknown | None:
     return next((item.error for item in report.findings if isinstance(item.error, HostKeyUnknown)), None)
 
 
-def _host_key_advice(unknown: HostKeyUnknown, given: Collection[str]) -> str:
+def _host_key_advice(unknown: HostKeyUnknown, given_fingerprints: Collection[str]) -> str:
     advice = _(
         "Compare {fingerprint} with the output of “{command}” on the machine's own console. "
         "If they match, repeat this command with --fingerprint {fingerprint}."
     ).format(fingerprint=unknown.fingerprint, command=console_command(unknown.key_type))
-    return join_sentences(_("The host key matches none of the given fingerprints."), advice) if given else advice
+    return (
+        join_sentences(_("The host key matches none of the given fingerprints."), advice)
+        if given_fingerprints
+        else advice
+    )
 
 
 def _inspect_node(session: Session, options: Namespace) -> JoinReport:
@@ -224,8 +228,8 @@ def _login_on_node(report: JoinReport, options: Namespace) -> HeartbeatLogin:
             raise InvalidInput(reason, field="own-user", hint=_("Use --etcd-user instead."))
         return replace(preflight.dedicated_login(report.facts), **files)
     if user is None:
-        works = report.facts.login_error == "" and not detected.keep
-        return replace(login, user="") if works else login
+        login_works = report.facts.login_error == "" and not detected.keep
+        return replace(login, user="") if login_works else login
     if not user:
         return replace(login, user="", password=None, keep=False)
     if not options.password_file and detected.keep and user == detected.user and not is_interactive():

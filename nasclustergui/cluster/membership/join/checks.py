@@ -420,7 +420,12 @@ def _check_old_heartbeat(facts: JoinFacts) -> Iterator[JoinFinding]:
 
 
 def _check_old_bricks(facts: JoinFacts, machine: MachineInspection) -> Iterator[JoinFinding]:
-    known = {b.path for v in (facts.gluster.volumes if facts.gluster else ()) for b in v.bricks if b.node == facts.name}
+    known = {
+        brick.path
+        for v in (facts.gluster.volumes if facts.gluster else ())
+        for brick in v.bricks
+        if brick.node == facts.name
+    }
     old = [path for path in machine.bricks if path not in known]
     if old:
         text = _("Former brick directories: {paths}").format(paths=", ".join(sorted(old)[:5]))

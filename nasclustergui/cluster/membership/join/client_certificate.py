@@ -75,5 +75,5 @@ def issue_certificate_for(login: HeartbeatLogin, node: str, etcd: EtcdProfile) -
     issued = issue_certificate(
         ca, ca_key, node, (node,), seconds=lifetime, usages=("clientAuth",), passphrase=authority.passphrase
     )
-    ends = read_certificate(issued.certificate).not_after
-    return ClientCertificate(issued.certificate.decode(), issued.key.decode(), ends)
+    expires_at = read_certificate(issued.certificate).not_after
+    return ClientCertificate(issued.certificate.decode(), issued.key.decode(), expires_at)

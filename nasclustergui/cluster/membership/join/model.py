@@ -173,8 +173,8 @@ class JoinFacts:
         return next((name for name in self.members if self._is_own_host(self.hosts.get(name, name))), "")
 
     def _is_own_host(self, host: str) -> bool:
-        own = self.machine.addresses if self.machine else ()
-        return host == self.name or host in own or self.hosts.get(host) in own
+        own_addresses = self.machine.addresses if self.machine else ()
+        return host == self.name or host in own_addresses or self.hosts.get(host) in own_addresses
 
     @property
     def member(self) -> Member | None:

@@ -56,17 +56,17 @@ def check_names(facts: JoinFacts, machine: MachineInspection) -> Iterator[JoinFi
         yield JoinFinding(JoinCheck.NAMES, Severity.INFO, text, planned_fix=fix)
     yield from _wrong_addresses(facts)
     if facts.address not in machine.addresses:
-        own = ", ".join(machine.addresses) or "—"
+        own_addresses = ", ".join(machine.addresses) or "—"
         text = _("{address} is not one of the machine's own addresses ({addresses})").format(
-            address=facts.address, addresses=own
+            address=facts.address, addresses=own_addresses
         )
         hint = _("The other nodes must reach the machine directly. Enter the address that they use.")
         yield JoinFinding(JoinCheck.NAMES, Severity.WARN, text, hint)
     for node, reason in facts.node_errors.items():
         text = _("Cannot check how {node} resolves {name}").format(node=node, name=facts.name)
         yield JoinFinding(JoinCheck.NAMES, Severity.WARN, text, reason)
-    wrong = any(True for _finding in _wrong_addresses(facts))
-    if not (missing_on_machine or missing_on_nodes or wrong) and facts.resolved_by_nodes:
+    has_wrong_address = any(True for _finding in _wrong_addresses(facts))
+    if not (missing_on_machine or missing_on_nodes or has_wrong_address) and facts.resolved_by_nodes:
         text = _("The machine resolves all nodes, and all nodes resolve {name} to {address}")
         yield JoinFinding(JoinCheck.NAMES, Severity.OK, text.format(name=facts.name, address=facts.address))
 

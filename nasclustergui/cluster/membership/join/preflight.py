@@ -444,33 +444,36 @@ def _node_address(
     session: Session, facts: JoinFacts, name: str, resolved_by_node: Mapping[str, Mapping[str, tuple[str, ...]]]
 ) -> str:
     """Return the address that most nodes resolve `name` to, else the one in the profile, else the node's first."""
-    votes = Counter(
+    address_counts = Counter(
         a for result in resolved_by_node.values() for a in result.get(name, ()) if not is_loopback(a) and ":" not in a
     )
-    votes = votes or Counter(
+    address_counts = address_counts or Counter(
         a for result in resolved_by_node.values() for a in result.get(name, ()) if not is_loopback(a)
     )
-    if votes:
-        return votes.most_common(1)[0][0]
+    if address_counts:
+        return address_counts.most_common(1)[0][0]
     node = next((item for item in session.profile.nodes if _cluster_name(facts, item.name) == name), None)
     if node is None:
         return ""
     if is_address(node.host):
         return node.host
-    own = facts.others[node.name].addresses if node.name in facts.others else ()
-    return own[0] if own else ""
+    own_addresses = facts.others[node.name].addresses if node.name in facts.others else ()
+    return own_addresses[0] if own_addresses else ""
 
 
 def _machine_address(facts: JoinFacts) -> str:
     """Return the address at which the other nodes should reach the machine."""
     if is_address(facts.node.host):
         return facts.node.host
-    own = [a for a in (facts.machine.addresses if facts.machine else ()) if ":" not in a]
-    votes = Counter(a for result in facts.resolved_by_nodes.values() for a in result if a in own)
-    if votes:
-        return votes.most_common(1)[0][0]
+    own_addresses = [a for a in (facts.machine.addresses if facts.machine else ()) if ":" not in a]
+    address_counts = Counter(a for result in facts.resolved_by_nodes.values() for a in result if a in own_addresses)
+    if address_counts:
+        return address_counts.most_common(1)[0][0]
     subnets = {address.rpartition(".")[0] for address in facts.hosts.values()}
-    return next((a for a in own if a.rpartition(".")[0] in subnets), own[0] if own else "")
+    return next(
+        (address for address in own_addresses if address.rpartition(".")[0] in subnets),
+        own_addresses[0] if own_addresses else "",
+    )
 
 
 def _test_connections(session: Session, facts: JoinFacts, target: Node, job: Job) -> JoinFacts:

@@ -59,7 +59,7 @@ def healing_parts(facts: NodeRemovalFacts, cluster: str) -> Iterator[RemovalPart
     """Yield a heal for each volume with pending entries, which may be left from an interrupted removal."""
     for volume in facts.state.volumes:
         can_heal = volume.type is not VolumeType.DISTRIBUTE and volume.status is VolumeStatus.STARTED
-        has_pending = bool(volume.heal_pending) and not any(b.split_brain for b in volume.bricks)
+        has_pending = bool(volume.heal_pending) and not any(brick.split_brain for brick in volume.bricks)
         if not can_heal or not has_pending or not all(brick.online for brick in volume.bricks):
             continue
         if any(hosted.only_copy is not None and hosted.volume.name == volume.name for hosted in facts.bricks):
@@ -304,13 +304,13 @@ def suggest_destinations(facts: NodeRemovalFacts) -> dict[str, BrickDestination 
         if hosted.volume.type is VolumeType.DISTRIBUTE and not needs_destination(hosted, facts):
             selected[hosted.brick.name] = None
             continue
-        taken = [destination for destination in selected.values() if destination is not None]
-        disks = [(other.spec.node_or_host, other.spec.mount) for other in taken]
-        best = sorted(
+        already_selected = [destination for destination in selected.values() if destination is not None]
+        disks = [(other.spec.node_or_host, other.spec.mount) for other in already_selected]
+        ranked = sorted(
             hosted.destinations,
             key=lambda destination: disks.count((destination.spec.node_or_host, destination.spec.mount)),
         )
-        unused = [p for p in best if not any(p.key == other.key for other in taken)]
+        unused = [p for p in ranked if not any(p.key == other.key for other in already_selected)]
         on_separate_nodes = [p for p in unused if not _shares_node_with_sibling(hosted, p, facts, selected)]
         if on_separate_nodes:
             selected[hosted.brick.name] = on_separate_nodes[0]
@@ -365,5 +365,7 @@ def assign_destinations(
         text = ngettext("{node} has {n} brick.", "{node} has {n} bricks.", len(facts.bricks))
         text = text.format(node=facts.node, n=len(facts.bricks))
         raise InvalidInput(text, field="to", hint=_("Specify at most one destination per brick."))
-    given = {hosted.brick.name: destination for hosted, destination in zip(facts.bricks, destinations, strict=False)}
-    return suggest_destinations(facts) | given
+    specified = {
+        hosted.brick.name: destination for hosted, destination in zip(facts.bricks, destinations, strict=False)
+    }
+    return suggest_destinations(facts) | specified

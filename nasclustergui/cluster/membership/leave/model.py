@@ -88,7 +88,7 @@ class NodeRemovalFacts:
 
     @property
     def peer(self) -> Peer | None:
-        return next((p for p in self.state.peers if p.node == self.node), None) or self.join_facts.peer
+        return next((peer for peer in self.state.peers if peer.node == self.node), None) or self.join_facts.peer
 
     @property
     def is_dead(self) -> bool:

@@ -121,7 +121,7 @@ def _obstacles(facts: NodeRemovalFacts, profile: Profile) -> Iterator[PreflightF
             _("etcd has no leader, so nothing can be written to it."), _("Bring the missing members back online first.")
         )
     yield from (critical_finding(problem.title, problem.text) for problem in facts.lifecycle_steps.blockers)
-    unknown_bricks = [b.name for v in facts.state.volumes for b in v.bricks if b.online is None]
+    unknown_bricks = [brick.name for volume in facts.state.volumes for brick in volume.bricks if brick.online is None]
     if unknown_bricks and facts.state.status_error:
         yield critical_finding(_("Brick status is unavailable: {reason}").format(reason=facts.state.status_error))
 
@@ -203,7 +203,8 @@ def _facts_after_migration(facts: NodeRemovalFacts, state: GlusterState) -> Join
 def _without_bricks(facts: NodeRemovalFacts) -> GlusterState:
     removed = {(hosted.volume.name, hosted.brick.name) for hosted in facts.bricks}
     volumes = (
-        replace(v, bricks=tuple(b for b in v.bricks if (v.name, b.name) not in removed)) for v in facts.state.volumes
+        replace(volume, bricks=tuple(brick for brick in volume.bricks if (volume.name, brick.name) not in removed))
+        for volume in facts.state.volumes
     )
     return replace(facts.state, volumes=tuple(volumes))
 
@@ -312,7 +313,9 @@ def drain_node_steps(facts: DrainFacts, drain: Drain) -> Iterator[Step]:
 
 def _next_leader(facts: DrainFacts) -> Member | None:
     """Return the best new etcd leader: a healthy voting member, preferably not draining and most up to date."""
-    candidates = [m for m in facts.etcd.members if m.healthy and not m.learner and m.node != facts.node]
+    candidates = [
+        member for member in facts.etcd.members if member.healthy and not member.learner and member.node != facts.node
+    ]
     return max(candidates, key=lambda m: (m.node not in facts.etcd.drains, m.raft_index or 0), default=None)
 
 
@@ -326,7 +329,7 @@ def _drain_consequences(facts: DrainFacts) -> Iterator[Consequence]:
 
 
 def _etcd_consequences(facts: DrainFacts) -> Iterator[Consequence]:
-    member = next((m for m in facts.etcd.members if m.node == facts.node), None)
+    member = next((member for member in facts.etcd.members if member.node == facts.node), None)
     if member is None:
         return
     if member.leader and _next_leader(facts) is not None:
@@ -352,13 +355,19 @@ def _brick_consequences(facts: DrainFacts) -> Iterator[Consequence]:
         text = _("It is unknown which bricks {node} has.").format(node=facts.node)
         yield Consequence(Severity.WARN, _("GlusterFS status is unavailable"), text)
         return
-    volume_names = [v.name for v in facts.gluster.volumes if any((b.node or b.host) == facts.node for b in v.bricks)]
+    volume_names = [
+        volume.name
+        for volume in facts.gluster.volumes
+        if any((brick.node or brick.host) == facts.node for brick in volume.bricks)
+    ]
     if not volume_names:
         yield Consequence(Severity.OK, _("The node has no bricks"))
         return
     title = _("Its bricks stay online and keep serving files: {volumes}").format(volumes=", ".join(volume_names))
     yield Consequence(Severity.INFO, title, _("“Remove from cluster…” moves them to other nodes."))
-    impacts = [v for v in node_loss_impact(facts.gluster, {facts.node}).volumes if v.volume in volume_names]
+    impacts = [
+        volume for volume in node_loss_impact(facts.gluster, {facts.node}).volumes if volume.volume in volume_names
+    ]
     impaired = [v for v in impacts if v.availability is not Availability.FULL]
     for item in impaired:
         yield Consequence(

@@ -100,7 +100,7 @@ def _required_results(answers: Mapping[str, Any], needed: Iterable[str]) -> dict
 
 
 def _host_names(session: Session, node: str, gluster: GlusterState | None) -> frozenset[str]:
-    peer = next((p for p in gluster.peers if p.node == node), None) if gluster is not None else None
+    peer = next((peer for peer in gluster.peers if peer.node == node), None) if gluster is not None else None
     return frozenset((node, session.nodes[node].host, *(peer.hostnames if peer else ())))
 
 
@@ -155,7 +155,9 @@ def read_removal_facts(session: Session, node: str, job: Job) -> NodeRemovalFact
 
 def _through_other_node(state: GlusterState, node: str) -> GlusterState:
     """Return the pool state set up to run commands on a node other than the one being removed."""
-    others = [p.node for p in state.peers if p.node and p.node != node and p.state is PeerState.CONNECTED]
+    others = [
+        peer.node for peer in state.peers if peer.node and peer.node != node and peer.state is PeerState.CONNECTED
+    ]
     if state.queried_node != node or not others:
         return state
     return replace(state, queried_node=others[0])
@@ -164,7 +166,9 @@ def _through_other_node(state: GlusterState, node: str) -> GlusterState:
 def _read_hosted_bricks(
     session: Session, facts: NodeRemovalFacts, disks: tuple[Disk, ...], job: Job
 ) -> tuple[HostedBrick, ...]:
-    own_bricks = [(v, b) for v in facts.state.volumes for b in v.bricks if _is_on_node(facts, b)]
+    own_bricks = [
+        (volume, brick) for volume in facts.state.volumes for brick in volume.bricks if _is_on_node(facts, brick)
+    ]
     if not own_bricks:
         return ()
     job.report(_("Checking the bricks and their possible destinations"))

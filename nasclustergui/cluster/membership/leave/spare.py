@@ -30,7 +30,7 @@ def spare_node_suggestion(state: ClusterState) -> Iterator[Problem]:
     }
     members = {item.node: item for item in swarm.members}
     if peak_usage_by_node.keys() != members.keys() or any(
-        not m.ready or m.availability != "active" for m in members.values()
+        not member.ready or member.availability != "active" for member in members.values()
     ):
         return
     smallest_first = sorted(

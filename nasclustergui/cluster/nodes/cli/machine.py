@@ -167,9 +167,9 @@ def _print_reading(reading: MachineDetails) -> None:
         print_line()
         print_table(_filesystem_rows(facts))
     for array in facts.arrays:
-        lacks = DASH if array.missing_members is None else str(array.missing_members)
+        missing_members = DASH if array.missing_members is None else str(array.missing_members)
         text = _("Array {name}: {level} {state}, disks missing: {missing} {progress}").format(
-            name=array.name, level=array.level, state=array.state, missing=lacks, progress=array.progress
+            name=array.name, level=array.level, state=array.state, missing=missing_members, progress=array.progress
         )
         print_line(text.rstrip())
     if facts.interfaces:

@@ -111,10 +111,10 @@ def _add_join_commands(commands: CommandGroup) -> None:
             aliases=("take-out",),
         )
     )
-    about = _("manage the service that registers a node in etcd")
+    help_text = _("manage the service that registers a node in etcd")
     status_help = _("show the heartbeat status of each node")
     status = commands.add_nested_command(
-        "heartbeat", "status", status_help, "cluster.membership.cli.join:heartbeat_status", group_text=about
+        "heartbeat", "status", status_help, "cluster.membership.cli.join:heartbeat_status", group_text=help_text
     )
     status.add_argument("name", metavar="NAME", nargs="?", default="", help=_("show only this node"))
     install = commands.add_nested_command(

@@ -214,12 +214,14 @@ def _initial_spec(options: Namespace, profile: Profile, state: BalancerState) ->
 
 def _apply_options(spec: BalancerSpec, options: Namespace) -> BalancerSpec:
     """Return the spec with the command-line options applied."""
-    given = pick_fields(options, "mode path frontend balance check expect certificate redirect sticky comment")
-    given["sticky"] = "" if options.sticky == "no" else options.sticky
-    given["binds"] = options.binds and tuple(options.binds)
-    given["servers"] = options.servers and tuple(ServerSpec(*_split_pair(text, "server")) for text in options.servers)
-    given["timeouts"] = options.timeouts and tuple(_split_pair(text, "timeout") for text in options.timeouts)
-    return replace(spec, **{name: value for name, value in given.items() if value is not None})
+    specified = pick_fields(options, "mode path frontend balance check expect certificate redirect sticky comment")
+    specified["sticky"] = "" if options.sticky == "no" else options.sticky
+    specified["binds"] = options.binds and tuple(options.binds)
+    specified["servers"] = options.servers and tuple(
+        ServerSpec(*_split_pair(text, "server")) for text in options.servers
+    )
+    specified["timeouts"] = options.timeouts and tuple(_split_pair(text, "timeout") for text in options.timeouts)
+    return replace(spec, **{name: value for name, value in specified.items() if value is not None})
 
 
 def _split_pair(text: str, option: str) -> tuple[str, str]:

@@ -11,7 +11,7 @@ from nasclustergui.console.terminal import is_interactive, read_password_file
 from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import InvalidInput, NotFound, ReadOnly
 from nasclustergui.core.i18n import _
-from nasclustergui.local.audit import AuditEntry
+from nasclustergui.local.audit import AuditEntry, AuditKind
 from nasclustergui.remote.docker.shell import run_attached
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.docker.cli.run import read_state, split_node_and_name
@@ -35,7 +35,14 @@ def _read_secret(file: str, prompt: str) -> Secret:
 def login(session: Session, options: Namespace) -> Exit:
     state = read_state(session)
     password = _read_secret(options.secret_file, _("Password or access token"))
-    plan = plan_login(state, options.registry, options.username, password, options.nodes, session.profile.name)
+    plan = plan_login(
+        state,
+        registry=options.registry,
+        username=options.username,
+        password=password,
+        nodes=options.nodes,
+        cluster=session.profile.name,
+    )
     return run_plan_command(session, plan, options)
 
 
@@ -68,12 +75,14 @@ def shell(session: Session, options: Namespace) -> Exit:
     user = (node_profile.user if node_profile else "") or profile.ssh.user
     argv = container_shell(container.id, terminal=is_interactive())
     session.audit.write(
-        AuditEntry("terminal", profile.name, title=_("Terminal opened"), node=node, login=user, outcome="opened")
+        AuditEntry(
+            AuditKind.TERMINAL, profile.name, title=_("Terminal opened"), node=node, login=user, outcome="opened"
+        )
     )
     status = run_attached(profile, node, argv, terminal=is_interactive())
     session.audit.write(
         AuditEntry(
-            "terminal",
+            AuditKind.TERMINAL,
             profile.name,
             title=_("Terminal closed"),
             node=node,

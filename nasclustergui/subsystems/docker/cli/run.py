@@ -152,16 +152,16 @@ def _run_planner(session: Session, options: Namespace, planner: Callable[..., Pl
 def create_or_update_service(session: Session, options: Namespace) -> Exit:
     """Create or update a service."""
     state = read_state(session)
-    given = _given_flags(options)
+    specified = _given_flags(options)
     if options.action == "create":
         return _run_planner(
-            session, options, services.plan_create, state, spec_from_input(given | {"name": options.service})
+            session, options, services.plan_create, state, spec_from_input(specified | {"name": options.service})
         )
-    spec = spec_from_input(given, require_service(state, options.service).spec)
+    spec = spec_from_input(specified, require_service(state, options.service).spec)
     try:
         return _run_planner(session, options, services.plan_change, state, options.service, spec)
     except AlreadyInEffect as error:
-        if "image" in given:
+        if "image" in specified:
             error.hint = _("For a newer image under the same tag, pull the service's image again.")
         raise
 
@@ -182,9 +182,9 @@ def convert_container(session: Session, options: Namespace) -> Exit:
         print_note(text)
     shared = run_query(session, _("Read the mounts"), docker.shared_paths)
     nodes = set(session.nodes)
-    everywhere = tuple(path for path, mounted_on in shared.items() if nodes <= set(mounted_on))
+    on_all_nodes = tuple(path for path, mounted_on in shared.items() if nodes <= set(mounted_on))
     final_spec = spec_from_input(_given_flags(options), spec)
-    planner = partial(services.plan_convert_container, shared=everywhere)
+    planner = partial(services.plan_convert_container, shared=on_all_nodes)
     return _run_planner(session, options, planner, state, node, name, final_spec)
 
 
@@ -193,5 +193,5 @@ def label(session: Session, options: Namespace) -> Exit:
     state = read_state(session)
     removed = {text[:-1] for text in options.labels if text.find("=") == len(text) - 1}
     labels = dict(require_member(state, options.node).labels) | parse_labels(options.labels)
-    kept = {name: value for name, value in labels.items() if name not in removed}
-    return _run_planner(session, options, swarm.plan_labels, state, options.node, kept)
+    remaining_labels = {name: value for name, value in labels.items() if name not in removed}
+    return _run_planner(session, options, swarm.plan_labels, state, options.node, remaining_labels)

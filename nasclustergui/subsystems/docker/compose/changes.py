@@ -45,10 +45,10 @@ def incomparable_secrets(state: DockerState, stack: ComposeStack) -> list[str]:
     ]
 
 
-def compare_services(state: DockerState, stack: str, wanted: Iterable[ServiceSpec]) -> list[StackChange]:
+def compare_services(state: DockerState, stack: str, desired: Iterable[ServiceSpec]) -> list[StackChange]:
     running = {service.name: service.spec for service in state.stacks.get(stack, ())}
     changes = []
-    for spec in wanted:
+    for spec in desired:
         actual = running.pop(spec.name, None)
         if actual is None:
             empty = ServiceSpec.from_settings({"name": [spec.name], "label": [f"{STACK_LABEL}={stack}"]})

@@ -117,15 +117,15 @@ def _compare_settings(docker_object: DockerObject, entry: Mapping[str, Any]) -> 
     actual = dict(docker_object.settings)
     if not actual:  # an old recording without these settings
         return ComparedDefinition(docker_object.kind, entry, DefinitionMatch.SAME, docker_object)
-    wanted = _wanted_settings(docker_object.kind, entry)
-    names = list(wanted)
+    desired = _wanted_settings(docker_object.kind, entry)
+    names = list(desired)
     if docker_object.kind == "network":
-        names += [name for name in actual if name.startswith(DRIVER_OPTION_PREFIX) and name not in wanted]
+        names += [name for name in actual if name.startswith(DRIVER_OPTION_PREFIX) and name not in desired]
     node_suffix = f" ({docker_object.node})" if docker_object.node else ""
     differences = tuple(
-        SettingChange(name + node_suffix, _display_value(actual.get(name)), _display_value(wanted.get(name)))
+        SettingChange(name + node_suffix, _display_value(actual.get(name)), _display_value(desired.get(name)))
         for name in names
-        if actual.get(name) != wanted.get(name)
+        if actual.get(name) != desired.get(name)
     )
     if docker_object.kind == "network":
         differences += _label_differences(docker_object, entry)
@@ -156,14 +156,14 @@ def _wanted_settings(kind: str, entry: Mapping[str, Any]) -> dict[str, str]:
             "Config": [{"Subnet": pool["subnet"]} for pool in ipam.get("config", ()) if "subnet" in pool],
         },
     }
-    wanted = {
+    desired = {
         name: value
         for name, value in object_settings(kind, as_created)
         if value or name.startswith(DRIVER_OPTION_PREFIX)
     }
-    if ":" not in wanted.get("driver", ":") and "/" in wanted["driver"]:
-        del wanted["driver"]  # Docker may append a tag to a plugin's name
-    return wanted
+    if ":" not in desired.get("driver", ":") and "/" in desired["driver"]:
+        del desired["driver"]  # Docker may append a tag to a plugin's name
+    return desired
 
 
 def _label_differences(docker_object: DockerObject, entry: Mapping[str, Any]) -> tuple[SettingChange, ...]:

@@ -58,10 +58,10 @@ def verify_deployed(manager: SwarmReader, condition: Postcondition, job: Job) ->
     stack = condition.args["stack"]
     file = decode_file(condition.command.stdin)
     state = _read_swarm(manager, job)
-    wanted = [service_spec(file, key, stack) for key in file["services"]]
+    desired = [service_spec(file, key, stack) for key in file["services"]]
 
     observed = []
-    for change in compare_services(state, stack, wanted):
+    for change in compare_services(state, stack, desired):
         if change.kind == "new":
             observed.append(_("There is no service “{name}”.").format(name=change.service))
         elif change.kind == "changed":
@@ -128,6 +128,7 @@ def _read_swarm(manager: SwarmReader, job: Job) -> DockerState:
     return state
 
 
+# The functions that read back a step's effect, selected by `Postcondition.verifier`.
 VERIFIERS = {
     "stack_deployed": verify_deployed,
     "stack_images_resolved": verify_images_resolved,

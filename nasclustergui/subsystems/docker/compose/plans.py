@@ -261,7 +261,14 @@ def _secret_and_config_steps(
         if definition.existing is None:
             options = [f"--label={label}={text}" for label, text in labels.items()]
             options += [f"--template-driver={entry['template_driver']}"] if "template_driver" in entry else []
-            steps += plan_create_object(state, definition.kind, definition.name, entry["data"], cluster, options).steps
+            steps += plan_create_object(
+                state,
+                kind=definition.kind,
+                name=definition.name,
+                content=entry["data"],
+                cluster=cluster,
+                options=options,
+            ).steps
         elif definition.existing.stack == stack.name:
             steps.append(_label_step(state, stack.name, definition, dict(definition.existing.labels) | labels))
             text = _("Docker compares it with the file and fails if the content differs. Only its labels change.")

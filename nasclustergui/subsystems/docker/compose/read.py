@@ -182,7 +182,7 @@ def _source_without_secrets(
     plain = "\n".join(value for value, _masked in masked_pairs)
     masked = "\n".join(masked for _value, masked in masked_pairs)
 
-    kept = {}
+    retained = {}
     for name, value in used.items():
         entry = f"{name}={value}"
         fits_one_line = value.isprintable() and value == value.strip()
@@ -191,8 +191,8 @@ def _source_without_secrets(
         needs_quoting = "'" in value or '"' in value
         is_secret = is_secret_name(name) or mask_word(entry) != entry or is_masked_somewhere
         if fits_one_line and not is_secret and not (needs_quoting and masked_pairs):
-            kept[name] = value
-    return StackSource(paths, kept, tuple(name for name in used if name not in kept))
+            retained[name] = value
+    return StackSource(paths, retained, tuple(name for name in used if name not in retained))
 
 
 @dataclass(frozen=True)

@@ -39,8 +39,8 @@ def encode_file(file: Mapping[str, Any]) -> bytes:
         raise InvalidInput(_("A variable or a path is not valid UTF-8."), field="env") from None
 
 
-def decode_file(sent: bytes) -> dict[str, Any]:
-    file: dict[str, Any] = _map_values(json.loads(sent), lambda value: value.replace("$$", "$"))
+def decode_file(encoded: bytes) -> dict[str, Any]:
+    file: dict[str, Any] = _map_values(json.loads(encoded), lambda value: value.replace("$$", "$"))
     return file
 
 

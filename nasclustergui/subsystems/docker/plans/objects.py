@@ -66,8 +66,8 @@ def auto_removal_warning(container: Container) -> Consequence:
     title = _("Docker deletes container {name}, which was started with --rm").format(name=container.name)
     text = _("Its settings and the files written inside it are lost. Named volumes and directories are kept.")
     if container.anonymous_volumes:
-        lost = _("The data in its anonymous volumes is lost: {paths}.")
-        text = join_sentences(lost.format(paths=", ".join(container.anonymous_volumes)), text)
+        loss_text = _("The data in its anonymous volumes is lost: {paths}.")
+        text = join_sentences(loss_text.format(paths=", ".join(container.anonymous_volumes)), text)
     return Consequence(Severity.CRITICAL, title, text)
 
 

@@ -244,8 +244,8 @@ def plan_convert_container(
     if existing.auto_remove:
         text = _("{name} was started with --rm: Docker deletes it when it stops.").format(name=container)
         if existing.anonymous_volumes:
-            lost = _("The data in its anonymous volumes is lost: {paths}.")
-            text = join_sentences(text, lost.format(paths=", ".join(existing.anonymous_volumes)))
+            loss_text = _("The data in its anonymous volumes is lost: {paths}.")
+            text = join_sentences(text, loss_text.format(paths=", ".join(existing.anonymous_volumes)))
         hint = _(
             "Copy the data out with “docker cp”, then start the container without --rm or create the service manually."
         )
@@ -328,9 +328,9 @@ def service_step(
     return change.verified_by(postconditions.tasks_converged(service.spec))
 
 
-def _with_settings_verified(change: Step, service: SwarmService, wanted: ServiceSpec) -> Step:
-    undo = _restored_conditions(service, wanted) if change.undo else []
-    return change.verified_by(postconditions.service_has_settings(wanted, service.spec), undo=undo)
+def _with_settings_verified(change: Step, service: SwarmService, desired: ServiceSpec) -> Step:
+    undo = _restored_conditions(service, desired) if change.undo else []
+    return change.verified_by(postconditions.service_has_settings(desired, service.spec), undo=undo)
 
 
 def _restored_conditions(service: SwarmService, changed_to: ServiceSpec | None) -> list[Postcondition]:
@@ -345,28 +345,28 @@ def _unavailable_warning(name: str) -> Consequence:
     return warning(_("{name} will no longer be available").format(name=name))
 
 
-def _change_consequences(state: DockerState, service: SwarmService, wanted: ServiceSpec) -> list[Consequence]:
+def _change_consequences(state: DockerState, service: SwarmService, desired: ServiceSpec) -> list[Consequence]:
     """Return the consequences of the new settings for the running tasks."""
     current = service.spec
-    changed = [flag for flag in {*current.by_flag, *wanted.by_flag} if current[flag] != wanted[flag]]
-    if not current.is_global and current.replicas and not wanted.replicas:
+    changed = [flag for flag in {*current.by_flag, *desired.by_flag} if current[flag] != desired[flag]]
+    if not current.is_global and current.replicas and not desired.replicas:
         return [_unavailable_warning(service.name), *_anonymous_volumes_lost(state, service)]
-    other_digest = current.digest and wanted.digest and current.digest != wanted.digest
+    other_digest = current.digest and desired.digest and current.digest != desired.digest
     if current.is_job or other_digest or not all(_IN_PLACE_SETTINGS.fullmatch(flag) for flag in changed):
-        return replacement_consequences(state, service, wanted)
-    return _anonymous_volumes_lost(state, service) if wanted.replicas < current.replicas else []
+        return replacement_consequences(state, service, desired)
+    return _anonymous_volumes_lost(state, service) if desired.replicas < current.replicas else []
 
 
 def replacement_consequences(
-    state: DockerState, service: SwarmService, wanted: ServiceSpec | None = None
+    state: DockerState, service: SwarmService, desired: ServiceSpec | None = None
 ) -> list[Consequence]:
-    """Return the consequences of replacing the service's tasks, optionally by tasks with the `wanted` settings."""
+    """Return the consequences of replacing the service's tasks, optionally by tasks with the `desired` settings."""
     spec = service.spec
     if spec.is_job:
         return [warning(_("Job {name} runs again").format(name=service.name))]
     if not service.running:
         return []
-    if reason := why_update_would_wait(state, wanted or spec):
+    if reason := why_update_would_wait(state, desired or spec):
         title = _(
             "The update of {name} will get stuck: there is no capacity for a new task alongside the old ones"
         ).format(name=service.name)

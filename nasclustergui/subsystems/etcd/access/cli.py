@@ -37,10 +37,13 @@ def _read_users_and_roles(session: Session) -> AccessState:
 def user_list(session: Session, options: Namespace) -> Exit:
     access = _read_users_and_roles(session)
     data = [
-        {"user": u.name, "roles": list(u.roles), "may": model.effective_permissions_text(u, access)}
-        for u in access.users
+        {"user": user.name, "roles": list(user.roles), "may": model.effective_permissions_text(user, access)}
+        for user in access.users
     ]
-    rows = [(u.name, ", ".join(u.roles) or DASH, model.effective_permissions_text(u, access)) for u in access.users]
+    rows = [
+        (user.name, ", ".join(user.roles) or DASH, model.effective_permissions_text(user, access))
+        for user in access.users
+    ]
     return print_result(options, data, [(_("User"), _("Roles"), _("Permissions")), *rows])
 
 
@@ -161,16 +164,18 @@ def certs(session: Session, options: Namespace) -> Exit:
         pick_fields(e, "url encrypted") | {"client_certificate": e.requires_client_cert} | source_data(e)
         for e in tls.endpoints
     ]
-    files = [pick_fields(f, "kind path") | source_data(f) for f in tls.files]
+    files = [pick_fields(file, "kind path") | source_data(file) for file in tls.files]
     yes_no = {True: _("yes"), False: _("no"), None: DASH}
     rows = [(_("Location"), _("Encrypted"), _("Subject"), _("Days left"), _("Client certificate"), _("Problem"))]
     rows += [
         (e.url, yes_no[e.encrypted], *subject_and_days(e.certificate), yes_no[e.requires_client_cert], e.fault or DASH)
         for e in tls.endpoints
     ]
-    rows += [(f.path, DASH, *subject_and_days(f.certificate), DASH, f.fault or DASH) for f in tls.files]
+    rows += [(file.path, DASH, *subject_and_days(file.certificate), DASH, file.fault or DASH) for file in tls.files]
     print_result(options, {"endpoints": endpoints, "files": files}, rows)
-    certificates = [(e.certificate, e.fault) for e in tls.endpoints] + [(f.certificate, f.fault) for f in tls.files]
+    certificates = [(e.certificate, e.fault) for e in tls.endpoints] + [
+        (file.certificate, file.fault) for file in tls.files
+    ]
     needs_attention = any(
         fault or (source_data is not None and days_until_expiry(source_data, now) <= EXPIRY_CRITICAL_DAYS)
         for source_data, fault in certificates

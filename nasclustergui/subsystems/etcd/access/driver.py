@@ -134,7 +134,7 @@ def _check_ready_for_auth(store: Store, step: Step, job: Job) -> str:
         return _("Authentication is already enabled.")
     if not access.has_root():
         return _("The user root with the role root is missing.")
-    if (own := access.user(access.profile_user)) is None or not own.roles:
+    if (profile_user := access.user(access.profile_user)) is None or not profile_user.roles:
         if not access.profile_user:
             return _("The profile has no etcd user, so the application would lock itself out.")
         text = _("The application logs in as {user}, who has no role, so it would lock itself out.")
@@ -142,6 +142,7 @@ def _check_ready_for_auth(store: Store, step: Step, job: Job) -> str:
     return ""
 
 
+# The functions that run a step's command, selected by its first arguments.
 RUNS = {
     ("role", "add"): _auth_call("RoleAdd", "name"),
     ("role", "delete"): _auth_call("RoleDelete", "role"),
@@ -155,4 +156,5 @@ RUNS = {
     ("auth", "enable"): _auth_enable,
     ("auth", "disable"): _as_admin(lambda a, _c, job: call_auth_method(a, "Disable", job), "Authentication Disabled\n"),
 }
+# The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS = {"access.safe": _check_no_lockout, "access.ready": _check_ready_for_auth}

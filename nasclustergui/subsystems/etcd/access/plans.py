@@ -102,10 +102,10 @@ def plan_delete_user(access: AccessState, cluster: str, user: str) -> Plan:
         check="access.safe",
         args=args,
     )
-    lost = _("Current permissions: {permissions}. Clients that log in as this user stop working.").format(
+    loss_text = _("Current permissions: {permissions}. Clients that log in as this user stop working.").format(
         permissions=model.effective_permissions_text(known, access)
     )
-    consequences = [Consequence(Severity.WARN, _("{user} can no longer log in").format(user=user), lost)]
+    consequences = [Consequence(Severity.WARN, _("{user} can no longer log in").format(user=user), loss_text)]
     return _access_plan(
         cluster,
         steps=main_step,

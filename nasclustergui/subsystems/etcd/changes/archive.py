@@ -96,14 +96,14 @@ def to_yaml(archive: KeyArchive) -> str:
 
 
 def _header(archive: KeyArchive) -> dict[str, Any]:
-    made = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(archive.exported_at))
+    exported_at = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(archive.exported_at))
     header = {
         "format": FORMAT,
         "version": VERSION,
         "cluster": archive.cluster,
         **encode_field("prefix", archive.prefix),
     }
-    return header | {"revision": archive.revision, "made": made}
+    return header | {"revision": archive.revision, "made": exported_at}
 
 
 def _dumper() -> Any:
@@ -191,17 +191,19 @@ def _parse_document(data: Mapping[str, Any]) -> KeyArchive:
 
 
 def _parse_entry(entry: Any, number: int) -> KeyValue:
-    where = _("entry {n}").format(n=number)
+    entry_label = _("entry {n}").format(n=number)
     if not isinstance(entry, dict):
-        raise _invalid_file_error(_("There is no key in {entry}.").format(entry=where))
+        raise _invalid_file_error(_("There is no key in {entry}.").format(entry=entry_label))
     try:
         lease = int(str(entry.get("lease", "0")), 16)
     except ValueError as error:
-        raise _invalid_file_error(_("“lease” in {entry} is not a hexadecimal number.").format(entry=where)) from error
+        raise _invalid_file_error(
+            _("“lease” in {entry} is not a hexadecimal number.").format(entry=entry_label)
+        ) from error
     return _with_revisions(
         entry,
-        key=_decode_field(entry, "key", where),
-        value=_decode_field(entry, "value", where),
+        key=_decode_field(entry, "key", entry_label),
+        value=_decode_field(entry, "value", entry_label),
         version_field="key_version",
         lease=lease,
     )
@@ -221,17 +223,17 @@ def _with_revisions(entry: Mapping[str, Any], key: bytes, value: bytes, version_
     )
 
 
-def _decode_field(entry: Mapping[str, Any], name: str, where: str) -> bytes:
+def _decode_field(entry: Mapping[str, Any], name: str, entry_label: str) -> bytes:
     if isinstance(text := entry.get(name), str):
         return _utf8(text)
     encoded = entry.get(f"{name}_base64")
     if not isinstance(encoded, str):
-        raise _invalid_file_error(_("There is no “{name}” in {entry}.").format(name=name, entry=where))
+        raise _invalid_file_error(_("There is no “{name}” in {entry}.").format(name=name, entry=entry_label))
     try:
         return base64.b64decode(encoded, validate=True)
     except (binascii.Error, ValueError) as error:
         raise _invalid_file_error(
-            _("“{name}_base64” in {entry} is not valid base64.").format(name=name, entry=where)
+            _("“{name}_base64” in {entry} is not valid base64.").format(name=name, entry=entry_label)
         ) from error
 
 
@@ -266,11 +268,11 @@ def _from_etcdctl(data: Mapping[str, Any]) -> KeyArchive:
     """Parse etcdctl's JSON output, which has base64 keys and values and omits empty fields."""
     entries = []
     for number, entry in enumerate(_require_list(data["kvs"]), 1):
-        where = _("entry {n}").format(n=number)
+        entry_label = _("entry {n}").format(n=number)
         if not isinstance(entry, dict):
-            raise _invalid_file_error(_("There is no key in {entry}.").format(entry=where))
+            raise _invalid_file_error(_("There is no key in {entry}.").format(entry=entry_label))
         plain = {"key_base64": entry.get("key"), "value_base64": entry.get("value", "")}
-        key, value = (_decode_field(plain, name, where) for name in ("key", "value"))
+        key, value = (_decode_field(plain, name, entry_label) for name in ("key", "value"))
         entries.append(_with_revisions(entry, key, value, version_field="version", lease=_int_field(entry, "lease")))
     _check_unique_keys(entries)
     header = data.get("header")

@@ -48,7 +48,7 @@ def watch(session: Session, options: Namespace) -> Exit:
 
 
 def _watch(session: Session, options: Namespace, job: Job) -> None:
-    feed = ChangeFeed(kept=1)
+    feed = ChangeFeed(capacity=1)
     messages = queue.SimpleQueue[WatchState | tuple[WatchEvent, ...]]()
     client = session.of(ETCD).store().client
     client.count(options.prefix, job=job)  # fail early: a denied watch would retry forever

@@ -42,9 +42,9 @@ def display_lines(value: bytes | None) -> list[str]:
     else:
         rows = hex_rows(value[: MAX_LINES * 16 + 1])
         lines = [f"{16 * n:08x}  {digits}  {text}" for n, (digits, text) in enumerate(rows)]
-    if (more := len(lines) - MAX_LINES) <= 0:
+    if (omitted := len(lines) - MAX_LINES) <= 0:
         return lines
-    return [*lines[:MAX_LINES], ngettext("… {n} more line", "… {n} more lines", more).format(n=count(more))]
+    return [*lines[:MAX_LINES], ngettext("… {n} more line", "… {n} more lines", omitted).format(n=count(omitted))]
 
 
 def _format_json(text: str) -> str:

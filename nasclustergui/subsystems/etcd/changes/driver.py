@@ -167,4 +167,5 @@ class PrefixDeletion:
         return rest
 
 
+# The functions that run a step's command, selected by its first arguments.
 RUNS = {("txn",): run_txn, ("etcd", "export"): run_export, ("etcd", "del-prefix"): run_delete}

@@ -77,9 +77,9 @@ class ChangeFeed:
     """
 
     def __init__(
-        self, kept: int = MAX_CHANGES, kept_bytes: int = MAX_TOTAL_BYTES, clock: Callable[[], float] = time.time
+        self, capacity: int = MAX_CHANGES, kept_bytes: int = MAX_TOTAL_BYTES, clock: Callable[[], float] = time.time
     ) -> None:
-        self._max_changes = kept
+        self._max_changes = capacity
         self._max_bytes = kept_bytes
         self._clock = clock
         self._lock = threading.Lock()
@@ -142,17 +142,17 @@ class ChangeFeed:
 
     def _discard_after(self, revision: int) -> None:
         """Discard changes after a revision, because playback jumped back in time."""
-        kept = [change for change in self._changes if change.revision <= revision]
-        beats = [change for change in self._heartbeats if change.revision > revision]
-        if len(kept) == len(self._changes) and not beats:
+        retained = [change for change in self._changes if change.revision <= revision]
+        heartbeats = [change for change in self._heartbeats if change.revision > revision]
+        if len(retained) == len(self._changes) and not heartbeats:
             return
         self.last_number += 1
-        self.change_count -= len(self._changes) - len(kept)
-        self._changes = deque(kept)
-        self._bytes = sum(map(_size_of, kept))
-        for beat in beats:
-            self._heartbeats.remove(beat)
-            self._heartbeat_counts[beat.key] -= 1
+        self.change_count -= len(self._changes) - len(retained)
+        self._changes = deque(retained)
+        self._bytes = sum(map(_size_of, retained))
+        for heartbeat in heartbeats:
+            self._heartbeats.remove(heartbeat)
+            self._heartbeat_counts[heartbeat.key] -= 1
 
     def end(self) -> None:
         """Mark the feed as ended until `restart` is called."""

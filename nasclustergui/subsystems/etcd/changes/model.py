@@ -153,10 +153,10 @@ def preview_import(archive: KeyArchive, current: tuple[KeyValue, ...], revision:
     archived_keys = {kv.key for kv in archive.keys} | {kv.key for kv in archive.leased}
     entries: list[KeyDifference] = []
     leased_keys: list[bytes] = []
-    same = 0
+    unchanged = 0
     for kv in archive.keys:
         if (old := current_by_key.get(kv.key)) is not None and old.value == kv.value:
-            same += 1
+            unchanged += 1
         elif old is not None and old.lease:
             leased_keys.append(kv.key)
         else:
@@ -164,13 +164,15 @@ def preview_import(archive: KeyArchive, current: tuple[KeyValue, ...], revision:
     entries += [KeyDifference(kv.key, kv, after=None) for kv in current if kv.key not in archived_keys and not kv.lease]
     entries.sort(key=lambda entry: entry.key)
     invalid = tuple(
-        (e.key, reason) for e in entries if e.after is not None and (reason := validation_error(e.key, e.after.value))
+        (entry.key, reason)
+        for entry in entries
+        if entry.after is not None and (reason := validation_error(entry.key, entry.after.value))
     )
     return ImportPreview(
         archive=archive,
         revision=revision,
         entries=tuple(entries),
-        unchanged_count=same,
+        unchanged_count=unchanged,
         existing_count=len(current),
         leased_keys=tuple(leased_keys),
         invalid_values=invalid,

@@ -96,9 +96,9 @@ def plan_delete_prefix(stats: PrefixStats, file: Path, cluster: str) -> Plan:
         cluster,
         steps,
         consequences,
-        plan_undo,
-        cancel_text,
-        title,
+        undo_text=plan_undo,
+        cancel_text=cancel_text,
+        title=title,
         icon="trash-2",
         seconds=seconds,
         confirmation_name=stats.name,
@@ -174,9 +174,9 @@ def plan_import(preview: ImportPreview, name: str, cluster: str, *, delete_extra
         cluster,
         steps,
         consequences,
-        plan_undo,
-        cancel_text,
-        title,
+        undo_text=plan_undo,
+        cancel_text=cancel_text,
+        title=title,
         icon="upload",
         seconds=seconds,
         confirmation_name=confirm,
@@ -198,13 +198,13 @@ def _import_consequences(
     if changed:
         title = ngettext("{n} value will be overwritten", "{n} values will be overwritten", changed)
         yield Consequence(Severity.WARN, title.format(n=count(changed)), _example_keys(preview, DifferenceKind.CHANGED))
-    if held := len(preview.leased_keys):
-        title = ngettext("{n} key is left unchanged", "{n} keys are left unchanged", held)
+    if leased_count := len(preview.leased_keys):
+        title = ngettext("{n} key is left unchanged", "{n} keys are left unchanged", leased_count)
         text = _(
             "They have leases in etcd, and overwriting them would detach them from the processes that renew "
             "those leases."
         )
-        yield Consequence(Severity.WARN, title.format(n=count(held)), text)
+        yield Consequence(Severity.WARN, title.format(n=count(leased_count)), text)
     if leased := len(preview.archive.leased):
         title = ngettext("{n} key in the file is skipped", "{n} keys in the file are skipped", leased)
         text = _("They had leases when they were exported; without a lease they would never expire.")
@@ -262,9 +262,9 @@ def plan_restore(history: KeyHistory, version: model.KeyVersion, cluster: str) -
         cluster,
         restore_step,
         consequences,
-        plan_undo,
-        cancel_text,
-        title,
+        undo_text=plan_undo,
+        cancel_text=cancel_text,
+        title=title,
         icon="undo-2",
         seconds=1.0,
         confirmation_name=name,
@@ -328,9 +328,9 @@ def plan_restore_keys(comparison: PrefixComparison, selected: Sequence[KeyDiffer
         cluster,
         steps,
         consequences,
-        plan_undo,
-        cancel_text,
-        title,
+        undo_text=plan_undo,
+        cancel_text=cancel_text,
+        title=title,
         icon="undo-2",
         seconds=seconds,
         confirmation_name=confirm,

@@ -38,13 +38,13 @@ def read_history(store: Store, key: str | bytes, job: Job, limit: int = DEFAULT_
         )
     stored_versions, compacted = _read_backwards(client, current, limit, job)
     if compacted or stored_versions[-1].version > 1 or len(stored_versions) >= limit:
-        more = not compacted and stored_versions[-1].version > 1
+        has_more = not compacted and stored_versions[-1].version > 1
         return KeyHistory(
             key=name,
             versions=_versions(stored_versions),
             revision=revision,
             compact_revision=stored_versions[-1].mod_revision if compacted else 0,
-            has_older_versions=more,
+            has_older_versions=has_more,
         )
     return _history_with_replay(
         client,
@@ -92,10 +92,10 @@ def _history_with_replay(
     replay = client.replay(key, until=created, newest=limit + 1, job=job)
     events = [event for event in replay.events if not created or event.kv.mod_revision < created]
     versions = (*_versions(stored_versions), *_versions_from_events(events, 2 if stored_versions else 1))
-    more = bool(replay.dropped) or len(versions) > limit
+    has_more = bool(replay.dropped) or len(versions) > limit
     compacted = replay.since if replay.since > 1 else 0
     return KeyHistory(
-        key=key, versions=versions[:limit], revision=revision, compact_revision=compacted, has_older_versions=more
+        key=key, versions=versions[:limit], revision=revision, compact_revision=compacted, has_older_versions=has_more
     )
 
 
@@ -126,14 +126,14 @@ def read_comparison(store: Store, prefix: str | bytes, first: int, last: int, jo
     before = store.client.get_prefix(prefix, revision=first, job=job)
     job.report(_("Reading the current state") if not last else _("Reading revision {n}").format(n=last))
     after = store.client.get_prefix(prefix, revision=last, job=job)
-    changed, same = diff_keys(before.items, after.items)
+    changed, unchanged = diff_keys(before.items, after.items)
     return PrefixComparison(
         prefix=to_bytes(prefix),
         from_revision=first,
         to_revision=after.revision,
         is_current=not last,
         differences=changed,
-        unchanged_count=same,
+        unchanged_count=unchanged,
     )
 
 

@@ -247,8 +247,10 @@ def _add_coordination_commands(commands: CommandGroup) -> None:
     observe.add_argument("name", metavar="NAME", help=_("election name"))
     observe.add_argument("--once", action="store_true", help=_("show only the current leader"))
     commands.add_command("services", _("list the registered services"), "coordination.cli:services")
-    beats = commands.add_command("heartbeats", _("show the last heartbeat of each node"), "coordination.cli:heartbeats")
-    beats.add_argument(
+    heartbeats = commands.add_command(
+        "heartbeats", _("show the last heartbeat of each node"), "coordination.cli:heartbeats"
+    )
+    heartbeats.add_argument(
         "--watch", metavar="SECONDS", type=float, default=0.0, help=_("observe for this long before reporting")
     )
 

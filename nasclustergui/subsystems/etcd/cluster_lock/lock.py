@@ -48,10 +48,10 @@ class ClusterLock:
     The lock is held as long as any plan of this instance runs. Those plans are serialized by the resources they touch.
     """
 
-    def __init__(self, client: Callable[[], EtcdClient], who: str) -> None:
-        """`client` may prompt for etcd's password. `who` is "user@host"."""
+    def __init__(self, client: Callable[[], EtcdClient], user: str) -> None:
+        """`client` may prompt for etcd's password. `user` is "user@host"."""
         self.client = client
-        self._owner = LockOwner(who, uuid.uuid4().hex)
+        self._owner = LockOwner(user, uuid.uuid4().hex)
         self._mutex = threading.Lock()
         self._tenure: LockTenure | None = None
 
@@ -397,5 +397,5 @@ class LockObserver:
                 self.status = LockStatus(LockState.FREE)
                 return
             holder = parse_holder(kv)
-            ours = holder.instance_id == self._instance
-            self.status = LockStatus(LockState.OURS if ours else LockState.TAKEN, holder)
+            is_own_lock = holder.instance_id == self._instance
+            self.status = LockStatus(LockState.OURS if is_own_lock else LockState.TAKEN, holder)

@@ -35,11 +35,11 @@ class RunningPlan:
     started: float
 
 
-def serialize_holder(who: str, instance: str, running: Sequence[RunningPlan]) -> str:
+def serialize_holder(user: str, instance: str, running: Sequence[RunningPlan]) -> str:
     """Serialize the holder and its longest-running plan. `more` is the number of its other plans."""
     oldest = running[0]
     plan_fields = asdict(replace(oldest, started=round(oldest.started, 3)))
-    data = {"who": who, "instance": instance, **plan_fields, "more": len(running) - 1}
+    data = {"who": user, "instance": instance, **plan_fields, "more": len(running) - 1}
     return json.dumps(data, ensure_ascii=False)
 
 
@@ -52,17 +52,17 @@ def parse_holder(kv: KeyValue) -> LockHolder:
     if not isinstance(data, dict):
         return LockHolder(_("someone"), instance_id="", title=shorten(kv.text), create_revision=kv.create_revision)
     values = [data.get(name) for name in ("who", "instance", "title", "lane", "plan")]
-    who, instance, title, lane, plan_id = (value if isinstance(value, str) else "" for value in values)
+    user, instance, title, lane, plan_id = (value if isinstance(value, str) else "" for value in values)
     started = _number_field(data, "started")
-    more = int(_number_field(data, "more"))
+    other_plan_count = int(_number_field(data, "more"))
     return LockHolder(
-        user=who or _("someone"),
+        user=user or _("someone"),
         instance_id=instance,
         title=title,
         resource_path=lane,
         plan_id=plan_id,
         started=started,
-        other_plan_count=more,
+        other_plan_count=other_plan_count,
         create_revision=kv.create_revision,
     )
 

@@ -217,9 +217,9 @@ def _hold(session: Session, plan: Plan, options: Namespace) -> int:
         return Exit.OK
     outcomes = run_job(Job(plan.title), lambda job: session.executor.run(plan, job))
     store = run_job(Job("store", quiet=True), lambda _job: session.of(ETCD).store())
-    held = store.holdings.all()[0]
+    holding = store.holdings.all()[0]
     if options.json:
-        print_json({"kind": held.kind.value, "key": decoded(held.key), "lease": f"{held.lease:x}"})
+        print_json({"kind": holding.kind.value, "key": decoded(holding.key), "lease": f"{holding.lease:x}"})
     elif options.argv:  # keep stdout for the command, which gets the key in its environment
         print_note(outcomes[0].output.splitlines()[0])
     else:
@@ -230,16 +230,16 @@ def _hold(session: Session, plan: Plan, options: Namespace) -> int:
     def is_lost() -> bool:
         """Return whether the lease expired or the queue entry was deleted. An etcd error does not count."""
         nonlocal deleted, next_check
-        if held.key and not deleted and time.monotonic() > next_check:
+        if holding.key and not deleted and time.monotonic() > next_check:
             next_check = time.monotonic() + _KEY_CHECK_INTERVAL
             with contextlib.suppress(NasError):
-                deleted = store.client.get(held.key, seconds=1.0) is None
-        return deleted or held.lost
+                deleted = store.client.get(holding.key, seconds=1.0) is None
+        return deleted or holding.lost
 
     try:
         if options.argv:
             # `etcdctl lock` sets the same variables.
-            environment = {"ETCD_LOCK_KEY": decoded(held.key), "ETCD_LOCK_REV": str(held.create_revision)}
+            environment = {"ETCD_LOCK_KEY": decoded(holding.key), "ETCD_LOCK_REV": str(holding.create_revision)}
             status = run_attached(options.argv, environment, is_lost)
             if not is_lost():
                 return status
@@ -247,7 +247,7 @@ def _hold(session: Session, plan: Plan, options: Namespace) -> int:
             _wait_until(is_lost)
     finally:
         store.holdings.close()
-    text = _("{name} is no longer held.").format(name=held.name)
+    text = _("{name} is no longer held.").format(name=holding.name)
     hint = _("etcd was unreachable for longer than the lease's TTL, or another client forced the release.")
     raise StoreError(text, hint=hint)
 

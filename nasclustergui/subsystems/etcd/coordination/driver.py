@@ -75,6 +75,7 @@ def check_keys(store: Store, step: Step, job: Job) -> str:
     return ""
 
 
+# The functions that run a step's command, selected by its first arguments.
 RUNS = {
     ("lease", "grant"): run_grant,
     ("lease", "revoke"): run_revoke,
@@ -82,4 +83,5 @@ RUNS = {
     ("lock",): run_lock,
     ("elect",): run_elect,
 }
+# The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS = {"lease-keys": check_keys}

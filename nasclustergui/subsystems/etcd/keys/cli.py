@@ -40,9 +40,9 @@ def get(session: Session, options: Namespace) -> Exit:
 def list_keys(session: Session, options: Namespace) -> Exit:
     if options.limit < 0:
         raise InvalidInput(_("The limit must not be negative."), field="limit")
-    items, more = read_etcd(session, "read", _list_prefix, to_bytes(options.prefix), options.values, options.limit)
+    items, has_more = read_etcd(session, "read", _list_prefix, to_bytes(options.prefix), options.values, options.limit)
     if options.json:
-        print_json({"keys": [key_data(kv, options.values) for kv in items], "more": more})
+        print_json({"keys": [key_data(kv, options.values) for kv in items], "more": has_more})
         return Exit.OK
     if options.values:
         header = (_("Key"), _("Size"), _("Value"))
@@ -50,7 +50,7 @@ def list_keys(session: Session, options: Namespace) -> Exit:
     else:
         for kv in items:
             print_line(printable(kv.key))
-    if more:
+    if has_more:
         print_note(_("More keys exist beyond the limit of {n}.").format(n=count(options.limit)))
     return Exit.OK
 

@@ -60,8 +60,8 @@ class ValueDraft:
         if self.base is None:
             return replace(self, original=editable, text=editable.text)
         stored = values.to_editable_text(self.base.value, value_format)
-        same = value == self.base.value and self.imported_value is None
-        return replace(self, original=stored if same else replace(editable, text=stored.text), text=editable.text)
+        unchanged = value == self.base.value and self.imported_value is None
+        return replace(self, original=stored if unchanged else replace(editable, text=stored.text), text=editable.text)
 
     def rebased_on(self, base: KeyValue | None) -> ValueDraft:
         """Return the draft with the same text, based on a newer version of the key."""

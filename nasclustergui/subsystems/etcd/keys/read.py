@@ -325,9 +325,9 @@ class KeyRange(NamedTuple):
 
     def intersect(self, other: KeyRange) -> KeyRange | None:
         """Return the intersection with another range, or None if it is empty."""
-        ends = [end for end in (self.end, other.end) if end is not None]
+        finite_ends = [end for end in (self.end, other.end) if end is not None]
         start = max(self.start, other.start)
-        end = min(ends, default=None)
+        end = min(finite_ends, default=None)
         return KeyRange(start, end) if end is None or start < end else None
 
 

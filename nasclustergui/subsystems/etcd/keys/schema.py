@@ -100,7 +100,9 @@ def definition_of(key: bytes) -> KeyDefinition | None:
 
 def _matches(pattern: tuple[str, ...], parts: list[str]) -> bool:
     pairs = zip(pattern, parts, strict=False)
-    return len(pattern) == len(parts) and all(part == wanted or (part and wanted == "*") for wanted, part in pairs)
+    return len(pattern) == len(parts) and all(
+        part == expected or (part and expected == "*") for expected, part in pairs
+    )
 
 
 def is_written_by_node(key: bytes) -> bool:
@@ -143,15 +145,15 @@ def require_valid_value(key: bytes, value: bytes) -> None:
         raise InvalidInput(reason, field="value", hint=definition.help if definition else "")
 
 
-def _check_netbios_rules(text: str, what: str) -> str:
+def _check_netbios_rules(text: str, label: str) -> str:
     if len(text) > _MAX_NETBIOS_LENGTH:
         return _("{field} has {n} characters; NetBIOS allows {maximum}.").format(
-            field=what, n=len(text), maximum=_MAX_NETBIOS_LENGTH
+            field=label, n=len(text), maximum=_MAX_NETBIOS_LENGTH
         )
     forbidden = " ".join(
         _("space") if c == " " else c for c in sorted(set(text)) if not _NETBIOS_CHARACTERS.fullmatch(c)
     )
-    return _("{field} must not contain: {characters}").format(field=what, characters=forbidden) if forbidden else ""
+    return _("{field} must not contain: {characters}").format(field=label, characters=forbidden) if forbidden else ""
 
 
 def _check_workgroup(text: str) -> str:

@@ -299,8 +299,8 @@ def merge(base: str, mine: str, theirs: str) -> MergeResult:
         if chunk.base or chunk.mine or chunk.theirs:
             chunks.append(chunk)
         if size:
-            same = a[start : start + size]
-            chunks.append(MergeChunk(same, same, same))
+            common_lines = a[start : start + size]
+            chunks.append(MergeChunk(common_lines, common_lines, common_lines))
         position = (start + size, in_b + size, in_c + size)
     return MergeResult(tuple(chunks))
 

@@ -130,7 +130,9 @@ def alarm_list(session: Session, options: Namespace) -> Exit:
 def snapshot_save(session: Session, options: Namespace) -> Exit:
     """Save a snapshot of the named member, or by default of a follower."""
     state = _read_state(session)
-    voters = sorted((m for m in state.members if m.healthy and not m.learner), key=lambda m: (m.leader, m.label))
+    voters = sorted(
+        (member for member in state.members if member.healthy and not member.learner), key=lambda m: (m.leader, m.label)
+    )
     if not options.member and not voters:
         raise InvalidInput(_("No member is online."))
     member = plans.find_member(state, options.member) if options.member else voters[0]

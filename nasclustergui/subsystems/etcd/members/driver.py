@@ -43,7 +43,7 @@ def run_add(store: Store, command: Command, job: Job) -> Result:
 
     def find_added() -> tuple[MemberInfo, tuple[MemberInfo, ...]] | None:
         members = store.admin().members(job=job)
-        return next(((m, members) for m in members if set(urls) <= set(m.peer_urls)), None)
+        return next(((member, members) for member in members if set(urls) <= set(member.peer_urls)), None)
 
     def add() -> tuple[MemberInfo, tuple[MemberInfo, ...]]:
         return _apply_membership_change(lambda: store.admin().member_add(urls, learner=learner, job=job), find_added)
@@ -69,7 +69,7 @@ def run_remove(store: Store, command: Command, job: Job) -> Result:
         return Result(0, _("No member has this peer URL.") + "\n")
 
     def is_removed() -> bool | None:
-        return all(m.id != member_id for m in store.admin().members(job=job)) or None
+        return all(member.id != member_id for member in store.admin().members(job=job)) or None
 
     def remove() -> bool:
         store.admin().member_remove(member_id, job=job)
@@ -95,7 +95,7 @@ def run_promote(store: Store, command: Command, job: Job) -> Result:
         except StoreError as error:
             if not (error.ambiguous or any(text in error.details for text in _TRANSIENT_ERRORS)):
                 raise
-            if any(m.id == member_id and not m.learner for m in store.admin().members(job=job)):
+            if any(member.id == member_id and not member.learner for member in store.admin().members(job=job)):
                 break
             if time.monotonic() > deadline:
                 raise
@@ -137,7 +137,7 @@ def _resolve_member_id(store: Store, id_or_url: str, job: Job) -> int | None:
     """Resolve a member ID or peer URL to an ID. Return None if no member has the URL."""
     if "://" not in id_or_url:
         return parse_member_id(id_or_url)
-    return next((m.id for m in store.admin().members(job=job) if id_or_url in m.peer_urls), None)
+    return next((member.id for member in store.admin().members(job=job) if id_or_url in member.peer_urls), None)
 
 
 _UNHEALTHY = "unhealthy cluster"
@@ -183,7 +183,7 @@ def _apply_membership_change(change: Callable[[], T], find_result: Callable[[], 
 def check_same_members(store: Store, step: Step, job: Job) -> str:
     """Check that the member IDs still equal the comma-separated list in `args["members"]`."""
     planned = set(step.args["members"].split(","))
-    current = {format_id(m.id) for m in store.admin().members(job=job)}
+    current = {format_id(member.id) for member in store.admin().members(job=job)}
     return "" if planned == current else _("The etcd member list has changed since the plan was made.")
 
 
@@ -196,7 +196,10 @@ def wait_until_caught_up(store: Store, step: Step, job: Job) -> None:
     url = step.args["peer_url"]
     hint = _("Check the etcd log on that node (journalctl -u etcd), then continue or undo.")
     wait_until(
-        lambda: _not_ready_reason(store.read(job), url), _START_TIMEOUT, job, lambda why: StoreError(why, hint=hint)
+        lambda: _not_ready_reason(store.read(job), url),
+        _START_TIMEOUT,
+        job,
+        lambda describe_wait: StoreError(describe_wait, hint=hint),
     )
 
 
@@ -214,12 +217,12 @@ def wait_until_sole_leader(store: Store, step: Step, job: Job) -> None:
         return "" if is_only_member else _("There are other members.")
 
     hint = _("Check the etcd log on that node (journalctl -u etcd).")
-    wait_until(pending, _START_TIMEOUT, job, lambda why: StoreError(why, hint=hint))
+    wait_until(pending, _START_TIMEOUT, job, lambda describe_wait: StoreError(describe_wait, hint=hint))
 
 
 def _not_ready_reason(state: EtcdState, peer_url: str) -> str:
     """Return why the member is not ready yet, or "" if it is."""
-    member = next((m for m in state.members if peer_url in m.peer_urls), None)
+    member = next((member for member in state.members if peer_url in member.peer_urls), None)
     if member is None:
         return _("No etcd member has the peer URL {url}.").format(url=peer_url)
     if not member.healthy or state.leader is None:
@@ -281,7 +284,7 @@ def run_alarm_disarm(store: Store, _command: Command, job: Job) -> Result:
     alarms = client.alarms(job=job)
     for alarm in alarms:
         client.disarm(alarm, job=job)
-    return Result(0, "".join(f"memberID:{a.member_id} alarm:{a.kind}\n" for a in alarms))
+    return Result(0, "".join(f"memberID:{alarm.member_id} alarm:{alarm.kind}\n" for alarm in alarms))
 
 
 def run_snapshot_save(store: Store, command: Command, job: Job) -> Result:
@@ -316,7 +319,9 @@ def check_others_healthy(store: Store, step: Step, job: Job) -> str:
     state = store.read(job)
     if not state.has_leader:
         return _("etcd currently has no leader.")
-    offline = [m.label for m in state.members if not m.healthy and m.endpoint != step.args["endpoint"]]
+    offline = [
+        member.label for member in state.members if not member.healthy and member.endpoint != step.args["endpoint"]
+    ]
     if offline:
         text = ngettext(
             "{members} is offline, so no other member should be blocked now.",
@@ -350,7 +355,7 @@ def wait_until_healthy(store: Store, _step: Step, job: Job) -> None:
     def pending() -> str:
         nonlocal offline
         state = store.read(job)
-        offline = ", ".join(m.label for m in state.members if not m.healthy)
+        offline = ", ".join(member.label for member in state.members if not member.healthy)
         done = state.has_leader and not offline
         return "" if done else _("Waiting for {members}").format(members=offline or _("a leader"))
 
@@ -368,6 +373,7 @@ def verify_alarm_cleared(store: Store, step: Step, job: Job) -> None:
         raise StoreError(_("The alarm was raised again immediately: the database still exceeds the quota."), hint=hint)
 
 
+# The functions that run a step's command, selected by its first arguments.
 RUNS = {
     ("member", "add"): run_add,
     ("member", "remove"): run_remove,
@@ -381,6 +387,7 @@ RUNS = {
     ("snapshot", "save"): run_snapshot_save,
     ("snapshot", "status"): run_snapshot_status,
 }
+# The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS = {
     "members.same": check_same_members,
     "members.quorate": check_quorate,
@@ -388,6 +395,7 @@ CHECKS = {
     "members.file_free": check_file_free,
     "members.alarms": check_alarms,
 }
+# The functions that wait for the work that a step has started, selected by `Step.follow`.
 FOLLOWS = {
     "members.caught_up": wait_until_caught_up,
     "members.alone": wait_until_sole_leader,

@@ -178,7 +178,7 @@ def quorum_consequence(assessment: QuorumAssessment) -> Consequence:
 
 def member_ids(state: EtcdState) -> str:
     """Return all member IDs in the format of the "members.same" check."""
-    return ",".join(format_id(m.id) for m in state.members)
+    return ",".join(format_id(member.id) for member in state.members)
 
 
 def find_member(state: EtcdState, name: str) -> Member:
@@ -186,7 +186,7 @@ def find_member(state: EtcdState, name: str) -> Member:
     for member in state.members:
         if name in (member.node, member.name, member.label, format_id(member.id)):
             return member
-    names = ", ".join(m.label for m in state.members)
+    names = ", ".join(member.label for member in state.members)
     text = _("etcd has no member “{name}”.").format(name=printable(name))
     raise NotFound(text, field="member", hint=_("Available: {names}.").format(names=names))
 
@@ -195,13 +195,13 @@ def _validate_new_member(state: EtcdState, name: str, peer_urls: Sequence[str]) 
     if not name or not all(c.isalnum() or c in "-_." for c in name):
         text = _("“{name}” is not a valid member name: use only letters, digits, “-”, “_” and “.”.").format(name=name)
         raise InvalidInput(text, field="name")
-    if (existing := next((m for m in state.members if m.name == name), None)) is not None:
+    if (existing := next((member for member in state.members if member.name == name), None)) is not None:
         error_type = AlreadyInEffect if set(peer_urls) == set(existing.peer_urls) else NameTaken
         raise error_type(_("A member named {name} already exists.").format(name=name), field="name")
     if not peer_urls:
         raise InvalidInput(_("Enter the member's peer URL."), field="url")
     urls = tuple(_validate_peer_url(state, url) for url in peer_urls)
-    learners = [m for m in state.members if m.learner]
+    learners = [member for member in state.members if member.learner]
     if learners:
         text = _("{member} is already a learner, and etcd allows only one at a time.").format(member=learners[0].label)
         raise InvalidInput(text, hint=_("Promote or remove it first."))
@@ -210,9 +210,9 @@ def _validate_new_member(state: EtcdState, name: str, peer_urls: Sequence[str]) 
 
 def _validate_peer_url(state: EtcdState, url: str) -> str:
     endpoint = parse_endpoint(url, tls=_peers_use_tls(state))
-    taken = next((m for m in state.members if endpoint.url in m.peer_urls), None)
-    if taken is not None:
-        text = _("{member} already uses {url}.").format(member=taken.label, url=endpoint.url)
+    existing = next((member for member in state.members if endpoint.url in member.peer_urls), None)
+    if existing is not None:
+        text = _("{member} already uses {url}.").format(member=existing.label, url=endpoint.url)
         raise InvalidInput(text, field="url")
     if endpoint.tls != _peers_use_tls(state):
         scheme = "https" if _peers_use_tls(state) else "http"
@@ -221,7 +221,7 @@ def _validate_peer_url(state: EtcdState, url: str) -> str:
 
 
 def _peers_use_tls(state: EtcdState) -> bool:
-    return any(url.startswith("https:") for m in state.members for url in m.peer_urls)
+    return any(url.startswith("https:") for member in state.members for url in member.peer_urls)
 
 
 def _require_allowed(assessment: QuorumAssessment) -> QuorumAssessment:
@@ -257,7 +257,7 @@ MIN_RECLAIM_FRACTION = 0.1
 
 def latest_revision(state: EtcdState) -> int | None:
     """Return the highest revision that a member reports, or None."""
-    return max((m.revision for m in state.members if m.revision is not None), default=None)
+    return max((member.revision for member in state.members if member.revision is not None), default=None)
 
 
 def reclaimable_bytes(member: Member) -> int | None:
@@ -276,17 +276,26 @@ def is_worth_defragmenting(member: Member) -> bool:
 def plan_compact(state: EtcdState, cluster: str, keep: int = DEFAULT_KEPT_REVISIONS) -> Plan:
     """Plan compacting the history, keeping the last `keep` revisions."""
     main_step = compact_step(state, keep)
-    kept = ngettext("The last {n} revision remains readable", "The last {n} revisions remain readable", keep)
-    lost = _("Older values can no longer be read or restored. No key is deleted.")
+    retention_title = ngettext("The last {n} revision remains readable", "The last {n} revisions remain readable", keep)
+    loss_text = _("Older values can no longer be read or restored. No key is deleted.")
     space_text = _("etcd reuses the freed space. Defragment to return it to the file system.")
     consequences = [
-        Consequence(Severity.INFO, kept.format(n=count(keep)), lost),
+        Consequence(Severity.INFO, retention_title.format(n=count(keep)), loss_text),
         Consequence(Severity.OK, _("The database file does not shrink"), space_text),
     ]
     plan_undo = _("Compaction cannot be undone. An earlier snapshot still contains the history.")
     title = _("Compact the etcd history")
     cancel_text = _("etcd completes the compaction anyway.")
-    return _members_plan(cluster, main_step, consequences, plan_undo, cancel_text, title, icon="combine", seconds=10.0)
+    return _members_plan(
+        cluster,
+        main_step,
+        consequences,
+        undo_text=plan_undo,
+        cancel_text=cancel_text,
+        title=title,
+        icon="combine",
+        seconds=10.0,
+    )
 
 
 def compact_step(state: EtcdState, keep: int) -> Step:
@@ -311,15 +320,15 @@ def plan_defragment(state: EtcdState, cluster: str, selected: tuple[Member, ...]
 
     The default is all members for which it is worthwhile.
     """
-    members = selected or tuple(m for m in state.members if is_worth_defragmenting(m))
+    members = selected or tuple(member for member in state.members if is_worth_defragmenting(member))
     if not members:
         text = _("Defragmenting would not free significant space on any member.")
         raise AlreadyInEffect(
             text, hint=_("Compact the history first: this creates the free space that defragmenting reclaims.")
         )
     steps = defragment_steps(state, members)
-    freed = sum(reclaimable_bytes(m) or 0 for m in members)
-    skipped = [m.label for m in state.members if m not in members]
+    freed = sum(reclaimable_bytes(member) or 0 for member in members)
+    skipped = [member.label for member in state.members if member not in members]
     blocked = ngettext(
         "{n} member is blocked while it is defragmented",
         "{n} members are blocked one at a time while they are defragmented",
@@ -339,7 +348,14 @@ def plan_defragment(state: EtcdState, cluster: str, selected: tuple[Member, ...]
     plan_undo = _("Nothing to undo: no keys are changed.")
     cancel_text = _("The current member finishes defragmenting; the remaining ones are skipped.")
     return _members_plan(
-        cluster, steps, consequences, plan_undo, cancel_text, title, icon="combine", seconds=5.0 * len(members)
+        cluster,
+        steps,
+        consequences,
+        undo_text=plan_undo,
+        cancel_text=cancel_text,
+        title=title,
+        icon="combine",
+        seconds=5.0 * len(members),
     )
 
 
@@ -356,7 +372,7 @@ def defragment_steps(state: EtcdState, members: tuple[Member, ...]) -> tuple[Ste
     """Return one step per member, the leader last. Raises InvalidInput while a member is offline."""
     if state.leader_requires_root:
         raise InvalidInput(unknown_leader_reason(state))
-    if offline := [m.label for m in state.members if not m.healthy]:
+    if offline := [member.label for member in state.members if not member.healthy]:
         text = ngettext(
             "{members} is offline, so no other member should be blocked now.",
             "{members} are offline, so no other member should be blocked now.",
@@ -404,7 +420,14 @@ def plan_disarm(state: EtcdState, cluster: str) -> Plan:
     plan_undo = _("etcd raises the alarm again when its database is full.")
     cancel_text = _("The alarm may already be disarmed.")
     return _members_plan(
-        cluster, disarm_step(state), consequences, plan_undo, cancel_text, title, icon="bell", seconds=2.0
+        cluster,
+        disarm_step(state),
+        consequences,
+        undo_text=plan_undo,
+        cancel_text=cancel_text,
+        title=title,
+        icon="bell",
+        seconds=2.0,
     )
 
 

@@ -89,8 +89,8 @@ def _free_space_consequences(keep: int) -> tuple[Consequence, ...]:
 
 
 def _usage_consequences(state: EtcdState, quota: int | None) -> tuple[Consequence, ...]:
-    largest = max((m.db_size for m in state.members if m.db_size is not None), default=None)
-    used = max((m.db_in_use for m in state.members if m.db_in_use is not None), default=None)
+    largest = max((member.db_size for member in state.members if member.db_size is not None), default=None)
+    used = max((member.db_in_use for member in state.members if member.db_in_use is not None), default=None)
     limit = size(quota) if quota is not None else _("unknown (etcd's default is 2 GiB)")
     text = _("Database size {size}, in use {used}, quota {quota}.")
     text = text.format(size=size(largest), used=size(used), quota=limit)
@@ -120,7 +120,7 @@ def plan_recover_member(
     others = [m for m in state.members if member is None or m.id != member.id]
     if member is not None and (assessment := assess_remove(state.members, member)).refused:
         raise InvalidInput(assessment.reason, field="member")
-    if (learner := next((m for m in others if m.learner or not m.name), None)) is not None:
+    if (learner := next((member for member in others if member.learner or not member.name), None)) is not None:
         text = _("{member} is not a voting member yet, and etcd allows only one new member at a time.")
         raise InvalidInput(text.format(member=learner.label), hint=_("Promote or remove it first."))
     timestamp = _timestamp(now)
@@ -140,7 +140,14 @@ def plan_recover_member(
     title = _("Recover etcd member {node}").format(node=node)
     confirm = node if member and member.healthy else ""
     return _recovery_plan(
-        cluster, steps, consequences, plan_undo, cancel_text, title, touches=touches, confirmation_name=confirm
+        cluster,
+        steps,
+        consequences,
+        undo_text=plan_undo,
+        cancel_text=cancel_text,
+        title=title,
+        touches=touches,
+        confirmation_name=confirm,
     )
 
 
@@ -242,7 +249,14 @@ def plan_force_new_cluster(
     cancel_text = _("Completed steps remain in effect. Check {node} before doing anything else.").format(node=node)
     title = _("Force a new etcd cluster from {node}").format(node=node)
     return _recovery_plan(
-        cluster, steps, consequences, plan_undo, cancel_text, title, touches=("etcd",), confirmation_name=node
+        cluster,
+        steps,
+        consequences,
+        undo_text=plan_undo,
+        cancel_text=cancel_text,
+        title=title,
+        touches=("etcd",),
+        confirmation_name=node,
     )
 
 
@@ -307,7 +321,11 @@ def prepare_free_space(store: Store, cluster: str, keep: int, job: Job) -> Plan:
 def read_quota(store: Store, state: EtcdState, job: Job) -> int | None:
     """Read the smallest quota configured on the members' nodes, in bytes. Return None if no node can be read."""
     return min(
-        [quota_of(s.variables) for m in state.members if (s := _try_read_settings(store, m.node, job)) is not None],
+        [
+            quota_of(s.variables)
+            for member in state.members
+            if (s := _try_read_settings(store, member.node, job)) is not None
+        ],
         default=None,
     )
 
@@ -315,7 +333,10 @@ def read_quota(store: Store, state: EtcdState, job: Job) -> int | None:
 def prepare_recover_member(store: Store, cluster: str, name: str, job: Job) -> Plan:
     """Read the state and plan recovering a member, or a node that is no longer a member. Raises NasError."""
     state = store.read(job)
-    member = next((m for m in state.members if name in (m.label, m.node, m.name, format_id(m.id))), None)
+    member = next(
+        (member for member in state.members if name in (member.label, member.node, member.name, format_id(member.id))),
+        None,
+    )
     node = member.node if member is not None else name
     if not node:
         text = _(
@@ -328,7 +349,7 @@ def prepare_recover_member(store: Store, cluster: str, name: str, job: Job) -> P
 def prepare_force_new_cluster(store: Store, cluster: str, name: str, job: Job) -> Plan:
     """Read the state and plan forcing a new cluster from the named member. Raises NasError."""
     state = store.read(job)
-    member = next((m for m in state.members if name in (m.label, m.node, m.name)), None)
+    member = next((member for member in state.members if name in (member.label, member.node, member.name)), None)
     if member is None or not member.healthy:
         raise InvalidInput(_("{member} is not an online member.").format(member=name))
     others = [_try_read_settings(store, m.node, job) for m in state.members if m.id != member.id]
@@ -340,7 +361,7 @@ def prepare_force_new_cluster(store: Store, cluster: str, name: str, job: Job) -
 
 def most_recent_member(state: EtcdState) -> Member | None:
     """Return the online voting member with the most recent data."""
-    candidates = [m for m in state.members if m.healthy and not m.learner and m.node]
+    candidates = [member for member in state.members if member.healthy and not member.learner and member.node]
     return max(candidates, key=_log_position, default=None)
 
 

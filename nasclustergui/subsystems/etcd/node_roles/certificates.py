@@ -184,10 +184,10 @@ def format_time(timestamp: float) -> str:
     return time.strftime("%Y-%m-%d %H:%M", time.localtime(timestamp))
 
 
-def read_local_file(path: str, field: str, what: str) -> bytes:
+def read_local_file(path: str, field: str, label: str) -> bytes:
     """Read a small file on this workstation. Raises InvalidInput for the given field."""
     if not path:
-        raise InvalidInput(_("{item} is missing.").format(item=what), field=field)
+        raise InvalidInput(_("{item} is missing.").format(item=label), field=field)
     return files.read_file(path, _MAX_FILE_BYTES, field)
 
 

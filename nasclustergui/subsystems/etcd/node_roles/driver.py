@@ -25,7 +25,7 @@ _UNIT_STATE_COMMAND = Command(("systemctl", "is-active", "etcd.service"), timeou
 def check_not_voting(store: Store, step: Step, job: Job) -> str:
     """Check that `args["node"]` is not a voting member, so that its etcd can be stopped and its data moved aside."""
     node = step.args["node"]
-    member = next((m for m in store.read(job).members if m.node == node and not m.learner), None)
+    member = next((member for member in store.read(job).members if member.node == node and not member.learner), None)
     if member is None or not member.name:
         return ""
     return _("{node} is a voting member of etcd.").format(node=node)
@@ -35,7 +35,7 @@ def check_quorum_remains(store: Store, step: Step, job: Job) -> str:
     """Check that etcd would keep quorum if `args["member"]` were removed now."""
     state = store.read(job)
     member_id = parse_member_id(step.args["member"])
-    member = next((m for m in state.members if m.id == member_id), None)
+    member = next((member for member in state.members if member.id == member_id), None)
     if member is None:
         return _("It is no longer an etcd member.")
     if member.leader and state.quorum.voters > 1:
@@ -93,7 +93,7 @@ def wait_for_role(store: Store, step: Step, job: Job) -> None:
 
 
 def _member_by_peer_url(state: EtcdState, peer_url: str) -> Member | None:
-    return next((m for m in state.members if peer_url in m.peer_urls), None)
+    return next((member for member in state.members if peer_url in member.peer_urls), None)
 
 
 def _check_unit(store: Store, node: str, job: Job) -> None:
@@ -125,6 +125,9 @@ def run_put(store: Store, command: Command, job: Job) -> Result:
     raise PlanOutdated(_("{key} keeps being changed by another client.").format(key=key))
 
 
+# The functions that run a step's command, selected by its first arguments.
 RUNS = {("put", "--ignore-lease"): run_put}
+# The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS = {"roles.no_voter": check_not_voting, "roles.majority_stays": check_quorum_remains}
+# The functions that wait for the work that a step has started, selected by `Step.follow`.
 FOLLOWS = {"roles.joined": wait_until_joined, "roles.voting": wait_until_voting, "roles.registered": wait_for_role}

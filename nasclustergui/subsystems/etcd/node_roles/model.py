@@ -142,4 +142,4 @@ class PromotionCandidate:
     @property
     def blockers(self) -> tuple[PreflightFinding, ...]:
         """The findings that block the promotion."""
-        return tuple(f for f in self.findings if f.severity is Severity.CRITICAL)
+        return tuple(finding for finding in self.findings if finding.severity is Severity.CRITICAL)

@@ -124,7 +124,11 @@ def role_steps(
 def _promotion_consequences(candidate: PromotionCandidate) -> Iterator[Consequence]:
     if candidate.assessment is not None:
         yield quorum_change_consequence(candidate.assessment)
-    yield from (Consequence(f.severity, f.text, f.details) for f in candidate.findings if f.severity > Severity.OK)
+    yield from (
+        Consequence(finding.severity, finding.text, finding.details)
+        for finding in candidate.findings
+        if finding.severity > Severity.OK
+    )
     if candidate.stage is PromotionStage.OUTSIDE:
         text = _("It remains a learner until it has caught up with the leader, so writes never wait for it.")
         yield Consequence(Severity.INFO, _("The node joins as a learner"), text)

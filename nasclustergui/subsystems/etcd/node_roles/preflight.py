@@ -60,7 +60,7 @@ def _check_cluster(candidate: PromotionCandidate) -> Iterator[PreflightFinding]:
     assessment = candidate.assessment
     if assessment is not None and assessment.refused:
         yield PreflightFinding(Severity.CRITICAL, assessment.reason)
-    others = [m for m in state.members if m is not candidate.member]
+    others = [member for member in state.members if member is not candidate.member]
     for member in others:
         if not member.name:
             text = _("Another member, {member}, was added but never started.").format(member=member.label)
@@ -75,7 +75,7 @@ def _check_cluster(candidate: PromotionCandidate) -> Iterator[PreflightFinding]:
     for alarm in state.alarms:
         text = _("etcd has raised the alarm {alarm} on {member}.").format(alarm=alarm.kind, member=alarm.member)
         yield PreflightFinding(Severity.CRITICAL, text, _("Resolve that first, under etcd, Members."))
-    offline = [m.label for m in others if not m.healthy and not m.learner and m.name]
+    offline = [member.label for member in others if not member.healthy and not member.learner and member.name]
     if offline:
         text = ngettext("{names} is not responding", "{names} are not responding", len(offline))
         details = _("A new member does not replace them. If possible, repair or remove them first.")
@@ -121,7 +121,9 @@ def _check_template(candidate: PromotionCandidate) -> Iterator[PreflightFinding]
 
 def _check_version(candidate: PromotionCandidate, installation: EtcdInstallation) -> Iterator[PreflightFinding]:
     member_versions = {
-        minor_version(m.version) for m in candidate.state.members if m.version and m is not candidate.member
+        minor_version(member.version)
+        for member in candidate.state.members
+        if member.version and member is not candidate.member
     }
     versions_text = ", ".join(sorted(member_versions))
     if installation.version and minor_version(installation.version) in member_versions and len(member_versions) == 1:
@@ -172,12 +174,12 @@ def _check_unit(candidate: PromotionCandidate, installation: EtcdInstallation) -
 def _check_ports(candidate: PromotionCandidate, installation: EtcdInstallation) -> Iterator[PreflightFinding]:
     if candidate.stage not in (PromotionStage.OUTSIDE, PromotionStage.ANNOUNCED):
         return
-    taken = {
+    used_ports = {
         port: installation.listening_ports[port]
         for port in candidate.port_errors
         if port in installation.listening_ports
     }
-    for port, program in taken.items():
+    for port, program in used_ports.items():
         if program == "etcd" or installation.running:
             continue  # the plan stops this etcd
         text = _("Port {port} is in use on {node}.").format(port=port, node=candidate.node)
@@ -188,7 +190,7 @@ def _check_ports(candidate: PromotionCandidate, installation: EtcdInstallation) 
         )
         yield PreflightFinding(Severity.CRITICAL, text, details)
     for port, error in candidate.port_errors.items():
-        if error and port not in taken:
+        if error and port not in used_ports:
             text = _("Port {port} cannot be opened on {host}.").format(port=port, host=candidate.host)
             yield PreflightFinding(Severity.CRITICAL, text, error)
 
@@ -230,7 +232,7 @@ def _check_free_space(candidate: PromotionCandidate, installation: EtcdInstallat
     if installation.free_bytes is None:
         yield PreflightFinding(Severity.WARN, _("The free disk space for etcd's data is unknown."))
         return
-    largest = max((m.db_size or 0 for m in candidate.state.members), default=0)
+    largest = max((member.db_size or 0 for member in candidate.state.members), default=0)
     free = size(installation.free_bytes)
     path = installation.data_dir
     required = MIN_FREE_BYTES + 2 * largest
@@ -246,7 +248,7 @@ def _check_free_space(candidate: PromotionCandidate, installation: EtcdInstallat
 
 
 def _check_clocks(candidate: PromotionCandidate, installation: EtcdInstallation) -> Iterator[PreflightFinding]:
-    members = {m.node for m in candidate.state.members if m.node != candidate.node}
+    members = {member.node for member in candidate.state.members if member.node != candidate.node}
     others = [
         o.clock_skew
         for n, o in candidate.installations.items()

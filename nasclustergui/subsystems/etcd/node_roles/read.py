@@ -52,7 +52,7 @@ def read_candidate(
     job.report(_("Reading the etcd members"))
     state = store.read(job)
     job.report(_("Inspecting the nodes"))
-    names = dict.fromkeys((node, *(m.node for m in state.members if m.node)))
+    names = dict.fromkeys((node, *(member.node for member in state.members if member.node)))
     answers = gather({name: partial(read_installation, store, name) for name in names}, job)
     installations = {name: str(answer) if isinstance(answer, NasError) else answer for name, answer in answers.items()}
     draft = _draft_candidate(store, node, state, installations, host=host)
@@ -71,10 +71,10 @@ def read_installation(store: Store, node: str, job: Job) -> EtcdInstallation:
 
 def member_of_node(state: EtcdState, node: str, peer_host: str = "") -> Member | None:
     """Return the node's member, also matching `peer_host` in case it differs from the profile's address."""
-    member = next((m for m in state.members if m.node == node), None)
+    member = next((member for member in state.members if member.node == node), None)
     if member is not None or not peer_host:
         return member
-    return next((m for m in state.members if peer_host in hosts_of(",".join(m.peer_urls))), None)
+    return next((member for member in state.members if peer_host in hosts_of(",".join(member.peer_urls))), None)
 
 
 def stage_of(member: Member | None) -> PromotionStage:
@@ -145,7 +145,9 @@ def _find_template(
     node: str, state: EtcdState, installations: Mapping[str, EtcdInstallation | str]
 ) -> tuple[Member, EtcdInstallation] | None:
     """Return a voting member whose settings are known, preferring the leader."""
-    order = sorted((m for m in state.members if not m.learner and m.node != node), key=lambda m: not m.leader)
+    order = sorted(
+        (member for member in state.members if not member.learner and member.node != node), key=lambda m: not m.leader
+    )
     for member in order:
         installation = installations.get(member.node)
         if isinstance(installation, EtcdInstallation) and installation.settings:
@@ -252,18 +254,20 @@ def _port_tasks(store: Store, draft: PromotionCandidate) -> dict[str, Callable[[
         or not draft.installation.has_perl
     ):
         return {}
-    others = [m for m in draft.state.members if m is not draft.member and m.healthy]
+    others = [member for member in draft.state.members if member is not draft.member and member.healthy]
     tasks: dict[str, Callable[[Job], Result]] = {}
     testers = [
-        m.node
-        for m in others
-        if isinstance(installation := draft.installations.get(m.node), EtcdInstallation) and installation.has_perl
+        member.node
+        for member in others
+        if isinstance(installation := draft.installations.get(member.node), EtcdInstallation) and installation.has_perl
     ]
     if free and draft.host:
         tasks["listen"] = _command_task(store, draft.node, probe.listen_command(draft.host, ports, len(testers)))
         node_targets = [Endpoint(draft.host, port, tls=False).target for port in ports]
         tasks |= {f"from {n}": _command_task(store, n, probe.connect_command(node_targets)) for n in testers}
-    if targets := [parse_endpoint(url).target for m in others for url in (*m.peer_urls[:1], *m.client_urls[:1])]:
+    if targets := [
+        parse_endpoint(url).target for member in others for url in (*member.peer_urls[:1], *member.client_urls[:1])
+    ]:
         tasks[f"from {draft.node}"] = _command_task(store, draft.node, probe.connect_command(targets, 1.0))
     return tasks
 
@@ -297,14 +301,16 @@ def read_demotion_candidate(store: Store, node: str, job: Job) -> DemotionCandid
 
 def _dependent_nodes(store: Store, state: EtcdState, leaving: Member, job: Job) -> tuple[str, ...]:
     """Return the nodes whose heartbeat would have no working endpoint after the member's removal."""
-    remaining_urls = {url for m in state.members if m is not leaving and not m.learner for url in m.client_urls}
+    remaining_urls = {
+        url for member in state.members if member is not leaving and not member.learner for url in member.client_urls
+    }
     statuses = read_heartbeats(store.nodes, store.nodes.online_names(), job)
-    beats = {
+    heartbeats = {
         node: status
         for node, status in statuses.items()
         if isinstance(status, HeartbeatStatus) and status.version is not None
     }
-    endpoints = {node: beat.values.get("ETCDCTL_ENDPOINTS", "") for node, beat in beats.items()}
+    endpoints = {node: heartbeat.values.get("ETCDCTL_ENDPOINTS", "") for node, heartbeat in heartbeats.items()}
     return tuple(node for node, urls in endpoints.items() if urls and not remaining_urls & set(urls.split(",")))
 
 

@@ -159,13 +159,13 @@ def choose_listen_host(
             return profile_host
         return f"{name}.{domain}" if domain else name
     networks = [ipaddress.ip_interface(text) for text in addresses]
-    same_network = [str(own.ip) for own in networks if template_address in own.network]
-    own = [str(network.ip) for network in networks]
+    same_network = [str(interface.ip) for interface in networks if template_address in interface.network]
+    interface = [str(network.ip) for network in networks]
     if profile_host in same_network:
         return profile_host
     if same_network:
         return same_network[0]
-    return profile_host if profile_host in own else ""
+    return profile_host if profile_host in interface else ""
 
 
 def key_pairs(settings: EtcdSettings) -> tuple[KeyPairPaths, ...]:
@@ -192,8 +192,8 @@ def ca_files(settings: EtcdSettings) -> tuple[str, ...]:
 def ca_file_for(settings: EtcdSettings, use: str) -> str:
     """Return the CA file against which a certificate with this use is verified."""
     order = ("ETCD_PEER_TRUSTED_CA_FILE", "ETCD_TRUSTED_CA_FILE")
-    wanted = order if use == "peer" else order[::-1]
-    return next((settings[name] for name in wanted if settings.get(name)), "")
+    preference = order if use == "peer" else order[::-1]
+    return next((settings[name] for name in preference if settings.get(name)), "")
 
 
 def other_files(settings: EtcdSettings) -> tuple[str, ...]:

@@ -36,7 +36,12 @@ def bitrot_scrubbers_run(pool: Pool, step: Step, job: Job) -> str:
     reports = pool.query(volume_status(step.args["volume"]), parse_status, job)
     # nodes without a brick have nothing to scrub
     brick_hosts = {brick.host_uuid for report in reports for brick in report.bricks}
-    daemons = [d for report in reports for d in report.daemons if d.kind == SCRUBBER and d.host_uuid in brick_hosts]
+    daemons = [
+        daemon
+        for report in reports
+        for daemon in report.daemons
+        if daemon.kind == SCRUBBER and daemon.host_uuid in brick_hosts
+    ]
     missing = [daemon.host for daemon in daemons if not daemon.online]
     if daemons and not missing:
         return ""
@@ -84,12 +89,20 @@ def follow_bitrot_healed(pool: Pool, step: Step, job: Job) -> None:
 
 def _is_rebuilt(pool: Pool, volume: Volume, brick: str, gfid: str, job: Job) -> bool:
     copies = read_copies(pool, volume, brick, gfid, job=job)
-    good = {copy.brick: copy for copy in copies if copy.integrity in (CopyIntegrity.VERIFIED, CopyIntegrity.UNSIGNED)}
+    good_copies = {
+        copy.brick: copy for copy in copies if copy.integrity in (CopyIntegrity.VERIFIED, CopyIntegrity.UNSIGNED)
+    }
     if volume.disperse:  # fragments differ in content, but those of one file have the same size
-        sizes = {copy.size for copy in good.values() if copy.integrity is CopyIntegrity.VERIFIED or copy.brick == brick}
-        return brick in good and len(sizes) == 1
-    return brick in good and len({copy.checksum for copy in good.values()}) == 1
+        sizes = {
+            copy.size
+            for copy in good_copies.values()
+            if copy.integrity is CopyIntegrity.VERIFIED or copy.brick == brick
+        }
+        return brick in good_copies and len(sizes) == 1
+    return brick in good_copies and len({copy.checksum for copy in good_copies.values()}) == 1
 
 
+# The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS: tuple[Check, ...] = (bitrot_on, bitrot_off, bitrot_scrubbers_run, bitrot_good_copies)
+# The functions that wait for the work that a step has started, selected by `Step.follow`.
 FOLLOWS: tuple[Follow, ...] = (follow_bitrot_healed,)

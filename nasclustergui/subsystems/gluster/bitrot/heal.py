@@ -69,11 +69,11 @@ def read_copies(pool: Pool, volume: Volume, brick: str, gfid: str, job: Job) -> 
         command = shell_command(INSPECT_SCRIPT, b.path, gfid, timeout=READ_TIMEOUT)
         return parse_copy(b.name, pool.run_on_node(b.node, command, job))
 
-    copies, errors = query_each([b for b in data_bricks if b.node], inspect_copy)
+    copies, errors = query_each([brick for brick in data_bricks if brick.node], inspect_copy)
     not_in_profile = _("its node is not in the profile")
     return tuple(
-        copies.get(b) or FileCopy(b.name, CopyIntegrity.UNKNOWN, error=errors.get(b, not_in_profile))
-        for b in data_bricks
+        copies.get(brick) or FileCopy(brick.name, CopyIntegrity.UNKNOWN, error=errors.get(brick, not_in_profile))
+        for brick in data_bricks
     )
 
 
@@ -89,11 +89,11 @@ def heal_blocker(volume: Volume, brick: str, copies: Sequence[FileCopy]) -> str:
         return _("Some copies cannot be checked: {bricks}.").format(bricks=", ".join(unknown))
     if volume.disperse:
         needed = volume.disperse - volume.redundancy
-        good = sum(copy.integrity is CopyIntegrity.VERIFIED for copy in others)
+        good_count = sum(copy.integrity is CopyIntegrity.VERIFIED for copy in others)
         text = _(
             "Only {good} other fragments of the file are verified as good; {needed} are needed to rebuild this one."
         )
-        return "" if good >= needed else text.format(good=good, needed=needed)
+        return "" if good_count >= needed else text.format(good=good_count, needed=needed)
     corrupted_bricks = [copy.brick for copy in others if copy.integrity is CopyIntegrity.CORRUPT]
     usable = [copy for copy in others if copy.integrity in (CopyIntegrity.VERIFIED, CopyIntegrity.UNSIGNED)]
     if not usable:
@@ -173,8 +173,8 @@ def plan_heal_corrupted(
     n = len(corrupted_files)
     if volume.status is not VolumeStatus.STARTED:
         raise InvalidInput(_("Volume {volume} is not started.").format(volume=name))
-    names = {b.name for file in corrupted_files for b in volume.set_of(file.brick)}
-    if down := [b.name for b in volume.bricks if b.name in names and b.online is False]:
+    names = {brick.name for file in corrupted_files for brick in volume.set_of(file.brick)}
+    if down := [brick.name for brick in volume.bricks if brick.name in names and brick.online is False]:
         text = _("Bricks in the set are offline: {bricks}.").format(bricks=", ".join(down))
         raise InvalidInput(
             text, hint=_("Nothing is removed while a copy is unavailable. Bring the bricks back online first.")
@@ -203,7 +203,7 @@ def plan_heal_corrupted(
 
 def _repair_steps(volume: Volume, file: CorruptedFile, copies: Sequence[FileCopy]) -> Iterator[Step]:
     """Yield steps that remove the copy and trigger a lookup. Raises InvalidInput if the file could be lost."""
-    brick = next((b for b in volume.bricks if b.name == file.brick and b.node), None)
+    brick = next((brick for brick in volume.bricks if brick.name == file.brick and brick.node), None)
     placeholders = {"file": file.display_name, "brick": file.brick, "volume": volume.name}
     if brick is None:
         text = _("{brick} is not on a node in this profile.").format(**placeholders)
@@ -222,8 +222,8 @@ def _repair_steps(volume: Volume, file: CorruptedFile, copies: Sequence[FileCopy
     yield gluster_step(
         title, brick.node, command, check, args=args, undo_text=_("Cannot be undone"), risk=risk, expect=""
     )
-    good = {copy.brick for copy in copies if copy.integrity in (CopyIntegrity.VERIFIED, CopyIntegrity.UNSIGNED)}
-    brick = next(b for b in volume.bricks if b.name in good and b.node)
+    good_copies = {copy.brick for copy in copies if copy.integrity in (CopyIntegrity.VERIFIED, CopyIntegrity.UNSIGNED)}
+    brick = next(brick for brick in volume.bricks if brick.name in good_copies and brick.node)
     title = _("Look up {file} through volume {volume}").format(**placeholders)
     args = {"volume": volume.name}
     command = shell_command(LOOKUP_SCRIPT, volume.name, brick.path, file.gfid, file.path, timeout=600.0)

@@ -55,8 +55,8 @@ def plan_disable(volume: Volume, state: GlusterState, cluster: str) -> Plan:
     title = _("Disable bitrot detection on {volume}")
     undo_text = _("Enable it again. All files are then signed again.")
     step = _bitrot_step(volume, state, title, "disable", risk=Risk.CAUTION, undo="enable")
-    lost = _("Corrupted files are no longer detected, and those already detected are no longer listed")
-    consequence = Consequence(Severity.WARN, lost, _("Clients may read a copy that was marked as corrupted."))
+    loss_text = _("Corrupted files are no longer detected, and those already detected are no longer listed")
+    consequence = Consequence(Severity.WARN, loss_text, _("Clients may read a copy that was marked as corrupted."))
     return _single_step_plan(volume, cluster, step, consequences=(consequence,), undo_text=undo_text, icon="shield-x")
 
 
@@ -92,14 +92,14 @@ def plan_scrub(volume: Volume, action: str, state: GlusterState, cluster: str) -
 
 @replannable
 def plan_settings(
-    volume: Volume, wanted: dict[str, str], current: dict[str, str], state: GlusterState, cluster: str
+    volume: Volume, desired: dict[str, str], current: dict[str, str], state: GlusterState, cluster: str
 ) -> Plan:
     """Plan a change of the bitrot settings.
 
     Both mappings have the keys "scrub-frequency", "scrub-throttle" and "signing-time". Only changed values are set.
     """
     require_enabled(volume)
-    _check_settings(wanted)
+    _check_settings(desired)
     title = _("Set {option} on {volume} to {value}")
     steps = tuple(
         _bitrot_step(
@@ -109,13 +109,13 @@ def plan_settings(
             f"{option} {value}",
             undo=f"{option} {current[option]}" if option in current else "",
         )
-        for option, value in wanted.items()
+        for option, value in desired.items()
         if value != current.get(option)
     )
     if not steps:
         raise AlreadyInEffect(_("Nothing would change."))
     consequences = [Consequence(Severity.OK, _("No files are modified"))]
-    if int(wanted.get("signing-time", DEFAULT_SIGNING_SECONDS)) < DEFAULT_SIGNING_SECONDS:
+    if int(desired.get("signing-time", DEFAULT_SIGNING_SECONDS)) < DEFAULT_SIGNING_SECONDS:
         text = _("A file that is written intermittently is read and signed again after each pause.")
         consequences.insert(
             0, Consequence(Severity.INFO, _("Files are signed sooner after a write, and more often"), text)
@@ -139,9 +139,9 @@ def plan_settings(
     )
 
 
-def _check_settings(wanted: dict[str, str]) -> None:
+def _check_settings(desired: dict[str, str]) -> None:
     choices = {"scrub-frequency": FREQUENCIES, "scrub-throttle": THROTTLES}
-    for option, value in wanted.items():
+    for option, value in desired.items():
         if option == "signing-time":
             if not value.isdigit() or not MIN_SIGNING_SECONDS <= int(value) <= MAX_SIGNING_SECONDS:
                 text = _("The signing delay must be between {low} and {high} seconds.")

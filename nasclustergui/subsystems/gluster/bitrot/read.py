@@ -133,10 +133,10 @@ def _with_profile_names(
     volume: Volume, status: NodeScrubStatus, state: GlusterState, queried_node: str
 ) -> NodeScrubStatus:
     """Replace gluster's host names and brick paths by the names in the profile and in `volume info`."""
-    peer = next((p for p in state.peers if status.node in p.hostnames), None)
+    peer = next((peer for peer in state.peers if status.node in peer.hostnames), None)
     peer_node = peer.node if peer is not None else ""
     node = queried_node if status.node == "localhost" else peer_node
-    bricks = {b.path: b.name for b in volume.bricks if (b.node or b.host) == (node or status.node)}
+    bricks = {brick.path: brick.name for brick in volume.bricks if (brick.node or brick.host) == (node or status.node)}
     corrupted = tuple(
         replace(file, brick=bricks.get(file.brick, f"{status.node}:{file.brick}")) for file in status.corrupted
     )

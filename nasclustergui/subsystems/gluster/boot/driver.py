@@ -23,4 +23,5 @@ def mounted_at_boot(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
     )
 
 
+# The functions that read back a step's effect, selected by `Postcondition.verifier`.
 VERIFIERS: tuple[Verifier, ...] = (mounted_at_boot,)

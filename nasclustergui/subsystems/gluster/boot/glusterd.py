@@ -166,10 +166,10 @@ def differing_info_files(node: str, stores: Mapping[str, GlusterdStore]) -> Iter
             yield name, text.format(file=f"{store.directory}/vols/{name}/info")
 
 
-def _is_outvoted(own: object, values: Sequence[object]) -> bool:
+def _is_outvoted(own_value: object, values: Sequence[object]) -> bool:
     """Return whether another value is at least as common as this one."""
     counts = Counter(values)
-    return any(count >= counts[own] for value, count in counts.items() if value != own)
+    return any(count >= counts[own_value] for value, count in counts.items() if value != own_value)
 
 
 def _needed_names(state: GlusterState, node: str) -> list[tuple[str, ...]]:

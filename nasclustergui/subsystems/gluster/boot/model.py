@@ -140,7 +140,7 @@ def find_obstacles(mount: MountFacts) -> Iterator[BootObstacle]:
         elif (
             key in ("", "-", "none")
             and not mount.has_clevis
-            and not any(o.startswith(AUTO_UNLOCK_OPTIONS) for o in options)
+            and not any(option.startswith(AUTO_UNLOCK_OPTIONS) for option in options)
         ):
             yield BootObstacle(ObstacleCause.NEEDS_PASSPHRASE, mount, device)
 
@@ -148,15 +148,15 @@ def find_obstacles(mount: MountFacts) -> Iterator[BootObstacle]:
 def _why_not_mounted(mount: MountFacts) -> ObstacleCause | None:
     if mount.unit_state == "masked":
         return ObstacleCause.UNIT_MASKED
-    wanted = "enabled" in (mount.unit_state, mount.automount_state) or bool(mount.pulled_in_by & BOOT_TARGETS)
+    starts_at_boot = "enabled" in (mount.unit_state, mount.automount_state) or bool(mount.pulled_in_by & BOOT_TARGETS)
     if mount.fstab_entry is not None and mount.fstab_entry.mounts_automatically:
         return None if _matches_mount(mount.fstab_entry, mount) else ObstacleCause.OTHER_SOURCE
-    if mount.unit_entry is not None and wanted:
+    if mount.unit_entry is not None and starts_at_boot:
         return None if _matches_mount(mount.unit_entry, mount) else ObstacleCause.OTHER_SOURCE
     if mount.zfs_properties.get("mountpoint") == mount.target:
         if mount.zfs_properties.get("canmount") != "on":
             return ObstacleCause.ZFS_CANMOUNT
-        return None if mount.zfs_properties.get("service") == "enabled" or wanted else ObstacleCause.ZFS_SERVICE
+        return None if mount.zfs_properties.get("service") == "enabled" or starts_at_boot else ObstacleCause.ZFS_SERVICE
     if mount.fstab_entry is not None:
         return ObstacleCause.NOAUTO if _matches_mount(mount.fstab_entry, mount) else ObstacleCause.OTHER_SOURCE
     return ObstacleCause.UNIT_DISABLED if mount.unit_entry is not None else ObstacleCause.NOT_CONFIGURED

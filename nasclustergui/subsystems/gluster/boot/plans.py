@@ -69,8 +69,8 @@ def fstab_entry(obstacle: BootObstacle) -> MountEntry | None:
     """
     mount = obstacle.mount
     if obstacle.cause is ObstacleCause.NOAUTO and mount.fstab_entry is not None:
-        kept = tuple(option for option in mount.fstab_entry.options if option != "noauto")
-        return replace(mount.fstab_entry, options=tuple(dict.fromkeys((*kept, *BOOT_OPTIONS))))
+        remaining_options = tuple(option for option in mount.fstab_entry.options if option != "noauto")
+        return replace(mount.fstab_entry, options=tuple(dict.fromkeys((*remaining_options, *BOOT_OPTIONS))))
     in_fstab = obstacle.cause is ObstacleCause.OTHER_SOURCE and mount.unit_entry is None
     if obstacle.cause is not ObstacleCause.NOT_CONFIGURED and not in_fstab:
         return None

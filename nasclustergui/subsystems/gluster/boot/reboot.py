@@ -25,7 +25,7 @@ def check_mounts(pool: Pool, state: GlusterState, nodes: frozenset[str], cluster
     running = (brick for volume in started for brick in volume.bricks if brick.online is not False or brick.hung)
     bricks = group_by_key((brick.node, brick) for brick in running if brick.node in nodes)
     obstacles_by_node, errors = query_each(
-        bricks, lambda node: read_obstacles(pool, node, [b.path for b in bricks[node]], job)
+        bricks, lambda node: read_obstacles(pool, node, [brick.path for brick in bricks[node]], job)
     )
     for node, error in errors.items():
         title = _("It is unknown whether the bricks on {node} are mounted at boot").format(node=node)

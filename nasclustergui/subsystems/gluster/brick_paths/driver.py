@@ -27,4 +27,5 @@ def places_as_seen(pool: Pool, step: Step, job: Job) -> str:
     return ""
 
 
+# The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS: tuple[Check, ...] = (places_as_seen,)

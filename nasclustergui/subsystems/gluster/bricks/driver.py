@@ -90,7 +90,9 @@ def read_remaining_files(pool: Pool, bricks: Sequence[Brick], job: Job) -> Mappi
         )
 
     by_node = group_by_key((brick.node, brick) for brick in bricks)
-    answers = gather({node: partial(read_node, node, [b.path for b in group]) for node, group in by_node.items()})
+    answers = gather(
+        {node: partial(read_node, node, [brick.path for brick in group]) for node, group in by_node.items()}
+    )
     by_brick: dict[str, RemainingFiles] = {}
     for node, answer in answers.items():
         if isinstance(answer, NasError):
@@ -124,9 +126,9 @@ def no_removal(pool: Pool, step: Step, job: Job) -> str:
 def same_removal(pool: Pool, step: Step, job: Job) -> str:
     """Check that the volume's current removal is for these bricks. Step args: volume, bricks."""
     task = current_removal(pool, step.args["volume"], job)
-    wanted = step.args["bricks"].splitlines()
-    same = task is not None and sorted(task.bricks) == sorted(wanted)
-    return "" if same else _removal_ended_text(wanted)
+    planned_bricks = step.args["bricks"].splitlines()
+    unchanged = task is not None and sorted(task.bricks) == sorted(planned_bricks)
+    return "" if unchanged else _removal_ended_text(planned_bricks)
 
 
 def same_shape(pool: Pool, step: Step, job: Job) -> str:
@@ -334,7 +336,7 @@ def read_removal(pool: Pool, volume: str, bricks: Sequence[str], job: Job) -> Ta
 def current_removal(pool: Pool, volume: str, job: Job) -> Task | None:
     """Query the volume's current removal and its bricks with `volume status V tasks`. Return None if there is none."""
     reports = pool.query(commands.volume_status(volume, "tasks"), parse_status, job)
-    return next((task for r in reports if (task := removal.find_removal(r.tasks)) is not None), None)
+    return next((task for report in reports if (task := removal.find_removal(report.tasks)) is not None), None)
 
 
 def require_complete(volume: str, bricks: Sequence[str], task: Task) -> None:
@@ -377,5 +379,7 @@ def _node_status_text(node: NodeProgress) -> str:
     return _("{node}: {state}, {done}").format(node=node.node, state=node.state.label, done=done)
 
 
+# The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS: tuple[Check, ...] = (not_only_copy, no_removal, same_removal, same_shape, bricks_emptied, dirs_empty)
+# The functions that wait for the work that a step has started, selected by `Step.follow`.
 FOLLOWS: tuple[Follow, ...] = (follow_removal,)

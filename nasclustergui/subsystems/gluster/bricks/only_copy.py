@@ -194,8 +194,8 @@ class _SetCheck:
             at_risk = sum(sum(self._lists_entry(other, entry) for other in up) < needed for entry in entries)
         else:
             counts = sorted((self.pending[other.name] or 0 for other in up), reverse=True)
-            most = max(self.pending.get(member.name) or 0 for member in self.group)
-            at_risk = most - counts[needed - 1]
+            max_pending = max(self.pending.get(member.name) or 0 for member in self.group)
+            at_risk = max_pending - counts[needed - 1]
         if not at_risk:
             return None
         text = ngettext(
@@ -208,7 +208,11 @@ class _SetCheck:
     @property
     def _remaining(self) -> list[Brick]:
         """The data bricks that are online and not leaving."""
-        return [b for b in self.group if b.online is True and not b.arbiter and b.name not in self.leaving]
+        return [
+            brick
+            for brick in self.group
+            if brick.online is True and not brick.arbiter and brick.name not in self.leaving
+        ]
 
     def _count_without_source(self, brick: Brick) -> int:
         """Return how many of the brick's pending entries have no other heal source."""
@@ -221,14 +225,17 @@ class _SetCheck:
         counts = [self.pending.get(member.name) for member in self.group]
         # unambiguous: all sources list equally many entries, and one brick is behind
         unambiguous = 0 in counts and set(counts) <= {0, listed}
-        return 0 if unambiguous and any(self.pending.get(b.name) == listed for b in self._remaining) else listed
+        return 0 if unambiguous and any(self.pending.get(brick.name) == listed for brick in self._remaining) else listed
 
     def _has_source(self, entry: str) -> bool:
-        behind = any(isinstance(self._pending_on(b), frozenset) and not self._lists_entry(b, entry) for b in self.group)
+        behind = any(
+            isinstance(self._pending_on(brick), frozenset) and not self._lists_entry(brick, entry)
+            for brick in self.group
+        )
         return (
             behind
             and entry not in self.pending.split_brain
-            and any(self._lists_entry(b, entry) for b in self._remaining)
+            and any(self._lists_entry(brick, entry) for brick in self._remaining)
         )
 
     def _remaining_bricks_agree(self) -> bool:
@@ -237,12 +244,12 @@ class _SetCheck:
         Every acknowledged write is on more than half of the bricks. If a remaining brick had missed one, another
         remaining brick would list it and their lists would differ.
         """
-        remaining = [b for b in self.group if b.name not in self.leaving]
+        remaining = [brick for brick in self.group if brick.name not in self.leaving]
         if not self._has_client_quorum or len(remaining) * 2 <= len(self.group) or len(remaining) < 2:
             return False
-        if any(b.online is not True for b in remaining) or any(b.split_brain for b in remaining):
+        if any(brick.online is not True for brick in remaining) or any(brick.split_brain for brick in remaining):
             return False
-        lists = [self._pending_on(b) for b in remaining]
+        lists = [self._pending_on(brick) for brick in remaining]
         first = lists[0]
         agree = isinstance(first, frozenset) and not first & self.pending.split_brain
         return agree and all(entries == first for entries in lists)
@@ -262,7 +269,7 @@ class _SetCheck:
 
     def _all_entries(self) -> frozenset[str] | None:
         """Return all pending entries of the set, or None if an online brick reported only a count."""
-        lists = [self._pending_on(b) for b in self.group if b.online]
+        lists = [self._pending_on(brick) for brick in self.group if brick.online]
         if not all(isinstance(entries, frozenset) for entries in lists):
             return None
         return frozenset().union(*(entries for entries in lists if isinstance(entries, frozenset)))

@@ -51,6 +51,7 @@ CLI_PROMPTS = {
         "volume. Do you want to continue?"
     ),
 }
+# The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS = {
     RemovalAction.START: "volume_started same_shape no_task no_removal",
     RemovalAction.STATUS: "volume_started same_removal",
@@ -271,16 +272,16 @@ def _validate_removal(
 def _require_bricks_online(volume: Volume, set_numbers: Collection[int], state: GlusterState) -> None:
     """Raise InvalidInput if a leaving brick is offline or a remaining set is inaccessible. GlusterFS fails on both."""
     for number, brick_set in enumerate(volume.sets):
-        down = [b for b in brick_set if b.online is False]
-        reachable = set_access(volume, [b.online is not False for b in brick_set]) is Access.FULL
+        down = [brick for brick in brick_set if brick.online is False]
+        reachable = set_access(volume, [brick.online is not False for brick in brick_set]) is Access.FULL
         if not down or (number not in set_numbers and reachable):
             continue
         text = _("Offline: {bricks}. Files cannot be migrated to that set now.")
         if number in set_numbers:
             text = _("Offline: {bricks}. Files cannot be migrated from that set now.")
-        node_is_offline = any(b.host_uuid in state.disconnected_uuids for b in down)
+        node_is_offline = any(brick.host_uuid in state.disconnected_uuids for brick in down)
         hint = _("Bring the node back online first.") if node_is_offline else _("Start the offline bricks first.")
-        raise InvalidInput(text.format(bricks=", ".join(b.name for b in down)), field="bricks", hint=hint)
+        raise InvalidInput(text.format(bricks=", ".join(brick.name for brick in down)), field="bricks", hint=hint)
 
 
 def _require_removal(volume: Volume) -> Task:
@@ -292,7 +293,7 @@ def _require_removal(volume: Volume) -> Task:
 
 def _in_volume_order(volume: Volume, bricks: Sequence[str]) -> tuple[str, ...]:
     """Sort the bricks into the volume's order, with unknown names at the end."""
-    known = tuple(b.name for b in volume.bricks if b.name in bricks)
+    known = tuple(brick.name for brick in volume.bricks if brick.name in bricks)
     return (*known, *(brick for brick in bricks if brick not in known))
 
 
@@ -357,7 +358,7 @@ def _space_consequences(space: removal.SpaceCheck) -> list[Consequence]:
 
 
 def _pending_heal_consequences(volume: Volume, set_numbers: Collection[int]) -> list[Consequence]:
-    n = sum(max((b.heal_pending or 0 for b in volume.sets[number]), default=0) for number in set_numbers)
+    n = sum(max((brick.heal_pending or 0 for brick in volume.sets[number]), default=0) for number in set_numbers)
     title = ngettext("{n} entry is pending heal on these bricks", "{n} entries are pending heal on these bricks", n)
     text = _("Files in split-brain cannot be migrated and would prevent the commit. Healing first is recommended.")
     return [Consequence(Severity.WARN, title.format(n=count(n)), text)] if n else []
@@ -385,10 +386,10 @@ def _final_consequences(volume: Volume, space: removal.SpaceCheck | None = None)
 
 def _force_consequences(volume: Volume, bricks: Sequence[str]) -> tuple[Consequence, ...]:
     files = removal.estimate_files_on(volume, bricks)
-    lost = _("All files on {bricks} disappear from the volume").format(bricks=", ".join(bricks))
+    loss_text = _("All files on {bricks} disappear from the volume").format(bricks=", ".join(bricks))
     text = _("Their number is unknown. Clients can no longer access them.")
     if files is not None:
         text = _("Up to about {n} files. Clients can no longer access them.").format(n=count(max(round(files), 0)))
     kept_text = _("The files remain in the brick directories on the nodes")
     restore_text = _("They can only be restored by copying them in through a mount of the volume.")
-    return Consequence(Severity.CRITICAL, lost, text), Consequence(Severity.INFO, kept_text, restore_text)
+    return Consequence(Severity.CRITICAL, loss_text, text), Consequence(Severity.INFO, kept_text, restore_text)

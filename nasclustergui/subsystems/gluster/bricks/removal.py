@@ -52,9 +52,9 @@ def validated_set_numbers(volume: Volume, bricks: Sequence[str]) -> tuple[int, .
         raise InvalidInput(text, field="bricks", hint=_("Its bricks are: {bricks}").format(bricks=", ".join(names)))
     if not bricks or len(set(bricks)) < len(bricks):
         raise InvalidInput(_("Specify each brick to remove exactly once."), field="bricks")
-    numbers = tuple(n for n, brick_set in enumerate(volume.sets) if any(b.name in bricks for b in brick_set))
+    numbers = tuple(n for n, brick_set in enumerate(volume.sets) if any(brick.name in bricks for brick in brick_set))
     for number in numbers:
-        if omitted := [b.name for b in volume.sets[number] if b.name not in bricks]:
+        if omitted := [brick.name for brick in volume.sets[number] if brick.name not in bricks]:
             text = ngettext(
                 "Set {set} can only be removed as a whole, including {bricks}.",
                 "Set {set} can only be removed as a whole, including all of {bricks}.",
@@ -70,7 +70,7 @@ def validated_set_numbers(volume: Volume, bricks: Sequence[str]) -> tuple[int, .
 
 
 def without_sets(volume: Volume, numbers: Collection[int]) -> Volume:
-    remaining = tuple(b for n, brick_set in enumerate(volume.sets) if n not in numbers for b in brick_set)
+    remaining = tuple(brick for n, brick_set in enumerate(volume.sets) if n not in numbers for brick in brick_set)
     return replace(volume, bricks=remaining, tasks=())
 
 
@@ -81,7 +81,11 @@ def check_space(volume: Volume, numbers: Collection[int], state: GlusterState | 
     needed: list[int | None] = []
     free: list[int | None] = []
     for number, brick_set in enumerate(volume.sets):
-        known = [(b.size, b.free) for b in brick_set if b.size is not None and b.free is not None and not b.arbiter]
+        known = [
+            (brick.size, brick.free)
+            for brick in brick_set
+            if brick.size is not None and brick.free is not None and not brick.arbiter
+        ]
         if number in numbers:  # use the fullest brick, since one that was offline may lack files
             leaving += brick_set
             needed.append(max((size - brick_free for size, brick_free in known), default=None))
@@ -90,7 +94,9 @@ def check_space(volume: Volume, numbers: Collection[int], state: GlusterState | 
                 max(0, brick_free - int(min_free * size if min_free < 1 else min_free)) for size, brick_free in known
             )
             free.append(min(available, default=None))
-    others = {b.file_system_id for v in (state.volumes if state else ()) if v.name != volume.name for b in v.bricks}
+    others = {
+        brick.file_system_id for v in (state.volumes if state else ()) if v.name != volume.name for brick in v.bricks
+    }
     shared = any(brick.file_system_id is not None and brick.file_system_id in others for brick in leaving)
     total_needed, total_free = (
         None if None in part else sum(n or 0 for n in part) * volume.data_brick_count for part in (needed, free)
@@ -118,8 +124,12 @@ def estimate_files_on(volume: Volume, bricks: Collection[str]) -> float | None:
     """Estimate the number of distinct files still on these bricks. Return None if a set's usage is unknown."""
     total = 0.0
     for brick_set in volume.sets:
-        leaving = [b for b in brick_set if b.name in bricks]
-        used = [b.inodes - b.inodes_free for b in leaving if b.inodes is not None and b.inodes_free is not None]
+        leaving = [brick for brick in brick_set if brick.name in bricks]
+        used = [
+            brick.inodes - brick.inodes_free
+            for brick in leaving
+            if brick.inodes is not None and brick.inodes_free is not None
+        ]
         if leaving and not used:
             return None
         total += files_for_inodes(max(used)) if used else 0.0

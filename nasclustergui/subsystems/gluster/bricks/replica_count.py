@@ -59,25 +59,25 @@ def with_reduced_replicas(volume: Volume, bricks: Sequence[str]) -> Volume:
     if unknown := next((brick for brick in bricks if brick not in names), None):
         text = _("{brick} is not a brick of volume {volume}.").format(brick=unknown, volume=volume.name)
         raise InvalidInput(text, field="bricks")
-    leaving = [[b for b in brick_set if b.name in bricks] for brick_set in volume.sets]
-    least = min(map(len, leaving))
-    most = max(map(len, leaving))
-    if least != most or not most or len(set(bricks)) < len(bricks):
+    leaving = [[brick for brick in brick_set if brick.name in bricks] for brick_set in volume.sets]
+    fewest_per_set = min(map(len, leaving))
+    most_per_set = max(map(len, leaving))
+    if fewest_per_set != most_per_set or not most_per_set or len(set(bricks)) < len(bricks):
         text = _(
             "The same number of bricks must be removed from every set; "
             "the selection has {minimum} to {maximum} per set."
         )
         hint = _("Specify the same number of bricks for each set. To remove whole sets, omit the replica count.")
-        raise InvalidInput(text.format(minimum=least, maximum=most), field="bricks", hint=hint)
-    if most >= volume.set_size:
+        raise InvalidInput(text.format(minimum=fewest_per_set, maximum=most_per_set), field="bricks", hint=hint)
+    if most_per_set >= volume.set_size:
         hint = _("To remove whole sets, select that option instead.")
         raise InvalidInput(_("At least one replica must remain."), field="bricks", hint=hint)
-    if volume.arbiter and (most != 1 or not all(brick_set[0].arbiter for brick_set in leaving)):
+    if volume.arbiter and (most_per_set != 1 or not all(brick_set[0].arbiter for brick_set in leaving)):
         text = _("While {volume} has arbiters, only the arbiters can be removed.").format(volume=volume.name)
         hint = _("Remove the arbiter of every set first. It is the last brick of its set.")
         raise InvalidInput(text, field="bricks", hint=hint)
-    remaining = tuple(b for b in volume.bricks if b.name not in bricks)
-    replica = volume.replica - most
+    remaining = tuple(brick for brick in volume.bricks if brick.name not in bricks)
+    replica = volume.replica - most_per_set
     kind = VolumeType.REPLICATE if replica > 1 else VolumeType.DISTRIBUTE
     return replace(volume, type=kind, bricks=remaining, replica=replica, arbiter=0, tasks=())
 
@@ -87,9 +87,9 @@ def suggest_bricks_to_remove(volume: Volume) -> tuple[str, ...]:
     if volume.type not in REPLICATED_TYPES:
         return ()
 
-    def rank(place: tuple[int, Brick]) -> tuple[bool, bool, int, int]:
+    def rank(candidate: tuple[int, Brick]) -> tuple[bool, bool, int, int]:
         """Return the sort key. A brick that lists no pending heals while others do is the outdated one."""
-        number, brick = place
+        number, brick = candidate
         return not brick.arbiter, brick.online is True, brick.heal_pending or 0, -number
 
     return tuple(min(enumerate(brick_set), key=rank)[1].name for brick_set in volume.sets)
@@ -139,14 +139,14 @@ def validate_placement(volume: Volume, target: ReplicaSpec, bricks: Sequence[Bri
         raise InvalidInput(text, field="bricks", hint=hint)
     for number, brick_set in enumerate(volume.sets):
         new = bricks[number * per_set : (number + 1) * per_set]
-        nodes = [b.node or b.host for b in brick_set] + [b.node_or_host for b in new]
-        colocated = next((b for b in new if nodes.count(b.node_or_host) > 1), None)
+        nodes = [brick.node or brick.host for brick in brick_set] + [brick.node_or_host for brick in new]
+        colocated = next((brick for brick in new if nodes.count(brick.node_or_host) > 1), None)
         if colocated is not None and not force:
             text = _("Set {set} would have two bricks on {node}, and would lose both if that node fails.")
             hint = _("Select a disk on another node, or override this with “force”.")
             raise InvalidInput(text.format(set=number + 1, node=colocated.node_or_host), field="bricks", hint=hint)
-        used = min((b.used for b in brick_set if not b.arbiter and b.used is not None), default=0)
-        too_small = next((b for b in new if b.free is not None and b.free < used), None)
+        used = min((brick.used for brick in brick_set if not brick.arbiter and brick.used is not None), default=0)
+        too_small = next((brick for brick in new if brick.free is not None and brick.free < used), None)
         if too_small is not None and not target.arbiter:
             text = _("{brick} has {free} free, but the files of set {set} need {used}.")
             text = text.format(brick=too_small.name, free=size(too_small.free), set=number + 1, used=size(used))
@@ -159,7 +159,7 @@ def with_increased_replicas(volume: Volume, target: ReplicaSpec, bricks: Sequenc
     all_bricks = []
     for number, brick_set in enumerate(volume.sets):
         new = bricks[number * per_set : (number + 1) * per_set]
-        all_bricks += [*brick_set, *(_brick_from_spec(b, bool(target.arbiter)) for b in new)]
+        all_bricks += [*brick_set, *(_brick_from_spec(brick, bool(target.arbiter)) for brick in new)]
     kind = VolumeType.ARBITER if target.arbiter else VolumeType.REPLICATE
     return replace(
         volume,

@@ -45,8 +45,8 @@ def plan_reduce_replicas(
     """
     after = replica_count.with_reduced_replicas(volume, bricks)
     require_no_task(volume)
-    bricks = tuple(b.name for b in volume.bricks if b.name in bricks)
-    pending_heals = pending if pending is not None else {b.name: b.heal_pending for b in volume.bricks}
+    bricks = tuple(brick.name for brick in volume.bricks if brick.name in bricks)
+    pending_heals = pending if pending is not None else {brick.name: brick.heal_pending for brick in volume.bricks}
     only_copies = only_good_copies(volume, bricks, pending_heals)
     name = volume.name
     if only_copies and not allow_data_loss:
@@ -178,7 +178,7 @@ def _increase_consequences(
     yield fault_tolerance_consequence(after)
     if target.replica == 2:
         yield Consequence(Severity.WARN, _("Two replicas without an arbiter are prone to split-brain"))
-    sizes = [b.free for b in bricks if b.free is not None]
+    sizes = [brick.free for brick in bricks if brick.free is not None]
     if sizes and volume.usable is not None and after.usable is not None and after.usable < volume.usable:
         title = _("Usable capacity drops from {before} to {size}")
         yield Consequence(Severity.WARN, title.format(size=size(after.usable), before=size(volume.usable)))

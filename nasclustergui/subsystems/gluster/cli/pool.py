@@ -43,7 +43,7 @@ def require_volume(state: GlusterState, name: str) -> Volume:
     """Return the named volume. Raises NotFound with a hint that lists the existing ones."""
     volume = state.volume(name)
     if volume is None:
-        names = ", ".join(v.name for v in state.volumes)
+        names = ", ".join(volume.name for volume in state.volumes)
         hint = _("Available: {names}.").format(names=names) if names else _("The pool has no volumes.")
         raise NotFound(_("Volume “{name}” does not exist.").format(name=printable(name)), field="name", hint=hint)
     return volume

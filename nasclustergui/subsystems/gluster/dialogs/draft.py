@@ -182,9 +182,9 @@ class LayoutDraft:
     def reshape(self, shape: SetShape) -> None:
         """Change the set structure, refilling the new sets with the assigned disks in order."""
         disks = [disk for _position, disk in self.assigned()]
-        same = shape.size == self.shape.size
+        same_size = shape.size == self.shape.size
         self.shape = shape
-        if same:
+        if same_size:
             return
         self.sets = [self._empty_set()]
         for n, disk in enumerate(disks):
@@ -211,7 +211,7 @@ class LayoutDraft:
         Existing assignments are kept. Disks that host other volumes, or of which less than half would be usable, are
         used only if the others cannot form any set. Return the number of disks assigned.
         """
-        eligible = [d for d in disks if d.usable and not d.warning and self.position_of(d) is None]
+        eligible = [disk for disk in disks if disk.usable and not disk.warning and self.position_of(disk) is None]
         empty = [d for d in eligible if not d.used_by]
         for free, max_ratio in ((empty, 2.0), (empty, math.inf), (eligible, math.inf)):
             placed = self._arrange(list(free), max_ratio)
@@ -259,10 +259,10 @@ class LayoutDraft:
         """
         arbiter = self.shape.is_arbiter(group.index(None))
         members = [disk for disk in group if disk is not None]
-        nodes = {d.node for d in members}
-        racks = {d.rack for d in members if d.rack}
+        nodes = {member.node for member in members}
+        racks = {member.rack for member in members if member.rack}
         free_per_node = Counter(d.node for d in free)
-        target_size = min((d.free for d in members), default=max((d.free for d in free), default=0))
+        target_size = min((member.free for member in members), default=max((d.free for d in free), default=0))
 
         def rank(disk: Disk) -> tuple[int, int, int]:
             difference = disk.free if arbiter else abs(disk.free - target_size)
@@ -295,10 +295,10 @@ class ReplicaDraft(LayoutDraft):
 
     can_add_sets = False
 
-    def __init__(self, volume: Volume, wanted: ReplicaSpec) -> None:
+    def __init__(self, volume: Volume, replica_spec: ReplicaSpec) -> None:
         self._volume = volume
         self._existing_slots = volume.set_size
-        super().__init__(_shape_with(wanted))
+        super().__init__(_shape_with(replica_spec))
         self.clear()
 
     def is_fixed(self, position: SlotPosition) -> bool:
@@ -316,18 +316,18 @@ class ReplicaDraft(LayoutDraft):
         empty: list[Disk | None] = [None] * (self.shape.size - self._existing_slots)
         self.sets = [[*map(_as_disk, group), *empty] for group in self._volume.sets]
 
-    def set_replica_count(self, wanted: ReplicaSpec) -> None:
+    def set_replica_count(self, replica_spec: ReplicaSpec) -> None:
         """Change the replica count, keeping the assigned disks as far as they fit."""
         disks = self.added_disks()
-        self.shape = _shape_with(wanted)
+        self.shape = _shape_with(replica_spec)
         self.clear()
-        places = ((group, slot) for group in self.sets for slot in range(self._existing_slots, self.shape.size))
-        for (group, slot), disk in zip(places, disks, strict=False):
+        new_slots = ((group, slot) for group in self.sets for slot in range(self._existing_slots, self.shape.size))
+        for (group, slot), disk in zip(new_slots, disks, strict=False):
             group[slot] = disk
 
 
-def _shape_with(wanted: ReplicaSpec) -> SetShape:
-    return SetShape(VolumeType.ARBITER if wanted.arbiter else VolumeType.REPLICATE, wanted.replica)
+def _shape_with(replica_spec: ReplicaSpec) -> SetShape:
+    return SetShape(VolumeType.ARBITER if replica_spec.arbiter else VolumeType.REPLICATE, replica_spec.replica)
 
 
 def _as_disk(brick: Brick) -> Disk:

@@ -117,7 +117,7 @@ def _require_brick(findings: VolumeDiagnosis, brick: str) -> BrickDiagnosis:
     diagnosis = findings.for_brick(brick)
     if diagnosis is None:
         text = _("{brick} is not a brick of volume {volume}.").format(brick=brick, volume=findings.volume.name)
-        names = ", ".join(b.name for b in findings.volume.bricks)
+        names = ", ".join(brick.name for brick in findings.volume.bricks)
         raise InvalidInput(text, field="brick", hint=_("Available: {names}.").format(names=names))
     return diagnosis
 

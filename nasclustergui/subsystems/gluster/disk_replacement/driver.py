@@ -98,7 +98,9 @@ class _BrickHealFollower:
         if counted is None:
             return False
         newer = {brick.name: brick for brick in counted}
-        return self._is_healed(replace(volume, bricks=tuple(newer.get(b.name, b) for b in volume.bricks)), counted)
+        return self._is_healed(
+            replace(volume, bricks=tuple(newer.get(brick.name, brick) for brick in volume.bricks)), counted
+        )
 
     def _is_healed(self, volume: Volume, group: tuple[Brick, ...]) -> bool:
         known = [brick.heal_pending for brick in group if brick.heal_pending is not None]
@@ -107,13 +109,13 @@ class _BrickHealFollower:
         self._job.report(_progress_text(self._brick, pending, group), estimate.progress)
         self._job.seconds_left = estimate.seconds_left
         self._require_progress((healed_fraction(volume, self._brick) or 0.0, pending or 0), group)
-        clean = pending == 0 and len(known) == len(group) and all(b.online for b in group)
+        clean = pending == 0 and len(known) == len(group) and all(brick.online for brick in group)
         self._clean_polls = self._clean_polls + 1 if clean else 0
         return self._clean_polls >= REQUIRED_CLEAN_READINGS and not (self._full and self._is_crawling(volume))
 
     def _require_online(self, state: GlusterState, group: tuple[Brick, ...]) -> None:
         """Raise NasError if the brick process stays down. An offline node is waited for, as it restarts its bricks."""
-        brick = next(b for b in group if b.name == self._brick)
+        brick = next(brick for brick in group if brick.name == self._brick)
         if brick.online is not False or brick.host_uuid in state.disconnected_uuids:
             self._down_since = None
             return
@@ -129,7 +131,7 @@ class _BrickHealFollower:
         if progress != self._last_progress:
             self._last_progress = progress
             self._progressed_at = time.monotonic()
-        split = max((b.split_brain or 0 for b in group), default=0)
+        split = max((brick.split_brain or 0 for brick in group), default=0)
         if split and 0 < progress[1] <= split:
             text = ngettext(
                 "{n} file of {volume} is in split-brain.", "{n} files of {volume} are in split-brain.", split
@@ -158,23 +160,30 @@ class _BrickHealFollower:
 
 def _is_brick_online(pool: Pool, volume: str, brick: str, job: Job) -> bool:
     """Return whether the brick is online. It is matched by peer UUID and path, since a peer can have several names."""
-    wanted = {(b.host_uuid, b.path) for b in pool.volume(volume, job).bricks if b.name == brick}
+    expected_bricks = {(b.host_uuid, b.path) for b in pool.volume(volume, job).bricks if b.name == brick}
     reports = pool.query(commands.volume_status(volume), parse_status, job)
-    return any(b.online and (b.host_uuid, b.path) in wanted for report in reports for b in report.bricks)
+    return any(
+        brick.online and (brick.host_uuid, brick.path) in expected_bricks
+        for report in reports
+        for brick in report.bricks
+    )
 
 
 def _with_pending_from_disks(pool: Pool, group: tuple[Brick, ...], job: Job) -> tuple[Brick, ...]:
     """Return the set with pending heals counted on the disks, which needs no lock and no wait for the next poll."""
     online_bricks = [brick for brick in group if brick.online]
     counts = count_pending_on_disks(pool, online_bricks, job)
-    return tuple(replace(b, heal_pending=counts.get(b.name)) if b.node and b in online_bricks else b for b in group)
+    return tuple(
+        replace(brick, heal_pending=counts.get(brick.name)) if brick.node and brick in online_bricks else brick
+        for brick in group
+    )
 
 
 def _progress_text(brick: str, pending: int | None, group: tuple[Brick, ...]) -> str:
     text = _("backlog unknown")
     if pending is not None:
         text = ngettext("{n} entry pending heal", "{n} entries pending heal", pending).format(n=count(pending))
-    if down := [b.name for b in group if b.online is False]:
+    if down := [brick.name for brick in group if brick.online is False]:
         text += ", " + _("not online: {bricks}").format(bricks=", ".join(down))
     return _("Healing {brick}: {text}").format(brick=brick, text=text)
 
@@ -313,5 +322,7 @@ def disk_not_only_copy(pool: Pool, step: Step, job: Job) -> str:
     return not_only_copy(pool, replace(step, args={**step.args, "bricks": step.args["old"]}), job)
 
 
+# The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS: tuple[Check, ...] = (disk_as_seen, disk_ready, disk_not_only_copy)
+# The functions that wait for the work that a step has started, selected by `Step.follow`.
 FOLLOWS: tuple[Follow, ...] = (follow_disk_up, follow_disk_heal, follow_disk_verify)

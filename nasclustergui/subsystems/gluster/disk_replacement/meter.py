@@ -27,15 +27,17 @@ def healed_fraction(volume: Volume, brick: str, peak: int = 0) -> float | None:
     others = [b for b in group if b.name != brick and b.online]
     if target is None or not others:
         return None
-    files = _fraction_of_largest(_used_inodes(target), [_used_inodes(b) for b in others])
+    files = _fraction_of_largest(_used_inodes(target), [_used_inodes(brick) for brick in others])
     contents = None
     if not target.arbiter:
-        contents = _fraction_of_largest(target.used, [b.used for b in others if not b.arbiter], MIN_BYTES_TO_COMPARE)
+        contents = _fraction_of_largest(
+            target.used, [brick.used for brick in others if not brick.arbiter], MIN_BYTES_TO_COMPARE
+        )
     known = [part for part in (files, contents) if part is not None]
     if not known:
         return None
     if contents is None and peak:  # names are healed before contents, and here only the backlog reflects the contents
-        pending = max((b.heal_pending or 0 for b in group), default=0)
+        pending = max((brick.heal_pending or 0 for brick in group), default=0)
         return 0.5 * min(known) + 0.5 * max(0.0, 1 - pending / peak)
     return min(known)
 

@@ -349,8 +349,8 @@ def _recovery_steps(volume: Volume, node: str, brick: str, *, full: bool = True)
 
 
 def _data_loss_consequences(only_copy: OnlyCopy | None) -> list[Consequence]:
-    lost = _("Data that exists only on this brick is permanently lost")
-    return [Consequence(Severity.CRITICAL, lost, only_copy.reason)] if only_copy is not None else []
+    loss_text = _("Data that exists only on this brick is permanently lost")
+    return [Consequence(Severity.CRITICAL, loss_text, only_copy.reason)] if only_copy is not None else []
 
 
 def _heal_consequences(volume: Volume, brick: Brick, new: str, set_number: int) -> list[Consequence]:
@@ -382,8 +382,8 @@ def _rename_consequences(backup_path: str) -> list[Consequence]:
 
 
 def _undo_text(backup_path: str) -> str:
-    kept = " " + _("The previous content is kept as {name}.").format(name=backup_path) if backup_path else ""
-    return _("An emptied brick can only get its files back through a heal.") + kept
+    backup_note = " " + _("The previous content is kept as {name}.").format(name=backup_path) if backup_path else ""
+    return _("An emptied brick can only get its files back through a heal.") + backup_note
 
 
 def _build_brick_plan(

@@ -57,12 +57,12 @@ def check_storage(storage: BrickStorage) -> None:
 def required_bytes(volume: Volume, brick: Brick) -> int | None:
     """Return the most bytes that the brick must hold: the usage of the fullest other brick in its set, or None."""
     others = (b for b in volume.set_of(brick.name) if b.name != brick.name and not b.arbiter)
-    return None if brick.arbiter else max((b.used for b in others if b.used is not None), default=None)
+    return None if brick.arbiter else max((brick.used for brick in others if brick.used is not None), default=None)
 
 
 def find_diagnosed_brick(state: GlusterState, diagnosis: BrickDiagnosis) -> tuple[Volume, Brick]:
     volume = state.volume(diagnosis.volume)
-    brick = next((b for b in volume.bricks if b.name == diagnosis.brick), None) if volume else None
+    brick = next((brick for brick in volume.bricks if brick.name == diagnosis.brick), None) if volume else None
     if volume is None or brick is None:
         text = _("{brick} is not a brick of volume {volume}.").format(brick=diagnosis.brick, volume=diagnosis.volume)
         raise InvalidInput(text, field="brick", hint=_("It may already have been replaced. Check again."))
@@ -79,17 +79,22 @@ def check_not_only_copy(only_copy: OnlyCopy | None, accepted: AcceptedRisks) -> 
 
 
 def check_separate_nodes(target: BrickSpec, others: Sequence[Brick], set_number: int, accepted: AcceptedRisks) -> None:
-    if not accepted.risky_placement and target.node_or_host in {b.node or b.host for b in others}:
+    if not accepted.risky_placement and target.node_or_host in {brick.node or brick.host for brick in others}:
         text = _("Set {set} would have two bricks on {node}, and would lose both if that node fails.")
         hint = _("Select a disk on another node, or explicitly accept the risk.")
         raise InvalidInput(text.format(set=set_number, node=target.node_or_host), hint=hint)
 
 
 def check_size(volume: Volume, brick: Brick, storage: BrickStorage, accepted: AcceptedRisks) -> None:
-    need = required_bytes(volume, brick)
-    if not accepted.risky_placement and need is not None and storage.free is not None and storage.free < need:
+    needed_bytes = required_bytes(volume, brick)
+    if (
+        not accepted.risky_placement
+        and needed_bytes is not None
+        and storage.free is not None
+        and storage.free < needed_bytes
+    ):
         text = _("The disk at {path} on {node} has {free} free, but the other bricks of the set use {required}.")
-        text = text.format(path=storage.path, node=storage.node, free=size(storage.free), required=size(need))
+        text = text.format(path=storage.path, node=storage.node, free=size(storage.free), required=size(needed_bytes))
         hint = _("Use a larger disk. If that usage is due to other volumes on those disks, explicitly accept the risk.")
         raise InvalidInput(text, hint=hint)
 

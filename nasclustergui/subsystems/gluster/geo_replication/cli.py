@@ -35,7 +35,15 @@ def run(session: Session, options: Namespace) -> Exit:
             return _print_sessions([geo_session for geo_session in sessions if geo_session.target == target], options)
         case ["create"] | ["create", "push-pem"]:
             prerequisites = run_query(session, read_prerequisites, target, state)
-            plan = plans.plan_create(volume, target, prerequisites, sessions, state, name, start=not options.no_start)
+            plan = plans.plan_create(
+                volume,
+                target,
+                prerequisites=prerequisites,
+                sessions=sessions,
+                state=state,
+                cluster=name,
+                start=not options.no_start,
+            )
         case ["create", *_more]:
             raise InvalidInput(_("create only accepts push-pem, which is implied."))
         case ["config", *names] if len(names) < 2:
@@ -68,7 +76,9 @@ def _build_plan(session: Session, geo_session: GeoSession, state: GlusterState, 
             return plans.plan_delete(geo_session, state, name, reset_sync_time=bool(reset))
         case ["config", option, value]:
             current_value = run_query(session, read_config, geo_session).get(option.replace("-", "_"), "")
-            return plans.plan_config(geo_session, option, value, current_value, state, name)
+            return plans.plan_config(
+                geo_session, option, value=value, current_value=current_value, state=state, cluster=name
+            )
     raise InvalidInput(
         _("“{arguments}” is not a geo-replication subcommand.").format(arguments=" ".join(words)),
         hint="gluster volume geo-replication NAME HOST::VOLUME status",

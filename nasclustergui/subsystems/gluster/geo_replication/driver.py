@@ -98,6 +98,9 @@ def georep_setting_is(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
     return _("{option} is {value}.").format(option=args["option"], value=actual or DASH)
 
 
+# The functions that read back a step's effect, selected by `Postcondition.verifier`.
 VERIFIERS: tuple[Verifier, ...] = (georep_session_is, georep_setting_is)
+# The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS: tuple[Check, ...] = (georep_exists, georep_absent)
+# The functions that wait for the work that a step has started, selected by `Step.follow`.
 FOLLOWS: tuple[Follow, ...] = (follow_georep_started, follow_georep_stopped, follow_georep_paused)

@@ -65,9 +65,9 @@ def parse_sessions(response: GlusterResponse) -> tuple[GeoSession, ...] | None:
         try:
             volumes = find_all(root, "geoRep/volume")
             return tuple(
-                _parse_session(required_text(v, "name"), session)
-                for v in volumes
-                for session in v.findall("sessions/session")
+                _parse_session(required_text(volume, "name"), session)
+                for volume in volumes
+                for session in volume.findall("sessions/session")
             )
         except InvalidInput as error:
             raise ValueError(str(error)) from error

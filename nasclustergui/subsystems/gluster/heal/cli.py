@@ -98,8 +98,15 @@ def _print_summary(session: Session, volume: Volume, options: Namespace) -> Exit
     heads = (_("Brick"), _("Connected"), _("Entries"), _("Waiting"), _("Split-brain"), _("Healing"))
     yes_no = {True: _("yes"), False: _("no")}
     rows = [
-        (b.brick, yes_no[b.connected], count(b.entries), count(b.pending), count(b.split_brain), count(b.healing))
-        for b in bricks
+        (
+            brick.brick,
+            yes_no[brick.connected],
+            count(brick.entries),
+            count(brick.pending),
+            count(brick.split_brain),
+            count(brick.healing),
+        )
+        for brick in bricks
     ]
     return print_result(options, {"volume": volume.name, "bricks": data}, [heads, *rows])
 

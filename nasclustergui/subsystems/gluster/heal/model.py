@@ -215,13 +215,13 @@ def heal_roles(volume: Volume, facts: Mapping[str, BrickHealFacts] | None = None
         for brick in group:
             others = [(other.name, known.get(other.name)) for other in group if other is not brick]
             blamed_by = tuple(name for name, facts in others if facts and facts.blames.get(brick.name, 0) > 0)
-            lacks = None if max_pending is None else max(0, max_pending - (brick.heal_pending or 0))
+            missing_entries = None if max_pending is None else max(0, max_pending - (brick.heal_pending or 0))
             brick_roles.append(
                 BrickRole(
                     brick=brick,
                     number=number,
                     role=_heal_role(brick, max_pending, blamed_by),
-                    missing_entries=lacks,
+                    missing_entries=missing_entries,
                     blamed_by=blamed_by,
                 )
             )

@@ -130,7 +130,9 @@ def _parse_daemon(by_keyword: ProbeLines, names: Mapping[str, str], volume: Volu
     recent = [daemon_error for daemon_error in errors if float(now) - daemon_error.last_seen_at <= MAX_ERROR_AGE]
     peers = {_split_address(peer) for (peer,) in by_keyword["peer"]}
     reached = {(host, port) for host, address in by_keyword["host"] for other, port in peers if other == address}
-    disconnected = (b.name for b in volume.bricks if b.online and b.port and (b.host, b.port) not in reached)
+    disconnected = (
+        brick.name for brick in volume.bricks if brick.online and brick.port and (brick.host, brick.port) not in reached
+    )
     return HealDaemonFacts(
         running=bool(by_keyword["daemon"]) if by_keyword["processes"] else None,
         suspended=any(state.startswith(("T", "t")) for _pid, state in by_keyword["daemon"]),

@@ -137,14 +137,16 @@ def parse_crawl_statistics(response: GlusterResponse, bricks: Sequence[str]) -> 
 def _parse_crawl(brick: str, block: str) -> CrawlStatistics:
     lines = (line.partition(":") for line in block.splitlines())
     fields = defaultdict(str, {label: value.strip() for label, _colon, value in lines})
-    numbers = (fields[f"No. of {what}"] for what in ("entries healed", "entries in split-brain", "heal failed entries"))
+    numbers = (
+        fields[f"No. of {counter}"] for counter in ("entries healed", "entries in split-brain", "heal failed entries")
+    )
     healed, split_brain, failed = (int(n) if n.isascii() and n.isdigit() else 0 for n in numbers)
-    began = fields["Starting time of crawl"]
+    started = fields["Starting time of crawl"]
     ended = fields["Ending time of crawl"]
     return CrawlStatistics(
         brick=brick,
         kind=fields["Type of crawl"],
-        started=began,
+        started=started,
         ended=ended,
         healed=healed,
         split_brain=split_brain,

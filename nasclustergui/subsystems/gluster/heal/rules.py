@@ -22,22 +22,22 @@ DISK_ERRORS = ("Input/output error", "Read-only file system", "Structure needs c
 
 
 def no_quorum(context: HealContext) -> HealFinding | None:
-    lost = [
+    disconnected = [
         (number, group)
         for number, group in enumerate(context.volume.sets, 1)
         if set_access(context.volume, [brick.online is not False for brick in group]) is Access.NONE
     ]
-    if not lost:
+    if not disconnected:
         return None
-    number, group = lost[0]
+    number, group = disconnected[0]
     up = sum(brick.online is not False for brick in group)
     title = _("Set {number} has too few bricks online: {up} of {bricks}").format(
         number=number, up=up, bricks=len(group)
     )
-    if len(lost) > 1:
-        title = _("{n} sets have too few bricks online").format(n=len(lost))
+    if len(disconnected) > 1:
+        title = _("{n} sets have too few bricks online").format(n=len(disconnected))
     text = _("The affected files are inaccessible and cannot be healed until more bricks are online.")
-    down = [brick for _number, members in lost for brick in members if brick.online is False]
+    down = [brick for _number, members in disconnected for brick in members if brick.online is False]
     todo = (_("Bring these bricks back online: {bricks}.").format(bricks=join_brick_names(down)),)
     offers = (HealAction.START_BRICKS,) if any(_is_startable(context, brick) for brick in down) else ()
     return HealFinding(
@@ -122,7 +122,9 @@ def _free_bytes(context: HealContext, brick: Brick) -> int | None:
 
 def disk_error(context: HealContext) -> HealFinding | None:
     """Detect disk errors that the self-heal daemons logged while reading or writing a brick."""
-    errors = [(c, node) for node, facts in context.nodes.items() for c in facts.errors if c.error in DISK_ERRORS]
+    errors = [
+        (error, node) for node, facts in context.nodes.items() for error in facts.errors if error.error in DISK_ERRORS
+    ]
     if not errors:
         return None
     daemon_error, node = max(errors, key=lambda pair: pair[0].last_seen_at)
@@ -249,7 +251,8 @@ def daemon_down(context: HealContext) -> HealFinding | None:
     title = title.format(nodes=", ".join(down), n=len(down))
     text = _("Automatic self-heal is not running.")
     if any(
-        context.volume.shd_online.get(node_name_of(b)) and node_name_of(b) not in down for b in context.volume.bricks
+        context.volume.shd_online.get(node_name_of(brick)) and node_name_of(brick) not in down
+        for brick in context.volume.bricks
     ):
         text = _("The daemons on other nodes heal the entries that their own bricks list; the rest remain pending.")
     todo = (
@@ -287,10 +290,10 @@ def _nodes_without_daemon(context: HealContext) -> list[str]:
 
 def daemon_halted(context: HealContext) -> HealFinding | None:
     """Detect suspended daemons, which keep the locks on the entries they were healing."""
-    halted = [node for node, facts in context.nodes.items() if facts.suspended]
-    if not halted:
+    suspended = [node for node, facts in context.nodes.items() if facts.suspended]
+    if not suspended:
         return None
-    title = _("The self-heal daemon on {nodes} is suspended").format(nodes=", ".join(halted))
+    title = _("The self-heal daemon on {nodes} is suspended").format(nodes=", ".join(suspended))
     text = _("Its process was suspended by a stop signal or a debugger. The entries it was healing remain locked.")
     todo = (_("Resume it (kill -CONT), or kill it (kill -9) and start the volume's offline bricks and daemons."),)
     return HealFinding(cause=HealCause.DAEMON_SUSPENDED, severity=Severity.WARN, title=title, text=text, todo=todo)
@@ -303,7 +306,12 @@ def no_network(context: HealContext) -> HealFinding | None:
         node: facts.disconnected_bricks & context.previous_daemon_on(node).disconnected_bricks
         for node, facts in working.items()
     }
-    pairs = ((n, b) for n, names in disconnected.items() for b in context.volume.bricks if b.online and b.name in names)
+    pairs = (
+        (n, brick)
+        for n, names in disconnected.items()
+        for brick in context.volume.bricks
+        if brick.online and brick.name in names
+    )
     node, brick = next(pairs, ("", None))
     if brick is None:
         return None

@@ -64,7 +64,7 @@ class BrickSurvey:
 
     def connection_counts(self, volume: Volume) -> dict[str, dict[str, int]]:
         """Return the number of connections by client machine and responding brick."""
-        bricks = [b.name for b in volume.bricks if b.name in self.connections]
+        bricks = [brick.name for brick in volume.bricks if brick.name in self.connections]
         machines = sorted({machine for brick in bricks for machine in self.connections[brick]})
         return {machine: {brick: self.connections[brick][machine] for brick in bricks} for machine in machines}
 
@@ -169,6 +169,8 @@ def with_liveness(volume: Volume, hung: Collection[str], clients: Iterable[Parti
         for brick in volume.bricks
     )
     online = {brick.name for brick in bricks if brick.online}
-    current = (replace(client, missing=tuple(b for b in client.missing if b in online)) for client in clients)
+    current = (
+        replace(client, missing=tuple(brick for brick in client.missing if brick in online)) for client in clients
+    )
     changed = replace(volume, bricks=bricks, partial_clients=tuple(client for client in current if client.missing))
     return volume if changed == volume else changed

@@ -73,7 +73,9 @@ def clients_not_reconnected(
             if survey.ping_results.get(brick.name) is not PingResult.ANSWERED:
                 yield _("a response from brick {brick}").format(brick=brick.name)
             already_disconnected = (
-                {c.host for c in earlier.partial_clients if brick.name in c.missing} if earlier else set()
+                {client.host for client in earlier.partial_clients if brick.name in client.missing}
+                if earlier
+                else set()
             )
             for client in clients[volume.name]:
                 if brick.name in client.missing and client.host not in already_disconnected:
@@ -82,7 +84,7 @@ def clients_not_reconnected(
 
 def _volumes_on(state: GlusterState, nodes: frozenset[str]) -> list[Volume]:
     started = (volume for volume in state.volumes if volume.status is VolumeStatus.STARTED)
-    return [v for v in started if v.thin_arbiter_node in nodes or any(b.node in nodes for b in v.bricks)]
+    return [v for v in started if v.thin_arbiter_node in nodes or any(brick.node in nodes for brick in v.bricks)]
 
 
 def _with_pinged_thin_arbiter(pool: Pool, volume: Volume, node: str, job: Job) -> Volume:

@@ -64,13 +64,15 @@ class ClientMount:
     @property
     def unit_file(self) -> str:
         """The content of the unit file. "%" is escaped because it starts a specifier."""
-        what, where, options = (text.replace("%", "%%") for text in (self.source, self.mount_point, self.options))
+        source, mount_point, options = (
+            text.replace("%", "%%") for text in (self.source, self.mount_point, self.options)
+        )
         return f"""[Unit]
 Description=GlusterFS volume {self.volume}
 
 [Mount]
-What={what}
-Where={where}
+What={source}
+Where={mount_point}
 Type=glusterfs
 Options={options}
 

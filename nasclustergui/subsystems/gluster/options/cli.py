@@ -32,8 +32,8 @@ class _Scope(NamedTuple):
 def get(session: Session, options: Namespace) -> Exit:
     """Run `get NAME [OPTION|all]`, which prints effective values."""
     scope = _read_scope(session, options.name)
-    everything = sorted(scope.options, key=lambda option: option.name)
-    selected = everything if options.option == "all" else [_find_option(scope.options, options.option)]
+    all_options = sorted(scope.options, key=lambda option: option.name)
+    selected = all_options if options.option == "all" else [_find_option(scope.options, options.option)]
     data = {option.name: option.value for option in selected}
     return print_result(
         options, data, [(_("Option"), _("Value")), *((name, value or DASH) for name, value in data.items())]
@@ -58,15 +58,17 @@ def listing(session: Session, options: Namespace) -> Exit:
 def set_options(session: Session, options: Namespace) -> Exit:
     """Run `set NAME OPTION VALUE …` or `set NAME group GROUP`."""
     scope = _read_scope(session, options.name)
-    title, wanted = _parse_assignments(session, scope, options.words)
-    if OP_VERSION in wanted and scope.volume is None:
-        if len(wanted) > 1:
+    title, desired = _parse_assignments(session, scope, options.words)
+    if OP_VERSION in desired and scope.volume is None:
+        if len(desired) > 1:
             raise InvalidInput(
                 _("Raise the op-version in a separate command, because it cannot be undone."), field="words"
             )
-        plan = plan_op_version(wanted[OP_VERSION], scope.options, scope.state, session.profile.name)
+        plan = plan_op_version(desired[OP_VERSION], scope.options, scope.state, session.profile.name)
     else:
-        plan = plan_options(scope.volume, wanted, scope.options, scope.state, session.profile.name, title)
+        plan = plan_options(
+            scope.volume, desired, options=scope.options, state=scope.state, cluster=session.profile.name, title=title
+        )
     return run_plan_command(session, plan, options)
 
 

@@ -36,7 +36,7 @@ MAX_LISTED_NAMES = 8
 
 @replannable
 def plan_options(
-    volume: Volume | None, wanted: OptionValues, options: OptionSet, state: GlusterState, cluster: str, title: str = ""
+    volume: Volume | None, desired: OptionValues, options: OptionSet, state: GlusterState, cluster: str, title: str = ""
 ) -> Plan:
     """Plan setting or resetting options of a volume, or of the pool if `volume` is None.
 
@@ -47,7 +47,7 @@ def plan_options(
     explicit = (
         volume.options if volume is not None else {option.name: option.value for option in options if option.is_set}
     )
-    pending = {name: value for name, value in wanted.items() if explicit.get(name) != value}
+    pending = {name: value for name, value in desired.items() if explicit.get(name) != value}
     for name, value in pending.items():
         _validate_option(name, value)
     if not pending:
@@ -57,9 +57,9 @@ def plan_options(
     node = command_node(state)
     after = None
     if volume is not None:
-        kept = {name: value for name, value in volume.options.items() if name not in pending}
+        retained = {name: value for name, value in volume.options.items() if name not in pending}
         new = {name: value for name, value in pending.items() if value is not None}
-        after = replace(volume, options=kept | new)
+        after = replace(volume, options=retained | new)
     changes = []
     for name, value in pending.items():
         option = options.get(name) or VolumeOption(name)
@@ -103,14 +103,14 @@ def plan_reset_all(volume: Volume, options: OptionSet, state: GlusterState, clus
 
     `volume reset NAME` would also drop gluster's creation defaults.
     """
-    wanted: dict[str, str | None] = {
+    desired: dict[str, str | None] = {
         name: None for name, value in volume.options.items() if not reason_kept(name, value)
     }
-    if not wanted:
+    if not desired:
         hint = _("The options listed as set were set by gluster or belong to features such as quota.")
         raise AlreadyInEffect(_("{volume} has no user-set options.").format(volume=volume.name), hint=hint)
     title = _("Reset all options of {volume}").format(volume=volume.name)
-    return plan_options(volume, wanted, options, state, cluster, title)
+    return plan_options(volume, desired, options=options, state=state, cluster=cluster, title=title)
 
 
 def reason_kept(name: str, value: str) -> str:
@@ -127,21 +127,21 @@ def reason_kept(name: str, value: str) -> str:
 
 
 @replannable
-def plan_op_version(wanted: str, options: OptionSet, state: GlusterState, cluster: str) -> Plan:
+def plan_op_version(new_version: str, options: OptionSet, state: GlusterState, cluster: str) -> Plan:
     """Plan raising the op-version, which determines the GlusterFS features that the pool uses. This is
     irreversible.
     """
     current, maximum = (_int_value(options, name) for name in (OP_VERSION, MAX_OP_VERSION))
-    if not wanted.isdigit():
+    if not new_version.isdigit():
         raise InvalidInput(_("An op-version is a number such as {n}.").format(n=maximum or 100000), field="value")
-    if current is not None and int(wanted) <= current:
+    if current is not None and int(new_version) <= current:
         text = _("The pool is already at op-version {current}; only a higher one can be set.").format(current=current)
-        raise (AlreadyInEffect if int(wanted) == current else InvalidInput)(text, field="value")
-    if maximum is not None and int(wanted) > maximum:
+        raise (AlreadyInEffect if int(new_version) == current else InvalidInput)(text, field="value")
+    if maximum is not None and int(new_version) > maximum:
         text = _("The oldest GlusterFS version in the pool only supports op-version {maximum}.").format(maximum=maximum)
         raise InvalidInput(text, field="value", hint=_("Upgrade the packages on all nodes first."))
-    title = _("Raise the pool to op-version {version}").format(version=wanted)
-    command = set_option(POOL, OP_VERSION, wanted)
+    title = _("Raise the pool to op-version {version}").format(version=new_version)
+    command = set_option(POOL, OP_VERSION, new_version)
     args = {"volume": POOL, "option": OP_VERSION}
     args |= {"was_set": "yes", "old": str(current or "")}
     check = "peers_connected option_unchanged"
@@ -155,7 +155,7 @@ def plan_op_version(wanted: str, options: OptionSet, state: GlusterState, cluste
         undo_text=_("Cannot be undone"),
         risk=risk,
     )
-    step = step.verified_by(option_is(POOL, OP_VERSION, wanted))
+    step = step.verified_by(option_is(POOL, OP_VERSION, new_version))
     text = _("Check every client first: older clients fail to mount, and packages can no longer be downgraded.")
     consequences = (
         Consequence(

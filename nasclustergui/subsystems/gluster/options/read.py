@@ -244,8 +244,8 @@ def _group_values(name: str, groups: Mapping[str, Mapping[str, str]], node: str)
     """Return the source and the values of a group. The values are empty if it has no file and is not built in."""
     if name == SMALL_FILES:
         first, values = _group_values("metadata-cache", groups, node)
-        second, more = _group_values("nl-cache", groups, node)
-        return (first if first == second else f"{first}, {second}"), {**values, **more}
+        second, extra_values = _group_values("nl-cache", groups, node)
+        return (first if first == second else f"{first}, {second}"), {**values, **extra_values}
     if name in groups:
         return f"{node}:{GROUPS_DIRECTORY}/{name}", groups[name]
     return _("built in, as shipped with GlusterFS 10"), BUILT_IN_GROUPS.get(name, {})

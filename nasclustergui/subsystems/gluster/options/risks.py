@@ -122,7 +122,9 @@ def _check_quorum_count(change: OptionChange) -> OptionWarning | None:
 def _check_server_quorum(change: OptionChange) -> OptionWarning | None:
     if change.new == "server":
         up = sum(1 for peer in change.state.peers if peer.connected)
-        ratio = next((v.options for v in change.state.volumes if "cluster.server-quorum-ratio" in v.options), {})
+        ratio = next(
+            (volume.options for volume in change.state.volumes if "cluster.server-quorum-ratio" in volume.options), {}
+        )
         if change.state.peers and up < peers_needed(len(change.state.peers), ratio):
             text = _("{up} of {total} nodes are online: all bricks of this volume stop immediately.")
             detail = text.format(up=up, total=len(change.state.peers))
@@ -143,7 +145,7 @@ def _check_quorum_ratio(change: OptionChange) -> OptionWarning | None:
     except ValueError:
         return None
     up = sum(1 for peer in change.state.peers if peer.connected)
-    enforced = any(v.options.get("cluster.server-quorum-type") == "server" for v in change.state.volumes)
+    enforced = any(volume.options.get("cluster.server-quorum-type") == "server" for volume in change.state.volumes)
     if enforced and change.state.peers and 100 * up < percent * len(change.state.peers):
         text = _("{up} of {total} nodes are online: the bricks of all volumes with server quorum stop immediately.")
         detail = text.format(up=up, total=len(change.state.peers))
@@ -262,10 +264,10 @@ def _check_value(change: OptionChange) -> OptionWarning | None:
     return _warning(severity, title, text, risk) if title else None
 
 
-def _check_boolean(name: str, on: bool) -> OptionWarning | None:
+def _check_boolean(name: str, enabled: bool) -> OptionWarning | None:
     title = text = ""
     severity = Severity.CRITICAL
-    match name, on:
+    match name, enabled:
         case "cluster.force-migration", True:
             title = _("A rebalance may corrupt files that are being written")
             text = _("With this option, open files are migrated too. Leave it disabled unless all writers are stopped.")

@@ -50,16 +50,16 @@ def set_health(volume: Volume, number: int, peers: Sequence[Peer]) -> SetHealth:
     `peers` matters for volumes with server quorum.
     """
     bricks = volume.sets[number]
-    pending = [b.heal_pending for b in bricks if b.heal_pending is not None]
+    pending = [brick.heal_pending for brick in bricks if brick.heal_pending is not None]
     return SetHealth(
         number,
-        up=sum(b.online is True for b in bricks),
+        up=sum(brick.online is True for brick in bricks),
         total=len(bricks),
-        unknown_count=sum(b.online is None for b in bricks),
-        accessible=set_access(volume, [b.online is not False for b in bricks]) is Access.FULL,
+        unknown_count=sum(brick.online is None for brick in bricks),
+        accessible=set_access(volume, [brick.online is not False for brick in bricks]) is Access.FULL,
         tolerated_failures=tolerated_failures(volume, number, peers),
         pending=max(pending, default=None),
-        offline_nodes=tuple(dict.fromkeys(b.node or b.host for b in bricks if b.online is False)),
+        offline_nodes=tuple(dict.fromkeys(brick.node or brick.host for brick in bricks if brick.online is False)),
     )
 
 

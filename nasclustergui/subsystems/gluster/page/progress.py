@@ -31,7 +31,8 @@ class VolumeProgress:
             return None
         if (removal := find_removal(volume.tasks)) is not None:
             return pending_removal_bar(removal)
-        healing = volume.heal_pending and all(b.online for b in volume.bricks)  # an offline brick cannot be healed
+        # an offline brick cannot be healed
+        healing = volume.heal_pending and all(brick.online for brick in volume.bricks)
         return _estimate_bar(self._heals.for_volume(volume).estimate) if healing else None
 
     def _task_bar(self, volume: Volume, task: Task, brick: Brick | None) -> ProgressValue | None:

@@ -115,9 +115,11 @@ def restart(session: Session, options: Namespace) -> Exit:
 
 def require_peer(state: GlusterState, name: str) -> Peer:
     """Return the peer with this node name, host name or UUID. Raises NotFound, listing the existing peers."""
-    peer = next((p for p in state.peers if name == p.node or name in p.hostnames or name == p.uuid), None)
+    peer = next(
+        (peer for peer in state.peers if name == peer.node or name in peer.hostnames or name == peer.uuid), None
+    )
     if peer is None:
-        names = ", ".join(p.node or p.hostnames[0] for p in state.peers)
+        names = ", ".join(peer.node or peer.hostnames[0] for peer in state.peers)
         text = _("Peer “{name}” does not exist.").format(name=printable(name))
         raise NotFound(text, field="host", hint=_("Available: {names}.").format(names=names))
     return peer

@@ -79,14 +79,14 @@ class PeerDiagnosis:
 def diagnose_peers(survey: PoolSurvey, state: GlusterState) -> PeerDiagnosis:
     ids = {peer.uuid for peer in state.peers}
     members = {node: config for node, config in survey.configs.items() if config.uuid in ids}
-    agree = _largest_agreeing_group(members)
-    majority = 2 * len(agree) > len(state.peers)
-    rejected = _find_rejected(survey, members, agree if majority else ())
+    agreeing_nodes = _largest_agreeing_group(members)
+    majority = 2 * len(agreeing_nodes) > len(state.peers)
+    rejected = _find_rejected(survey, members, agreeing_nodes if majority else ())
     return PeerDiagnosis(
-        agreeing_nodes=agree,
+        agreeing_nodes=agreeing_nodes,
         has_majority=majority,
         rejected=rejected,
-        volumes=_compare_volumes(members, agree),
+        volumes=_compare_volumes(members, agreeing_nodes),
         op_versions=_nodes_by_value({node: config.op_version for node, config in members.items()}),
         versions=group_by_version({node: config.version for node, config in members.items()}),
         node_errors=dict(survey.node_errors),
@@ -108,8 +108,8 @@ def _find_rejected(survey: PoolSurvey, members: Mapping[str, NodeConfig], voters
         other_voters = [
             other for other in (voters or survey.peer_lists) if other != node and other in survey.peer_lists
         ]
-        votes = sum(_rejects(survey.peer_lists[other], config.uuid, differs) for other in other_voters)
-        if votes and (not voters or 2 * votes > len(other_voters)):
+        rejections = sum(_rejects(survey.peer_lists[other], config.uuid, differs) for other in other_voters)
+        if rejections and (not voters or 2 * rejections > len(other_voters)):
             rejected.append(node)
     return tuple(rejected)
 
@@ -123,20 +123,24 @@ def _rejects(view: tuple[Peer, ...], uuid: str, differs: bool) -> bool:
     return any(peer.uuid == uuid and peer.state in states for peer in view)
 
 
-def _compare_volumes(members: Mapping[str, NodeConfig], agree: tuple[str, ...]) -> tuple[VolumeDifference, ...]:
+def _compare_volumes(
+    members: Mapping[str, NodeConfig], agreeing_nodes: tuple[str, ...]
+) -> tuple[VolumeDifference, ...]:
     names = sorted({name for config in members.values() for name in config.volumes})
-    differences = (_compare_volume(name, {n: c.volumes.get(name) for n, c in members.items()}, agree) for name in names)
+    differences = (
+        _compare_volume(name, {n: c.volumes.get(name) for n, c in members.items()}, agreeing_nodes) for name in names
+    )
     return tuple(difference for difference in differences if difference is not None)
 
 
 def _compare_volume(
-    name: str, configs: Mapping[str, VolumeConfig | None], agree: tuple[str, ...]
+    name: str, configs: Mapping[str, VolumeConfig | None], agreeing_nodes: tuple[str, ...]
 ) -> VolumeDifference | None:
-    reference = configs[agree[0]]
+    reference = configs[agreeing_nodes[0]]
     differing = tuple(node for node, config in configs.items() if _signature(config) != _signature(reference))
     if not differing:
         return None
-    missing = tuple(node for node in (*agree, *differing) if configs[node] is None)
+    missing = tuple(node for node in (*agreeing_nodes, *differing) if configs[node] is None)
     stored = {node: config.settings for node, config in configs.items() if config is not None}
     keys = sorted({key for lines in stored.values() for key in lines})
     values = {key: _nodes_by_value({node: lines.get(key, "") for node, lines in stored.items()}) for key in keys}

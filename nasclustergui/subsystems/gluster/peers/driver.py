@@ -118,15 +118,19 @@ def follow_glusterd_answers(pool: Pool, step: Step, job: Job) -> None:
         ]
 
     _wait_for_pool(pool, job, missing, _("Waiting until glusterd on {peer} responds").format(peer=node))
-    _wait_for_bricks(pool, uuid, node, job, only=step.args["bricks"].splitlines())
+    _wait_for_bricks(pool, uuid, node, job, only_volumes=step.args["bricks"].splitlines())
 
 
-def _wait_for_bricks(pool: Pool, uuid: str, node: str, job: Job, only: Collection[str] | None = None) -> None:
+def _wait_for_bricks(pool: Pool, uuid: str, node: str, job: Job, only_volumes: Collection[str] | None = None) -> None:
     deadline = time.monotonic() + SETTLE_TIMEOUT
     down: list[str] = []
     while time.monotonic() < deadline:
-        bricks = [b for volume in pool.read(job).volumes for b in volume.bricks if b.host_uuid == uuid]
-        down = [brick.name for brick in bricks if brick.online is False and (only is None or brick.name in only)]
+        bricks = [brick for volume in pool.read(job).volumes for brick in volume.bricks if brick.host_uuid == uuid]
+        down = [
+            brick.name
+            for brick in bricks
+            if brick.online is False and (only_volumes is None or brick.name in only_volumes)
+        ]
         if not down:
             return
         job.report(_("Waiting for {bricks}").format(bricks=", ".join(down)))
@@ -190,7 +194,9 @@ def _is_connected(peer: Peer) -> bool:
     return peer.state is PeerState.CONNECTED or LOCALHOST in peer.hostnames
 
 
+# The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS: tuple[Check, ...] = (peer_absent, peer_present, peer_without_bricks, peer_rejected, glusterd_hangs)
+# The functions that wait for the work that a step has started, selected by `Step.follow`.
 FOLLOWS: tuple[Follow, ...] = (
     follow_peer_joined,
     follow_peer_named,

@@ -239,7 +239,7 @@ def plan_repair_peer(node: str, diagnosis: PeerDiagnosis, state: GlusterState, c
     `node` is the peer's name in the profile.
     """
     peer = _validate_repair(node, diagnosis, state)
-    source_peer = next(p for p in state.peers if p.node in diagnosis.agreeing_nodes and p.node != node)
+    source_peer = next(peer for peer in state.peers if peer.node in diagnosis.agreeing_nodes and peer.node != node)
     backup = f"{commands.GLUSTERD_DIR}.before-mend-{timestamp_suffix()}"
     args = {"node": node, "id": peer.uuid, "peer": node, "backup": backup}
     affected_volumes = _volumes_needing_node(node, state)
@@ -360,14 +360,14 @@ def detach_blocker(peer: Peer, state: GlusterState, force: bool = False) -> tupl
 
 def _require_server_quorum(state: GlusterState) -> None:
     """Raise InvalidInput without server quorum, since GlusterFS then refuses peer changes."""
-    volume = next((v for v in state.volumes if has_server_quorum_enabled(v)), None)
+    volume = next((volume for volume in state.volumes if has_server_quorum_enabled(volume)), None)
     if volume is None:
         return
     up = sum(peer.connected for peer in state.peers)
-    need = peers_needed(len(state.peers), volume.options)
-    if up < need:
+    required = peers_needed(len(state.peers), volume.options)
+    if up < required:
         text = _("Server quorum is lost: {up} of {total} peers are connected, and {required} are required.")
-        text = text.format(up=up, total=len(state.peers), required=need)
+        text = text.format(up=up, total=len(state.peers), required=required)
         raise InvalidInput(text, hint=_("Bring nodes back online before changing peers."))
 
 
@@ -410,20 +410,22 @@ def _detach_consequences(name: str, state: GlusterState, force: bool) -> Iterato
 
 def _quorum_consequences(state: GlusterState, change: int) -> Iterator[Consequence]:
     """Describe the server quorum after the change, if any volume uses it."""
-    volume = next((v for v in state.volumes if has_server_quorum_enabled(v)), None)
+    volume = next((volume for volume in state.volumes if has_server_quorum_enabled(volume)), None)
     if volume is None:
         return
     before = len(state.peers)
     after = len(state.peers) + change
     old = peers_needed(before, volume.options)
-    need = peers_needed(after, volume.options)
+    required = peers_needed(after, volume.options)
     title = _("Server quorum will require {required} of {n} peers (currently {old} of {before})")
     text = ngettext(
-        "The pool then tolerates the loss of {n} peer.", "The pool then tolerates the loss of {n} peers.", after - need
+        "The pool then tolerates the loss of {n} peer.",
+        "The pool then tolerates the loss of {n} peers.",
+        after - required,
     )
-    title = title.format(required=need, n=after, old=old, before=before)
-    text = text.format(n=count(after - need))
-    yield Consequence(Severity.INFO if after > need else Severity.WARN, title, text)
+    title = title.format(required=required, n=after, old=old, before=before)
+    text = text.format(n=count(after - required))
+    yield Consequence(Severity.INFO if after > required else Severity.WARN, title, text)
 
 
 def _volumes_needing_node(node: str, state: GlusterState) -> list[str]:
@@ -472,9 +474,10 @@ def _repair_consequences(
         title = _("The nodes run different versions of GlusterFS: {versions}")
         yield warn(title, text, versions=format_versions(diagnosis.versions))
     differing = [volume for volume in diagnosis.volumes if node in volume.nodes]
-    if lost := [f"{volume.volume}: {line.key}" for volume in differing for line in volume.settings]:
+    if discarded := [f"{volume.volume}: {line.key}" for volume in differing for line in volume.settings]:
         yield warn(
-            _("Settings that exist only on {node} are lost"), ", ".join(lost[:8]) + (" …" if len(lost) > 8 else "")
+            _("Settings that exist only on {node} are lost"),
+            ", ".join(discarded[:8]) + (" …" if len(discarded) > 8 else ""),
         )
     if local_volumes := [volume.volume for volume in differing if set(volume.missing) >= set(diagnosis.agreeing_nodes)]:
         title = _("Volumes defined only on {node} are discarded: {volumes}")

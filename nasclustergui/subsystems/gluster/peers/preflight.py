@@ -121,9 +121,9 @@ def _host_findings(observed: HostObservations, uuid: str, state: GlusterState) -
         )
         return
     yield from _version_findings(observed, config, state)
-    twin = next((peer for peer in state.peers if uuid and peer.uuid == uuid), None)
-    if twin is not None:
-        name = twin.node or next(iter(twin.hostnames), uuid[:8])
+    duplicate = next((peer for peer in state.peers if uuid and peer.uuid == uuid), None)
+    if duplicate is not None:
+        name = duplicate.node or next(iter(duplicate.hostnames), uuid[:8])
         text = _("{host} has the same GlusterFS UUID as {node}: it was cloned").format(host=observed.host, node=name)
         detail = _("Stop glusterd there, delete /var/lib/glusterd/glusterd.info and start glusterd again.")
         yield PreflightFinding(Severity.CRITICAL, text, detail)

@@ -19,10 +19,10 @@ def survey_pool(pool: Pool, job: Job) -> PoolSurvey:
     """Read the stored configuration and the peer list of every node in the profile."""
     configs, unread = query_each(pool.nodes, lambda node: read_node_config(pool, node, job))
     running = [node for node, node_config in configs.items() if node_config.active in ("active", "")]
-    views, errors = query_each(
+    peer_lists, errors = query_each(
         running, lambda node: pool.client.query_node(node, gluster.pool_list(), parse_peers, job)
     )
-    return PoolSurvey(configs, views, unread | errors)
+    return PoolSurvey(configs, peer_lists, unread | errors)
 
 
 def read_node_config(pool: Pool, node: str, job: Job) -> NodeConfig:
@@ -67,7 +67,7 @@ def run_preflight(pool: Pool, host: str, state: GlusterState, job: Job) -> PeerP
         # a single node may name its bricks differently
         bricks = {brick.host for volume in state.volumes for brick in volume.bricks}
         command = shell_command(
-            commands.NAMES_SCRIPT, *sorted({p.hostnames[0] for p in state.peers} | bricks), timeout=20.0
+            commands.NAMES_SCRIPT, *sorted({peer.hostnames[0] for peer in state.peers} | bricks), timeout=20.0
         )
         resolved_names, _errors = query_each(
             [node], lambda node_name: commands.parse_names(pool.run_on_node(node_name, command, job))

@@ -109,7 +109,8 @@ def sum_profiles(bricks: Iterable[BrickProfile], name: str) -> BrickProfile:
         written=sum(brick.written for brick in profiles),
         fops=tuple(_sum_fops(name, same_fops) for name, same_fops in fops.items()),
         blocks=tuple(
-            BlockStats(s, sum(b.reads for b in f), sum(b.writes for b in f)) for s, f in sorted(blocks.items())
+            BlockStats(size, sum(stats.reads for stats in same_size), sum(stats.writes for stats in same_size))
+            for size, same_size in sorted(blocks.items())
         ),
     )
 

@@ -16,19 +16,19 @@ from nasclustergui.subsystems.gluster.postconditions import option_is, option_is
 
 
 @replannable
-def plan_profile(volume: Volume, on: bool, state: GlusterState, cluster: str) -> Plan:
-    if on:
+def plan_profile(volume: Volume, enabled: bool, state: GlusterState, cluster: str) -> Plan:
+    if enabled:
         require_started(volume)
-    if on == is_profiled(volume):
-        text = _("Profiling is already running on {volume}.") if on else _("Profiling is not running on {volume}.")
+    if enabled == is_profiled(volume):
+        text = _("Profiling is already running on {volume}.") if enabled else _("Profiling is not running on {volume}.")
         raise AlreadyInEffect(text.format(volume=volume.name))
-    title = _("Start profiling {volume}") if on else _("Stop profiling {volume}")
+    title = _("Start profiling {volume}") if enabled else _("Stop profiling {volume}")
     text = _("This reduces performance, especially with many small operations. Stop profiling when you are done.")
     consequences = (
         Consequence(Severity.INFO, _("Every operation on the bricks is counted and timed"), text),
         Consequence(Severity.OK, _("Clients are unaffected; no files are modified")),
     )
-    if not on:
+    if not enabled:
         consequences = (
             Consequence(Severity.INFO, _("The statistics collected so far are discarded")),
             Consequence(Severity.OK, _("The bricks stop timing operations")),
@@ -40,17 +40,17 @@ def plan_profile(volume: Volume, on: bool, state: GlusterState, cluster: str) ->
         state,
         cluster,
         title=title.format(volume=volume.name),
-        command=change_command("volume", "profile", volume.name, "start" if on else "stop"),
+        command=change_command("volume", "profile", volume.name, "start" if enabled else "stop"),
         consequences=consequences,
         icon="activity",
-        check="volume_started same_volume" if on else "same_volume",
-        undo=change_command("volume", "profile", volume.name, "stop") if on else None,
-        undo_text=_("Undo: stop it") if on else _("Can be started again"),
-        undo_advice=_("Stop it again.") if on else _("Start it again."),
+        check="volume_started same_volume" if enabled else "same_volume",
+        undo=change_command("volume", "profile", volume.name, "stop") if enabled else None,
+        undo_text=_("Undo: stop it") if enabled else _("Can be started again"),
+        undo_advice=_("Stop it again.") if enabled else _("Start it again."),
         seconds=2.0,
         cancel=_("The change may already have been applied."),
-        verify=counting if on else not_counting,
-        verify_undo=not_counting if on else (),
+        verify=counting if enabled else not_counting,
+        verify_undo=not_counting if enabled else (),
     )
 
 

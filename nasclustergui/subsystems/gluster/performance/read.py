@@ -54,7 +54,7 @@ def parse_profile(response: GlusterResponse, version: str = "") -> tuple[BrickPr
     """Parse each brick's cumulative counters. The GlusterFS `version` decides the unit if the values are ambiguous."""
     root = read_xml(response)
     with parsing(response):
-        bricks = [b for b in find_all(root, "volProfile/brick") if b.find("cumulativeStats") is not None]
+        bricks = [brick for brick in find_all(root, "volProfile/brick") if brick.find("cumulativeStats") is not None]
         announced = integer_or(next(find_all(root, "volProfile")), "brickCount", 0)
         if announced and not bricks:
             raise unexpected_output_error(response, _("it reports {n} bricks but lists none").format(n=announced))
@@ -70,8 +70,8 @@ def _parse_brick_profile(element: Element, in_microseconds: bool) -> BrickProfil
         1000.0 if in_microseconds or any(0 < latency < MIN_LATENCY_NS or latency % 1 for latency in shortest) else 1.0
     )
     blocks = (
-        BlockStats(required_integer(b, "size"), required_integer(b, "reads"), required_integer(b, "writes"))
-        for b in stats.iterfind("blockStats/block")
+        BlockStats(required_integer(block, "size"), required_integer(block, "reads"), required_integer(block, "writes"))
+        for block in stats.iterfind("blockStats/block")
     )
     return BrickProfile(
         brick=required_text(element, "brickName"),

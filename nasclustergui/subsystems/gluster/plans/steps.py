@@ -230,7 +230,7 @@ def lost_access_consequence(volume: Volume) -> Consequence:
 
 def running_rebalance(volume: Volume) -> Task | None:
     kinds = (TaskKind.REBALANCE, TaskKind.FIX_LAYOUT)
-    return next((t for t in volume.tasks if t.state is TaskState.RUNNING and t.kind in kinds), None)
+    return next((task for task in volume.tasks if task.state is TaskState.RUNNING and task.kind in kinds), None)
 
 
 def require_started(volume: Volume) -> None:

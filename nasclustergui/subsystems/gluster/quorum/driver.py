@@ -14,14 +14,15 @@ def quorum_unchanged(pool: Pool, step: Step, job: Job) -> str:
     """Check that the quorum options still have the values from which the plan's consequences were derived."""
     options = pool.volume(step.args["volume"], job).options
     planned = {name.removeprefix(BEFORE_PREFIX): v for name, v in step.args.items() if name.startswith(BEFORE_PREFIX)}
-    same = all(options.get(name, "") == value for name, value in planned.items())
+    unchanged = all(options.get(name, "") == value for name, value in planned.items())
     return (
         ""
-        if same
+        if unchanged
         else _("Someone else has changed the quorum settings of {volume} in the meantime.").format(
             volume=step.args["volume"]
         )
     )
 
 
+# The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS: tuple[Check, ...] = (quorum_unchanged,)

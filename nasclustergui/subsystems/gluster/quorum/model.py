@@ -154,10 +154,10 @@ def describe_rule(volume: Volume, group: tuple[Brick, ...]) -> str:
 
 
 def _describe_disperse_rule(volume: Volume) -> str:
-    need = volume.disperse - volume.redundancy
-    text = _("{required} of {n} bricks must be online.").format(required=need, n=volume.disperse)
+    required = volume.disperse - volume.redundancy
+    text = _("{required} of {n} bricks must be online.").format(required=required, n=volume.disperse)
     writes = _bricks_needed(volume, [True] * volume.disperse)
-    if writes > need:
+    if writes > required:
         text += " " + _("Writes need {required}. With fewer, writes fail but may have been partially applied.").format(
             required=writes
         )
@@ -226,10 +226,14 @@ def _simulate_losses(volume: Volume, state: GlusterState) -> tuple[SimulatedLoss
         disconnected = peer is not None and peer.state is PeerState.DISCONNECTED
         down = bool(bricks) and all(brick.online is False for brick in bricks)
         losses.append(SimulatedLoss(name, _volume_impact(state, frozenset({peer_id})), disconnected or down))
-        for lost in bricks if len(bricks) > 1 else ():
-            remaining = tuple(replace(b, online=False) if b is lost else b for b in volume.bricks)
-            without = replace(state, volumes=(replace(volume, bricks=remaining),))
-            losses.append(SimulatedLoss(lost.name, _volume_impact(without), lost.online is False, name))
+        for failed_brick in bricks if len(bricks) > 1 else ():
+            remaining = tuple(
+                replace(brick, online=False) if brick is failed_brick else brick for brick in volume.bricks
+            )
+            reduced_state = replace(state, volumes=(replace(volume, bricks=remaining),))
+            losses.append(
+                SimulatedLoss(failed_brick.name, _volume_impact(reduced_state), failed_brick.online is False, name)
+            )
     if volume.thin_arbiter:  # without the thin arbiter's vote, both replicas are needed
         without_arbiter = replace(volume, thin_arbiter_online=False)
         name = _("{location} (thin arbiter)").format(location=volume.thin_arbiter)

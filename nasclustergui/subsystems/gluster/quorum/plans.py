@@ -66,26 +66,26 @@ def plan_client_quorum(volume: Volume, kind: str, count: int, state: GlusterStat
 
 
 @replannable
-def plan_server_quorum(volume: Volume, on: bool, state: GlusterState, cluster: str) -> Plan:
+def plan_server_quorum(volume: Volume, enabled: bool, state: GlusterState, cluster: str) -> Plan:
     """Plan enabling or disabling server quorum, with which glusterd stops the bricks on nodes that see too
     few peers.
     """
-    if on == has_server_quorum_enabled(volume):
+    if enabled == has_server_quorum_enabled(volume):
         text = (
             _("Server quorum is already enabled for {volume}.")
-            if on
+            if enabled
             else _("Server quorum is not enabled for {volume}.")
         )
         raise AlreadyInEffect(text.format(volume=volume.name), field="type")
     status = server_quorum_status(volume, state)
-    if on and status.spare_peers < 0:
+    if enabled and status.spare_peers < 0:
         text = _(
             "Connected peers: {up} of {n}, but {required} are required. All bricks of {volume} would stop immediately."
         )
         text = text.format(up=status.connected, n=status.peers, required=status.needed, volume=volume.name)
         raise InvalidInput(text, field="type", hint=_("Bring the missing nodes back online first."))
-    values: dict[str, str | None] = {SERVER_QUORUM_OPTION: "server" if on else None}
-    title = _("Enable server quorum for {volume}") if on else _("Disable server quorum for {volume}")
+    values: dict[str, str | None] = {SERVER_QUORUM_OPTION: "server" if enabled else None}
+    title = _("Enable server quorum for {volume}") if enabled else _("Disable server quorum for {volume}")
     consequences = _failure_consequences(volume, _with_options(volume, values), state)
     return _options_plan(
         title=title.format(volume=volume.name),
@@ -104,18 +104,21 @@ def plan_ratio(percent: str, state: GlusterState, cluster: str) -> Plan:
     text = percent.rstrip("% ")
     if text and not (text.isdigit() and 1 <= int(text) <= 100):
         raise InvalidInput(_("The ratio must be between 1 and 100 percent."), field="ratio")
-    before = next((v.options.get(QUORUM_RATIO_OPTION) for v in state.volumes if QUORUM_RATIO_OPTION in v.options), None)
+    before = next(
+        (volume.options.get(QUORUM_RATIO_OPTION) for volume in state.volumes if QUORUM_RATIO_OPTION in volume.options),
+        None,
+    )
     value = f"{text}%" if text else None
     if value == before or (before is None and text == DEFAULT_RATIO):
         raise AlreadyInEffect(_("This ratio is already set."), field="ratio")
-    need = peers_needed(len(state.peers), {QUORUM_RATIO_OPTION: value or ""})
+    required = peers_needed(len(state.peers), {QUORUM_RATIO_OPTION: value or ""})
     up = sum(peer.connected for peer in state.peers)
     affected = [volume for volume in state.volumes if has_server_quorum_enabled(volume)]
-    if affected and up < need:
+    if affected and up < required:
         text = _("Connected peers: {up}, but {required} would be required. The bricks of {volumes} would stop.")
         names = ", ".join(volume.name for volume in affected)
-        raise InvalidInput(text.format(up=up, required=need, volumes=names), field="ratio")
-    title = _("Set server quorum to {required} of {n} peers").format(required=need, n=len(state.peers))
+        raise InvalidInput(text.format(up=up, required=required, volumes=names), field="ratio")
+    title = _("Set server quorum to {required} of {n} peers").format(required=required, n=len(state.peers))
     command = set_option("all", QUORUM_RATIO_OPTION, value)
     undo = set_option("all", QUORUM_RATIO_OPTION, before)
     text = _("Undo: previous ratio")

@@ -51,5 +51,7 @@ def quota_limit_is(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
     return _("Gluster reports a hard limit of {hard} for {path}.").format(hard=limit.hard or DASH, path=printable(path))
 
 
+# The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS: tuple[Check, ...] = (quota_on, quota_off, limit_unchanged)
+# The functions that read back a step's effect, selected by `Postcondition.verifier`.
 VERIFIERS: tuple[Verifier, ...] = (quota_limit_is,)

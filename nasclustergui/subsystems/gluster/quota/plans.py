@@ -81,12 +81,12 @@ def plan_disable(target: QuotaTarget) -> Plan:
     name = target.volume.name
     limits = target.quota.limits
     _require_enabled(target.volume, AlreadyInEffect)
-    lost = ngettext("{n} directory loses its limits", "{n} directories lose their limits", len(limits))
+    loss_text = ngettext("{n} directory loses its limits", "{n} directories lose their limits", len(limits))
     paths = ", ".join(printable(limit.path) for limit in limits[:MAX_LISTED_PATHS]) + (
         ", …" if len(limits) > MAX_LISTED_PATHS else ""
     )
     consequences = (
-        Consequence(Severity.CRITICAL, lost.format(n=count(len(limits))), paths),
+        Consequence(Severity.CRITICAL, loss_text.format(n=count(len(limits))), paths),
         Consequence(Severity.WARN, _("Any client can fill the entire volume")),
         Consequence(Severity.INFO, _("Files are not affected")),
     )

@@ -67,6 +67,9 @@ def _read_node_rebalance(pool: Pool, step: Step, job: Job) -> NodeRebalance | No
     return pool.query_node(step.args["node"], node_state_command(step.args["volume"]), parse_node_rebalance, job)
 
 
+# The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS: tuple[Check, ...] = (rebalance_left_over, no_rebalance_left_over)
+# The functions that wait for the work that a step has started, selected by `Step.follow`.
 FOLLOWS: tuple[Follow, ...] = (follow_rebalance_left_over,)
+# The functions that read back a step's effect, selected by `Postcondition.verifier`.
 VERIFIERS: tuple[Verifier, ...] = (rebalance_process_ended,)

@@ -68,7 +68,7 @@ def _collect_findings(
     if volume.status is not VolumeStatus.STARTED:
         yield RebalanceFinding(Severity.INFO, _("The volume is stopped"), _("Start the volume before rebalancing it."))
         return
-    removal = next((t for t in volume.tasks if t.kind is TaskKind.REMOVE_BRICK), None)
+    removal = next((task for task in volume.tasks if task.kind is TaskKind.REMOVE_BRICK), None)
     if removal is not None and removal.state not in (TaskState.STOPPED, TaskState.NOT_STARTED):
         text = _("GlusterFS refuses to rebalance until the removal is committed or stopped.")
         yield RebalanceFinding(
@@ -95,7 +95,9 @@ def _collect_findings(
 
 def _offline_brick_findings(volume: Volume, state: GlusterState, running: bool) -> Iterator[RebalanceFinding]:
     names = dict.fromkeys(
-        b.node or b.host for b in volume.bricks if b.host_uuid in state.disconnected_uuids or b.online is False
+        brick.node or brick.host
+        for brick in volume.bricks
+        if brick.host_uuid in state.disconnected_uuids or brick.online is False
     )
     if not names:
         return

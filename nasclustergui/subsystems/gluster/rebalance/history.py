@@ -102,7 +102,7 @@ class TaskHistory:
 
     def _record_volume(self, volume: Volume, at: float) -> None:
         progress = self._by_volume.get(volume.uuid)
-        task = next((t for t in volume.tasks if t.state is TaskState.RUNNING), None)
+        task = next((task for task in volume.tasks if task.state is TaskState.RUNNING), None)
         if task is None or volume.status is not VolumeStatus.STARTED:
             if progress is not None and progress.running:
                 progress.running = False

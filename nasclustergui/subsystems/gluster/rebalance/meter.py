@@ -191,14 +191,14 @@ class NodeMeter:
         """Estimate the fraction of files to migrate: the initial estimate, bounded by the counts observed so far."""
         if not moved:
             return min(1.0, self._moves / self.total_files) if self.total_files else 0.0
-        least = moved / scanned if scanned else 0.0
-        most = moved / max(moved, scanned - QUEUE_SIZE, 1.0)
+        min_share = moved / scanned if scanned else 0.0
+        max_share = moved / max(moved, scanned - QUEUE_SIZE, 1.0)
         expected = (
             self._moves / self.total_files
             if self._moves and self.total_files
             else moved / max(moved, scanned - 0.7 * QUEUE_SIZE)
         )
-        return min(max(expected, least), most, 1.0)
+        return min(max(expected, min_share), max_share, 1.0)
 
     def _time_left(self, fraction: float, moved: float, scanned: float) -> tuple[float, float, float] | None:
         """Estimate the remaining time from the migration rate, or from the scan rate if few files are migrated."""
@@ -249,7 +249,7 @@ def _widen_range(
 
 def _surplus_files(volume: Volume, files: tuple[float, ...]) -> tuple[float, ...]:
     """Return the number of files by which each set exceeds its share by size. All 0 if a size is unknown."""
-    sizes = [max((b.size or 0 for b in group if not b.arbiter), default=0) for group in volume.sets]
+    sizes = [max((brick.size or 0 for brick in group if not brick.arbiter), default=0) for group in volume.sets]
     if not all(sizes):
         return tuple(0.0 for __ in files)
     return tuple(max(0.0, n - sum(files) * size / sum(sizes)) for n, size in zip(files, sizes, strict=True))

@@ -195,7 +195,9 @@ def _with_corrected_state(run: NodeRebalance, volume: Volume) -> NodeRebalance:
     """Mark a finished run as completed. glusterd fails to record that if the process exited before it had
     connected.
     """
-    completed = [task.state for task in volume.tasks] == [TaskState.COMPLETED] and all(b.online for b in volume.bricks)
+    completed = [task.state for task in volume.tasks] == [TaskState.COMPLETED] and all(
+        brick.online for brick in volume.bricks
+    )
     if completed and run.progress.state is TaskState.RUNNING and not run.pid:
         return replace(run, progress=replace(run.progress, state=TaskState.COMPLETED))
     return run

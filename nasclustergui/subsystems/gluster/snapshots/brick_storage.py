@@ -83,8 +83,8 @@ def read_brick_storage(pool: Pool, volumes: Sequence[Volume], job: Job) -> Mappi
     errors[""] = _("its node is not in the profile")
     return {
         volume.name: tuple(
-            by_brick.get(b.name) or BrickStorage(b.name, supports_snapshots=None, reason=errors[b.node])
-            for b in volume.bricks
+            by_brick.get(brick.name) or BrickStorage(brick.name, supports_snapshots=None, reason=errors[brick.node])
+            for brick in volume.bricks
         )
         for volume in volumes
     }

@@ -55,7 +55,9 @@ def _build_plan(session: Session, options: Namespace, state: GlusterState, inven
             others, description = parse_create_args(options.rest)
             volumes = [require_volume(state, name) for name in (options.volume, *others)]
             _check_supported(session, volumes)
-            return plans.plan_create(volumes, options.snapshot, inventory, state, cluster, description)
+            return plans.plan_create(
+                volumes, options.snapshot, inventory=inventory, state=state, cluster=cluster, description=description
+            )
         case "delete":
             return _plan_delete(options.words, state, inventory, cluster)
         case "config":
@@ -119,17 +121,17 @@ def parse_config_args(words: Sequence[str]) -> tuple[str, plans.SnapshotConfigSp
     """Parse the arguments of `config` into a volume name ("" for the pool) and new settings. Raises InvalidInput."""
     volume = words[0] if len(words) % 2 else ""
     pairs = words[1:] if volume else words
-    wanted = {}
+    desired = {}
     for option, value in zip(pairs[::2], pairs[1::2], strict=True):
         if option not in CONFIG_OPTIONS:
             text = _("Unknown snapshot option {names}.").format(names=option)
             raise InvalidInput(text, hint=_("Available: {names}.").format(names=", ".join(CONFIG_OPTIONS)))
         name, parse = CONFIG_OPTIONS[option]
         try:
-            wanted[name] = parse(value)
+            desired[name] = parse(value)
         except (ValueError, KeyError) as error:
             raise InvalidInput(_("“{value}” is not a valid value for this option.").format(value=value)) from error
-    return volume, plans.SnapshotConfigSpec(**wanted)
+    return volume, plans.SnapshotConfigSpec(**desired)
 
 
 def _plan_schedule(session: Session, options: Namespace, state: GlusterState, inventory: SnapshotInventory) -> Plan:
@@ -138,7 +140,7 @@ def _plan_schedule(session: Session, options: Namespace, state: GlusterState, in
     nodes = [peer.node for peer in schedule_peers(state)]
     statuses = run_query(session, read_schedules, nodes)
     period = SchedulePeriod(options.period)
-    status = next((s for s in statuses if (s.volume, s.period) == (options.volume, period)), None)
+    status = next((status for status in statuses if (status.volume, status.period) == (options.volume, period)), None)
     if options.what == "remove":
         if status is None:
             text = _("{volume} has no {period} schedule.")
@@ -146,8 +148,10 @@ def _plan_schedule(session: Session, options: Namespace, state: GlusterState, in
         return schedule_plans.plan_unschedule(status, cluster)
     volume = require_volume(state, options.volume)
     _check_supported(session, [volume])
-    wanted = schedule_from_options(options, status.schedule if status is not None else None)
-    return schedule_plans.plan_schedule(wanted, volume, status, inventory, state, cluster)
+    desired = schedule_from_options(options, status.schedule if status is not None else None)
+    return schedule_plans.plan_schedule(
+        desired, volume, status=status, inventory=inventory, state=state, cluster=cluster
+    )
 
 
 def schedule_from_options(options: Namespace, current: SnapshotSchedule | None) -> SnapshotSchedule:
@@ -189,12 +193,18 @@ def schedule_from_options(options: Namespace, current: SnapshotSchedule | None) 
 
 def show_list(session: Session, options: Namespace) -> Exit:
     inventory = run_query(session, read_inventory)
-    names = [options.volume] if options.volume else sorted({s.volume for s in inventory.snapshots})
+    names = [options.volume] if options.volume else sorted({snapshot.volume for snapshot in inventory.snapshots})
     snapshots = [snapshot for name in names for snapshot in inventory.of_volume(name)]
-    data = [{"id": s.uuid, **pick_fields(s, "name volume active created description")} for s in snapshots]
+    data = [
+        {"id": snapshot.uuid, **pick_fields(snapshot, "name volume active created description")}
+        for snapshot in snapshots
+    ]
     headers = (_("Snapshot"), _("Volume"), _("Status"), _("Created"), _("Description"))
     labels = {True: _("active"), False: _("inactive")}
-    rows = [(s.name, s.volume, labels[s.active], short_time(s.created), s.description) for s in snapshots]
+    rows = [
+        (snapshot.name, snapshot.volume, labels[snapshot.active], short_time(snapshot.created), snapshot.description)
+        for snapshot in snapshots
+    ]
     return print_result(options, data, [headers, *rows], _("There are no snapshots."))
 
 
@@ -236,7 +246,7 @@ def show_status(session: Session, options: Namespace) -> Exit:
         raise InvalidInput(_("Snapshot “{name}” does not exist.").format(name=options.snapshot), field="snapshot")
     bricks = run_query(session, read_bricks, options.snapshot)
     labels = {True: _("running"), False: _("offline")}
-    rows = [(b.name, labels[b.running], b.used_percent or DASH, b.size or DASH) for b in bricks]
+    rows = [(brick.name, labels[brick.running], brick.used_percent or DASH, brick.size or DASH) for brick in bricks]
     data = [pick_fields(brick, "name running used_percent size") for brick in bricks]
     return print_result(options, data, [(_("Brick"), _("Status"), _("Used %"), _("Size")), *rows])
 
@@ -246,12 +256,12 @@ def show_schedules(session: Session, options: Namespace) -> Exit:
     rows: list[tuple[str, ...]] = [(_("Volume"), _("Schedule"), _("Next run"), _("Last run"), _("Result"))]
     for status in statuses:
         last = status.last_run
-        when = describe_schedule(status.schedule) if status.schedule is not None else status.period.value
+        schedule_text = describe_schedule(status.schedule) if status.schedule is not None else status.period.value
         result = f"{last.outcome} ({last.node}): {last.text}" if last is not None else DASH
         rows.append(
             (
                 status.volume,
-                when,
+                schedule_text,
                 short_time(status.next_run_at),
                 short_time(last.last_run_at if last else None),
                 result,

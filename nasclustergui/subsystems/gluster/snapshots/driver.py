@@ -29,10 +29,10 @@ def snapshot_room(pool: Pool, step: Step, job: Job) -> str:
 
 def same_snapshot(pool: Pool, step: Step, job: Job) -> str:
     snapshot = _read_snapshot(pool, step, job)
-    same = snapshot is not None and snapshot.uuid == step.args["snapshot_id"]
+    unchanged = snapshot is not None and snapshot.uuid == step.args["snapshot_id"]
     return (
         ""
-        if same
+        if unchanged
         else _("Snapshot {snapshot} has been deleted or replaced since the plan was made.").format(**step.args)
     )
 
@@ -104,7 +104,9 @@ def snapshot_setting_is(pool: Pool, args: Arguments, step: Step, job: Job) -> st
     return "" if actual == args["value"] else _("{option} is {value}.").format(option=args["option"], value=actual)
 
 
+# The functions that read back a step's effect, selected by `Postcondition.verifier`.
 VERIFIERS: tuple[Verifier, ...] = (snapshot_is, snapshots_gone, snapshot_setting_is)
+# The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS: tuple[Check, ...] = (
     snapshot_absent,
     snapshot_room,

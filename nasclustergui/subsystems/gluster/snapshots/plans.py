@@ -71,7 +71,7 @@ def plan_create(
     """Plan a snapshot of each volume. With several volumes, the volume name is appended to the snapshot name."""
     if not volumes:
         raise InvalidInput(_("Select a volume."), field="volume")
-    names = {v.name: name if len(volumes) == 1 else f"{name}-{v.name}" for v in volumes}
+    names = {volume.name: name if len(volumes) == 1 else f"{name}-{volume.name}" for volume in volumes}
     existing = {volume: snapshot.volume for volume, name in names.items() if (snapshot := inventory.by_name(name))}
     all_exist = all(existing.get(volume) == volume for volume in names)
     for volume in volumes:
@@ -80,12 +80,12 @@ def plan_create(
         check_can_snapshot(volume, inventory, state)
     check_description(description)
     node = command_node(state)
-    volume_names = ", ".join(v.name for v in volumes)
+    volume_names = ", ".join(volume.name for volume in volumes)
     title = _("Create snapshot {snapshot} of {volume}").format(snapshot=name, volume=volume_names)
     undo_description = _("Delete the snapshot.")
     steps = tuple(
-        create_step(volume=v, name=names[v.name], node=node, inventory=inventory, description=description)
-        for v in volumes
+        create_step(volume=volume, name=names[volume.name], node=node, inventory=inventory, description=description)
+        for volume in volumes
     )
     touches = tuple(resource for volume in volumes for resource in volume_resources(volume.name))
     consequences = _create_consequences(volumes, inventory)
@@ -149,9 +149,9 @@ def _create_consequences(volumes: Sequence[Volume], inventory: SnapshotInventory
         )
     config = inventory.config
     for volume in volumes:
-        taken = len(inventory.of_volume(volume.name)) + 1
+        snapshot_count = len(inventory.of_volume(volume.name)) + 1
         limit = config.limit(volume.name)
-        if taken > limit * config.soft_percent / 100 and config.auto_delete:
+        if snapshot_count > limit * config.soft_percent / 100 and config.auto_delete:
             title = _("Gluster deletes the oldest snapshot of {volume} to make room").format(volume=volume.name)
             text = _("Auto-delete is enabled, and more than {percent} % of the {limit} allowed snapshots exist.")
             consequences.insert(
@@ -310,7 +310,7 @@ def plan_delete_all(volume: str, inventory: SnapshotInventory, state: GlusterSta
     title = ngettext("Delete {n} snapshot of {volume}", "Delete {n} snapshots of {volume}", n)
     title = title.format(n=n, volume=volume)
     prompt = DELETE_ALL_PROMPT.format(volume=volume, n=n)
-    args = {"volume": volume, "snapshots": "\n".join(sorted(s.uuid for s in snapshots))}
+    args = {"volume": volume, "snapshots": "\n".join(sorted(snapshot.uuid for snapshot in snapshots))}
     risk = Risk.DESTRUCTIVE
     command = snapshot_command("delete", "volume", volume, timeout=SNAPSHOT_TIMEOUT)
     step = gluster_step(
@@ -451,15 +451,17 @@ def _restore_step(snapshot: Snapshot, volume: Volume, node: str) -> Step:
 
 
 def _restore_consequences(snapshot: Snapshot, volume: Volume, keep: str) -> tuple[Consequence, ...]:
-    lost = _("Everything written to {volume} since the snapshot is lost")
+    loss_text = _("Everything written to {volume} since the snapshot is lost")
     if snapshot.created is not None:
-        lost = _("Everything written to {volume} since {time} is lost")
-    lost = lost.format(volume=volume.name, time=short_time(snapshot.created))
-    kept = _("Data written before this plan runs remains readable in snapshot {snapshot_name}.").format(
+        loss_text = _("Everything written to {volume} since {time} is lost")
+    loss_text = loss_text.format(volume=volume.name, time=short_time(snapshot.created))
+    safety_note = _("Data written before this plan runs remains readable in snapshot {snapshot_name}.").format(
         snapshot_name=keep
     )
     consequences = [
-        Consequence(Severity.CRITICAL, lost, kept if keep else _("No snapshot of the current state is taken first."))
+        Consequence(
+            Severity.CRITICAL, loss_text, safety_note if keep else _("No snapshot of the current state is taken first.")
+        )
     ]
     if volume.status is VolumeStatus.STARTED:
         consequences.append(lost_access_consequence(volume))

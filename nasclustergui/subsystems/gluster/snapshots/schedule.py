@@ -154,8 +154,8 @@ class ScheduleStatus:
 
         A node that takes over always runs after the one that failed.
         """
-        ran = [node for node in self.installed_on if node.last_run_at is not None and node.outcome]
-        decisive = [node for node in ran if node.outcome != RunOutcome.SKIPPED] or ran
+        nodes_with_runs = [node for node in self.installed_on if node.last_run_at is not None and node.outcome]
+        decisive = [node for node in nodes_with_runs if node.outcome != RunOutcome.SKIPPED] or nodes_with_runs
         return max(decisive, key=lambda node: node.last_run_at or 0.0, default=None)
 
 
@@ -201,13 +201,13 @@ def _parse_node_schedule(node: str, unit: re.Match[str], block: Sequence[str]) -
 
 def _parse_schedule(volume: str, period: SchedulePeriod, argv: Sequence[str], calendar: str) -> SnapshotSchedule | None:
     """Parse the schedule from its units. Return None if they differ from what the application writes."""
-    when = _CALENDAR.fullmatch(calendar.strip())
-    if when is None or len(argv) < 5 or argv[:3] != [SCRIPT_PATH, volume, period.value] or not argv[3].isdigit():
+    match = _CALENDAR.fullmatch(calendar.strip())
+    if match is None or len(argv) < 5 or argv[:3] != [SCRIPT_PATH, volume, period.value] or not argv[3].isdigit():
         return None
-    hour = 0 if when["hour"] == "*" else int(when["hour"])
-    day = DAYS.index(when["day"]) if when["day"] else 0
+    hour = 0 if match["hour"] == "*" else int(match["hour"])
+    day = DAYS.index(match["day"]) if match["day"] else 0
     return SnapshotSchedule(
-        volume=volume, period=period, keep=int(argv[3]), minute=int(when["minute"]), hour=hour, weekday=day
+        volume=volume, period=period, keep=int(argv[3]), minute=int(match["minute"]), hour=hour, weekday=day
     )
 
 

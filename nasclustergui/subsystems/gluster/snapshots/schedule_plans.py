@@ -19,7 +19,7 @@ from nasclustergui.subsystems.gluster.snapshots.schedule import SchedulePeriod, 
 
 def schedule_peers(state: GlusterState) -> tuple[Peer, ...]:
     """Return the connected peers that are in the profile, in the order in which they take over from each other."""
-    connected = [p for p in state.peers if p.node and p.state is PeerState.CONNECTED]
+    connected = [peer for peer in state.peers if peer.node and peer.state is PeerState.CONNECTED]
     return tuple(sorted(connected, key=lambda peer: peer.uuid))
 
 
@@ -158,16 +158,16 @@ def plan_unschedule(status: ScheduleStatus, cluster: str) -> Plan:
 
 def describe_schedule(schedule: SnapshotSchedule) -> str:
     """Describe a schedule, for example "daily at 02:00, keep the latest 7"."""
-    kept = ngettext("keep the latest {n}", "keep the latest {n}", schedule.keep).format(n=schedule.keep)
+    retention_text = ngettext("keep the latest {n}", "keep the latest {n}", schedule.keep).format(n=schedule.keep)
     at = f"{schedule.hour:02}:{schedule.minute:02}"
     match schedule.period:
         case SchedulePeriod.HOURLY:
-            when = _("hourly at minute {minute}").format(minute=schedule.minute)
+            schedule_text = _("hourly at minute {minute}").format(minute=schedule.minute)
         case SchedulePeriod.DAILY:
-            when = _("daily at {time}").format(time=at)
+            schedule_text = _("daily at {time}").format(time=at)
         case SchedulePeriod.WEEKLY:
-            when = _("weekly on {day} at {time}").format(day=day_names()[schedule.weekday], time=at)
-    return f"{when}, {kept}"
+            schedule_text = _("weekly on {day} at {time}").format(day=day_names()[schedule.weekday], time=at)
+    return f"{schedule_text}, {retention_text}"
 
 
 def day_names() -> tuple[str, ...]:
@@ -193,7 +193,7 @@ def _consequences(
             Consequence(Severity.WARN, title.format(n=schedule.keep), _("Older snapshots are permanently deleted."))
         )
     peer_ids = {peer.uuid for peer in peers}
-    if absent := [p.node or p.hostnames[0] for p in state.peers if p.uuid not in peer_ids]:
+    if absent := [peer.node or peer.hostnames[0] for peer in state.peers if peer.uuid not in peer_ids]:
         text = _("Save the schedule again when these nodes are online, so that they can take over if others fail.")
         consequences.append(_unreachable_warning(", ".join(absent), text))
     title = _("The first connected node takes each snapshot; if it fails to, the next one takes over after a minute")

@@ -54,18 +54,18 @@ def check_can_snapshot(volume: Volume, inventory: SnapshotInventory, state: Glus
     if volume.status is not VolumeStatus.STARTED:
         hint = _("Gluster can only snapshot started volumes. Start the volume first.")
         raise InvalidInput(_("Volume {volume} is not started.").format(volume=volume.name), hint=hint)
-    taken = len(inventory.of_volume(volume.name))
+    snapshot_count = len(inventory.of_volume(volume.name))
     limit = inventory.config.limit(volume.name)
-    if taken >= limit:
+    if snapshot_count >= limit:
         text = ngettext(
             "{volume} has reached its limit of {n} snapshot.",
             "{volume} has reached its limit of {n} snapshots.",
-            taken,
+            snapshot_count,
         )
         raise InvalidInput(
-            text.format(volume=volume.name, n=taken), hint=_("Delete some snapshots, or raise the limit.")
+            text.format(volume=volume.name, n=snapshot_count), hint=_("Delete some snapshots, or raise the limit.")
         )
-    if down := [b.name for b in volume.bricks if b.online is False]:
+    if down := [brick.name for brick in volume.bricks if brick.online is False]:
         text = _("Bricks of {volume} are offline: {bricks}.").format(volume=volume.name, bricks=", ".join(down))
         raise InvalidInput(text, hint=_("Gluster can only take a snapshot while all bricks are online."))
     if disconnected := disconnected_peers(state):
@@ -75,7 +75,7 @@ def check_can_snapshot(volume: Volume, inventory: SnapshotInventory, state: Glus
 
 def disconnected_peers(state: GlusterState) -> list[str]:
     """Return the names of the peers that are disconnected."""
-    return [p.node or p.hostnames[0] for p in state.peers if p.state is PeerState.DISCONNECTED]
+    return [peer.node or peer.hostnames[0] for peer in state.peers if peer.state is PeerState.DISCONNECTED]
 
 
 def check_name_unused(name: str, inventory: SnapshotInventory, volume: str = "") -> None:

@@ -79,9 +79,9 @@ def decisions_from_options(volume: Volume, split_brains: SplitBrainList, options
 
 def find_entry(split_brains: SplitBrainList, path: str) -> SplitBrainEntry:
     """Find an entry by its raw or displayed path, or by its GFID. Raises InvalidInput."""
-    wanted = (path, "/" + path.lstrip("/"))
+    candidates = (path, "/" + path.lstrip("/"))
     for entry in split_brains.entries:
-        if entry.path in wanted or entry.display_path in wanted or entry.heal_id == path:
+        if entry.path in candidates or entry.display_path in candidates or entry.heal_id == path:
             return entry
     text = _("{path} is not in split-brain.").format(path=path)
     raise InvalidInput(text, field="paths", hint=_("Use “list” to see the entries in split-brain."))
@@ -98,10 +98,13 @@ def _print_list(split_brains: SplitBrainList, options: Namespace) -> Exit:
         if not split_brains.entries:
             return Exit.OK
     data = pick_fields(split_brains, "volume total unread estimated") | {
-        "entries": [_entry_json(e) for e in split_brains.entries]
+        "entries": [_entry_json(entry) for entry in split_brains.entries]
     }
     headers = (_("Path"), _("Split-brain"), _("Differs in"), _("Set"))
-    described = ((e, compare.kind_label(e.kind), ", ".join(compare.differing_labels(e))) for e in split_brains.entries)
+    described = (
+        (entry, compare.kind_label(entry.kind), ", ".join(compare.differing_labels(entry)))
+        for entry in split_brains.entries
+    )
     rows = [(e.display_path, kind, differing, str(e.set_number)) for e, kind, differing in described]
     return print_result(options, data, [headers, *rows])
 
@@ -111,7 +114,10 @@ def _print_details(session: Session, volume: Volume, split_brains: SplitBrainLis
         raise InvalidInput(_("Specify the entries to show."), field="paths")
     entries = find_entries(split_brains, options.paths)
     with_checksums = options.checksums
-    checksums = {e.heal_id: run_query(session, read_checksums, volume, e) if with_checksums else None for e in entries}
+    checksums = {
+        entry.heal_id: run_query(session, read_checksums, volume, entry) if with_checksums else None
+        for entry in entries
+    }
     if options.json:
         print_json([_entry_json(entry) | {"sha256": checksums[entry.heal_id]} for entry in entries])
         return Exit.OK

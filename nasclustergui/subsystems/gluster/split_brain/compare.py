@@ -87,7 +87,7 @@ def comparison_rows(entry: SplitBrainEntry, checksums: Mapping[str, str] | None 
         _comparison_row("gfid", _("GFID"), copies, lambda c: c.gfid),
         _comparison_row("blames", _("Pending changes for"), copies, blames_text),
     ]
-    shown = [row for row in rows if row.key != "target" or any(c.type is FileType.SYMLINK for c in copies)]
+    shown = [row for row in rows if row.key != "target" or any(copy.type is FileType.SYMLINK for copy in copies)]
     if checksums is not None:
         values = tuple(checksums.get(copy.brick, DASH) for copy in copies)
         known = {value for value in values if value != DASH}

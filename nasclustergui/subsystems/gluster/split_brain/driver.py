@@ -88,7 +88,7 @@ def are_identical(copies: Sequence[BrickCopy]) -> bool:
     if not all(copy.exists for copy in copies) or any(copy.blames for copy in copies):
         return False
     sizes = {copy.size for copy in copies if copy.type is FileType.FILE and not copy.arbiter}
-    facts = {(c.gfid, c.type, c.mode, c.uid, c.gid, c.target) for c in copies}
+    facts = {(copy.gfid, copy.type, copy.mode, copy.uid, copy.gid, copy.target) for copy in copies}
     return len(facts) == 1 and len(sizes) <= 1
 
 
@@ -188,10 +188,16 @@ def _read_current_copies(pool: Pool, step: Step, job: Job) -> Iterator[tuple[Pla
 def _offline_bricks(pool: Pool, volume: Volume, job: Job) -> list[Brick]:
     """Return the offline bricks, including those of disconnected peers, which `volume status` omits."""
     reports = pool.query(volume_status(volume.name), parse_status, job)
-    up = {(b.host_uuid, b.path) for report in reports for b in report.bricks if b.online}
-    up |= {(b.host, b.path) for report in reports for b in report.bricks if b.online}
-    return [b for b in volume.bricks if (b.host_uuid, b.path) not in up and (b.host, b.path) not in up]
+    up = {(brick.host_uuid, brick.path) for report in reports for brick in report.bricks if brick.online}
+    up |= {(brick.host, brick.path) for report in reports for brick in report.bricks if brick.online}
+    return [
+        brick
+        for brick in volume.bricks
+        if (brick.host_uuid, brick.path) not in up and (brick.host, brick.path) not in up
+    ]
 
 
+# The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS: tuple[Check, ...] = (split_brain_unchanged,)
+# The functions that wait for the work that a step has started, selected by `Step.follow`.
 FOLLOWS: tuple[Follow, ...] = (follow_split_brain_resolved, follow_split_brain_equal)

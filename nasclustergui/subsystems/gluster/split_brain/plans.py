@@ -149,12 +149,12 @@ def _step_args(volume: Volume, entries: Sequence[SplitBrainEntry]) -> dict[str, 
     """Return the step arguments, with the displayed state as JSON, which preserves non-UTF-8 names."""
     planned = [
         {
-            "item": e.heal_id,
-            "shown": e.display_path,
-            "kind": e.kind,
-            "copies": {c.brick: fingerprint(c) for c in e.copies},
+            "item": entry.heal_id,
+            "shown": entry.display_path,
+            "kind": entry.kind,
+            "copies": {copy.brick: fingerprint(copy) for copy in entry.copies},
         }
-        for e in entries
+        for entry in entries
     ]
     return {"volume": volume.name, "id": volume.uuid, "entries": json.dumps(planned)}
 

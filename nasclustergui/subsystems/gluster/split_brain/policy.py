@@ -77,8 +77,8 @@ def decide_all(entries: Sequence[SplitBrainEntry], policy: ResolutionPolicy, bri
 
 def losers_by_node(decisions: Sequence[Resolution]) -> dict[str, list[BrickCopy]]:
     """Return the copies whose content would be overwritten, by node."""
-    lost = (copy for decision in decisions if decision.loses_content for copy in decision.losers)
-    return group_by_key((copy.node, copy) for copy in lost if not copy.arbiter)
+    overwritten = (copy for decision in decisions if decision.loses_content for copy in decision.losers)
+    return group_by_key((copy.node, copy) for copy in overwritten if not copy.arbiter)
 
 
 def _require_conflicts_decided(decision: Resolution, decided: int) -> Resolution:

@@ -67,7 +67,10 @@ def read_split_brains(pool: Pool, volume: Volume, job: Job) -> SplitBrainList:
             job=job,
         )
         total += len(items)
-    entries = [replace(e, copies=tuple(replace(c, brick_offline=c.brick in down) for c in e.copies)) for e in entries]
+    entries = [
+        replace(entry, copies=tuple(replace(copy, brick_offline=copy.brick in down) for copy in entry.copies))
+        for entry in entries
+    ]
     return SplitBrainList(
         volume=volume.name,
         entries=tuple(entries),
@@ -124,7 +127,7 @@ def _read_gluster_list(pool: Pool, volume: Volume, job: Job) -> tuple[tuple[Bric
     bricks = pool.query(
         command, lambda response: None if failed_on_non_utf8(response) else parse_heal_info(response), job
     )
-    disconnected = [b.brick for b in bricks or () if not b.connected]
+    disconnected = [brick.brick for brick in bricks or () if not brick.connected]
     return bricks, {name: _("The brick is offline or unreachable.") for name in disconnected}
 
 
@@ -169,7 +172,9 @@ def _read_set(
         )
         for i in items
     ]
-    directories = [e for e in entries if e.kind in (SplitBrainKind.NAMES, SplitBrainKind.NAMES_METADATA) and e.path]
+    directories = [
+        entry for entry in entries if entry.kind in (SplitBrainKind.NAMES, SplitBrainKind.NAMES_METADATA) and entry.path
+    ]
     compared = _compare_names(pool, group, directories, brick_ids, unread=unread, job=job)
     return [result for entry in entries for result in compared.get(entry.heal_id, [entry])]
 
@@ -213,15 +218,15 @@ def _with_names(
     names: dict[str, tuple[str, ...]] = {}
     for path in paths:
         kind = decode.classify_name_conflict(copies[path])
-        lacking = tuple(c.brick for c in copies[path] if not c.exists and not c.read_error)
+        bricks_without_copy = tuple(c.brick for c in copies[path] if not c.exists and not c.read_error)
         if kind is not None:
             conflicts.append(
                 SplitBrainEntry(
                     heal_id=path, path=path, set_number=entry.set_number, kind=kind, copies=tuple(copies[path])
                 )
             )
-        elif lacking and any(copy.exists for copy in copies[path]):
-            names[path.rsplit("/", 1)[1]] = lacking
+        elif bricks_without_copy and any(copy.exists for copy in copies[path]):
+            names[path.rsplit("/", 1)[1]] = bricks_without_copy
     return [replace(entry, names=names, names_truncated=truncated, conflicts=len(conflicts)), *conflicts]
 
 

@@ -51,7 +51,9 @@ class SplitBrainWatch:
         A volume with an offline brick is skipped: it is reported anyway, and `heal info` would wait for that brick.
         """
         deadline = time.monotonic() + timeout
-        candidates = [v for v in volumes if _may_be_split(v) and all(brick.online for brick in v.bricks)]
+        candidates = [
+            volume for volume in volumes if _may_be_split(volume) and all(brick.online for brick in volume.bricks)
+        ]
         if not candidates:
             return
         self._wait_until_idle(job, deadline)

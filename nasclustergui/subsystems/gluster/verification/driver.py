@@ -150,6 +150,7 @@ def _missing_volume_message(args: Arguments) -> str:
     return _("Volume {volume} does not exist.").format(volume=args["volume"])
 
 
+# The functions that read back a step's effect, selected by `Postcondition.verifier`.
 VERIFIERS: tuple[Verifier, ...] = (
     volume_status_is,
     volume_gone,

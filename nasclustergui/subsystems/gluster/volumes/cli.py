@@ -107,8 +107,8 @@ def _plan_add_bricks(
         hint = _("Omit disperse and specify complete sets of {n} bricks.").format(n=volume.set_size)
         raise InvalidInput(text, field="type", hint=hint)
     raise_if_bricks_in_place(options, volume, to_add=[brick.name for brick in bricks])
-    if arguments.replica and (wanted := _requested_replicas(volume, arguments)) is not None:
-        return plan_increase_replicas(volume, wanted, bricks, state, cluster, force=arguments.force)
+    if arguments.replica and (requested := _requested_replicas(volume, arguments)) is not None:
+        return plan_increase_replicas(volume, requested, bricks, state, cluster, force=arguments.force)
     return plans.plan_add_brick(volume, bricks, state, cluster, rebalance=options.rebalance, force=arguments.force)
 
 
@@ -168,9 +168,9 @@ def _brick_spec(brick: str, state: GlusterState, disks: Sequence[Disk]) -> Brick
 
 def _requested_replicas(volume: Volume, arguments: BrickArguments) -> ReplicaSpec | None:
     """Return the requested replica layout, or None if it matches the current one."""
-    wanted = ReplicaSpec(_arbiter_set_size(arguments), 1) if arguments.arbiter else ReplicaSpec(arguments.replica)
-    same = wanted.replica == volume.replica and wanted.arbiter in (0, volume.arbiter)
-    return None if same else wanted
+    requested = ReplicaSpec(_arbiter_set_size(arguments), 1) if arguments.arbiter else ReplicaSpec(arguments.replica)
+    unchanged = requested.replica == volume.replica and requested.arbiter in (0, volume.arbiter)
+    return None if unchanged else requested
 
 
 def _check_directories(

@@ -33,8 +33,8 @@ def parse_time(text: str, field: str, now: float | None = None) -> int | None:
     text = text.strip()
     if not text:
         return None
-    if ago := _RELATIVE_TIME.fullmatch(text):
-        return round((now - int(ago[1]) * _UNIT_SECONDS[ago[2]]) * 1e6)
+    if relative := _RELATIVE_TIME.fullmatch(text):
+        return round((now - int(relative[1]) * _UNIT_SECONDS[relative[2]]) * 1e6)
     today = time.strftime("%Y-%m-%d", time.localtime(now))
     if text == "today":
         text = today

@@ -45,7 +45,7 @@ def parse_logs(node: str, result: Result, started_at: float, root: bool, directo
     """Parse the listing. `started_at` is the Unix time at which the command was sent. Raises UnexpectedOutput."""
     ended_at = wall_time()
     sources: list[LogSource] = []
-    ends: dict[str, LogPosition] = {}
+    end_positions: dict[str, LogPosition] = {}
     node_time = None
     utc_offset = 0
     reason = ""
@@ -63,7 +63,7 @@ def parse_logs(node: str, result: Result, started_at: float, root: bool, directo
             loki = True
         elif tag == "file" and (parsed := _parse_file(rest, directory)) is not None:
             sources.append(parsed[0])
-            ends[parsed[0].id] = parsed[1]
+            end_positions[parsed[0].id] = parsed[1]
     if node_time is None:
         raise UnexpectedOutput(
             _("{node}: could not list its logs").format(node=node), details=result.stdout + result.stderr
@@ -71,14 +71,14 @@ def parse_logs(node: str, result: Result, started_at: float, root: bool, directo
     if cursor is not None:
         unreadable_reason = "" if cursor else _journal_error(reason)
         sources.insert(0, LogSource(JOURNAL, SourceKind.JOURNAL, unreadable_reason=unreadable_reason))
-        ends[JOURNAL] = LogPosition(cursor)
+        end_positions[JOURNAL] = LogPosition(cursor)
     # The node read its clock somewhere between sending and receiving, so the midpoint is accurate to within half the
     # round-trip time.
     skew = node_time - (started_at + ended_at) / 2
     return NodeLogs(
         node=node,
         sources=tuple(sources),
-        end_positions=ends,
+        end_positions=end_positions,
         clock_skew=skew,
         skew_uncertainty=(ended_at - started_at) / 2,
         utc_offset=utc_offset,

@@ -46,20 +46,24 @@ def build_status_line(
         loki_node: The node whose Loki was queried instead of the nodes.
     """
     now = wall_time()
-    lost = {s.node: at for s in statuses if (at := lost_since(s, last_contact.get(s.node, 0.0), now)) is not None}
-    reading = [s.node for s in statuses if s.phase is LogPhase.READING]
-    parts = [] if loki_node else [_lost_text(node, at) for node, at in lost.items()]
-    parts += [text for s in statuses if s.logs is not None and (text := describe_clock_skew(s.logs))]
-    dropped = sum(s.dropped for s in statuses)
+    lost_at = {
+        status.node: at
+        for status in statuses
+        if (at := lost_since(status, last_contact.get(status.node, 0.0), now)) is not None
+    }
+    reading = [status.node for status in statuses if status.phase is LogPhase.READING]
+    parts = [] if loki_node else [_lost_text(node, at) for node, at in lost_at.items()]
+    parts += [text for status in statuses if status.logs is not None and (text := describe_clock_skew(status.logs))]
+    dropped = sum(status.dropped for status in statuses)
     if dropped:
         parts.append(ngettext("{n} line skipped", "{n} lines skipped", dropped).format(n=count(dropped)))
-    available = len(statuses) - len(lost) - len(reading)
+    available = len(statuses) - len(lost_at) - len(reading)
     nodes = ngettext("{online} of {n} node", "{online} of {n} nodes", len(statuses)).format(
         online=available, n=len(statuses)
     )
     if loki_node:
         nodes = _("Loki on {node}").format(node=loki_node)
-    state = "warn" if lost else "ok"
+    state = "warn" if lost_at else "ok"
     if reading:
         state = "busy"
         label = _("Reading from {names}").format(names=", ".join(reading))

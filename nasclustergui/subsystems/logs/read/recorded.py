@@ -91,8 +91,8 @@ def recorded_logs(playback: Playback, node: str) -> RecordedLogs:
         raise NasError(_("This recording contains no logs of {node} for that time.").format(node=node), hint=hint)
     sources = tuple(LogSource(name, SourceKind(kind)) for name, kind in json.loads(listing.body))
     entries = _read_entries(playback, node, since=-inf, until=now, first=0)
-    ends = {source.id: LogPosition(offset=len(entries)) for source in sources}
-    return RecordedLogs(node, sources, ends, playback=playback, entries=entries, playback_time=now)
+    end_positions = {source.id: LogPosition(offset=len(entries)) for source in sources}
+    return RecordedLogs(node, sources, end_positions, playback=playback, entries=entries, playback_time=now)
 
 
 def _read_entries(playback: Playback, node: str, since: float, until: float, first: int) -> tuple[LogEntry, ...]:

@@ -49,8 +49,10 @@ def condition_text(rule: AlertRule) -> str:
         )
     else:
         template = _("{metric} above {limit}") if rule.fires_above else _("{metric} below {limit}")
-    what = metric.title if metric is not None else rule.name
-    return template.format(metric=what, limit=format_value(rule, rule.threshold), time=duration(rule.for_seconds))
+    metric_name = metric.title if metric is not None else rule.name
+    return template.format(
+        metric=metric_name, limit=format_value(rule, rule.threshold), time=duration(rule.for_seconds)
+    )
 
 
 def alert_problems(state: MonitoringState, unreachable: Collection[str]) -> Iterator[Problem]:

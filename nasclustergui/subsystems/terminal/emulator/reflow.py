@@ -81,16 +81,16 @@ def _rewrap_logical_line(
                 continue  # padding where a wide character did not fit
             cells.append(cell)
             styles.append(line_styles[n])
-    ends = _line_ends(cells, columns)
+    line_ends = _line_ends(cells, columns)
     new_lines = []
     start = 0
-    for n, end in enumerate(ends):
-        row = make_row(cells[start:end], styles[start:end], columns, wrapped=n < len(ends) - 1)
+    for n, end in enumerate(line_ends):
+        row = make_row(cells[start:end], styles[start:end], columns, wrapped=n < len(line_ends) - 1)
         if end - start < columns and row.wrapped:
             row.cells[end - start :] = [""] * (columns - end + start)
         new_lines.append(row.line())
         start = end
-    return new_lines or [EMPTY], _position_of(ends, offset or 0, columns)
+    return new_lines or [EMPTY], _position_of(line_ends, offset or 0, columns)
 
 
 def _rewrap_plain_text(
@@ -107,11 +107,11 @@ def _rewrap_plain_text(
                 first = runs.pop()[0]
             runs.append((first, end, style))
         text += line.text
-    ends = [*range(columns, len(text), columns), len(text)]
+    line_ends = [*range(columns, len(text), columns), len(text)]
     new_lines = []
     start = 0
     run_index = 0
-    for end in ends:
+    for end in line_ends:
         line_runs = []
         while run_index < len(runs):
             first, stop, style = runs[run_index]
@@ -123,26 +123,26 @@ def _rewrap_plain_text(
             run_index += 1
         new_lines.append(TerminalLine(text[start:end], tuple(line_runs), end < len(text)))
         start = end
-    return new_lines, _position_of(ends, offset or 0, columns)
+    return new_lines, _position_of(line_ends, offset or 0, columns)
 
 
 def _line_ends(cells: Sequence[str], columns: int) -> list[int]:
     """Return the offsets at which lines end, never splitting a wide character."""
-    ends = []
+    line_ends = []
     start = 0
     while start < len(cells):
         end = min(start + columns, len(cells))
         if end < len(cells) and cells[end] == "" and end - 1 > start:
             end -= 1
-        ends.append(end)
+        line_ends.append(end)
         start = end
-    return ends
+    return line_ends
 
 
-def _position_of(ends: Sequence[int], offset: int, columns: int) -> GridPosition:
+def _position_of(line_ends: Sequence[int], offset: int, columns: int) -> GridPosition:
     start = 0
-    for n, end in enumerate(ends):
-        if offset < end or n == len(ends) - 1:
+    for n, end in enumerate(line_ends):
+        if offset < end or n == len(line_ends) - 1:
             return min(offset - start, columns), n
         start = end
     return min(offset, columns), 0

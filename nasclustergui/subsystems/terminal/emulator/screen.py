@@ -206,37 +206,37 @@ class TerminalScreen(CellGrid):
         self.cursor.y = min(saved.y, self.lines - 1)
         self.style = saved.style
         self.g0_charset, self.g1_charset, self.charset = saved.charsets
-        for mode, on in ((modes.DECOM, saved.origin_mode), (modes.DECAWM, saved.auto_wrap)):
-            (self.mode.add if on else self.mode.discard)(mode)
+        for mode, enabled in ((modes.DECOM, saved.origin_mode), (modes.DECAWM, saved.auto_wrap)):
+            (self.mode.add if enabled else self.mode.discard)(mode)
 
     # ---- Modes
 
     def set_mode(self, *numbers: int, **kwargs: Any) -> None:
         """SM, DECSET: enable modes."""
-        self._set_modes(numbers, kwargs.get("private", False), on=True)
+        self._set_modes(numbers, kwargs.get("private", False), enabled=True)
 
     def reset_mode(self, *numbers: int, **kwargs: Any) -> None:
         """RM, DECRST: disable modes."""
-        self._set_modes(numbers, kwargs.get("private", False), on=False)
+        self._set_modes(numbers, kwargs.get("private", False), enabled=False)
 
-    def _set_modes(self, numbers: tuple[int, ...], is_private: bool, on: bool) -> None:
+    def _set_modes(self, numbers: tuple[int, ...], is_private: bool, enabled: bool) -> None:
         for number in numbers:
             mode = private_mode(number) if is_private else number
             if is_private and number in ALTERNATE_SCREEN_MODES:
-                if on:
+                if enabled:
                     self._enter_alternate(number)
                 elif self.alternate:
                     self._leave_alternate(restore=number == 1049)
             elif mode == private_mode(1048):
-                (self.save_cursor if on else self.restore_cursor)()
+                (self.save_cursor if enabled else self.restore_cursor)()
             elif mode != modes.DECCOLM:  # ignore 132-column mode; the window determines the width
-                if on and mode in _MOUSE_KINDS:
+                if enabled and mode in _MOUSE_KINDS:
                     self.mode.difference_update(_MOUSE_KINDS)
-                (self.mode.add if on else self.mode.discard)(mode)
+                (self.mode.add if enabled else self.mode.discard)(mode)
                 if mode == modes.DECOM:
                     self.cursor_position()
                 elif mode == modes.DECTCEM:
-                    self.cursor.hidden = not on
+                    self.cursor.hidden = not enabled
 
     def _enter_alternate(self, number: int) -> None:
         if number == 1049:

@@ -62,7 +62,7 @@ def plan_start(volume: Volume, state: GlusterState, cluster: str, force: bool = 
         cancel_effect = _("The volume is stopped again.")
     hung = [brick for brick in volume.bricks if brick.hung and brick.node and brick.pid]
     if hung:
-        title = _("Hung processes are killed first: {bricks}").format(bricks=", ".join(b.name for b in hung))
+        title = _("Hung processes are killed first: {bricks}").format(bricks=", ".join(brick.name for brick in hung))
         text = _(
             "A process that is blocked on a failed disk cannot be killed. "
             "In that case, replace the disk or reboot the node."
