@@ -63,7 +63,7 @@ class ProcessResult:
 
     status: int | None
     stdout: str
-    errors: str
+    stderr: str
 
 
 def run_captured(argv: Sequence[str], seconds: float) -> ProcessResult:

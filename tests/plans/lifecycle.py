@@ -22,12 +22,12 @@ from tests.unit.cluster.membership.test_leave import drain_facts
 def examples() -> Iterator[Plan]:
     with_old_data = inspection(
         machine=machine("node5", etcd_data_dir="/var/lib/etcd/default"),
-        config=NodeConfig("node5", uuid="uuid-node1"),
+        glusterd_config=NodeConfig("node5", uuid="uuid-node1"),
         resolved_by_machine=dict.fromkeys(NODES, ()),
         resolved_by_nodes=dict.fromkeys(NODES, ()),
         glusterd_enabled=False,
     )
-    stopped = inspection(machine=machine("node5", units={"glusterd": "inactive"}))
+    stopped = inspection(machine=machine("node5", unit_states={"glusterd": "inactive"}))
     session: Any = SimpleNamespace(profile=PROFILE)
     for facts in (inspection(), with_old_data, stopped):
         yield prepare_join(session, verdict(facts), LOGIN, Job("plan"))

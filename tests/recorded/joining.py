@@ -24,12 +24,12 @@ def machine(name: str, **more: object) -> MachineInspection:
         "hostname": name,
         "addresses": (f"10.0.0.{name[-1]}",),
         "machine_id": f"id-{name}",
-        "system": "Debian GNU/Linux 12 (bookworm)",
-        "release": "12",
+        "os_name": "Debian GNU/Linux 12 (bookworm)",
+        "os_version": "12",
         "kernel": "6.1.0-13-amd64",
-        "ntp": True,
+        "ntp_synchronised": True,
         "versions": VERSIONS,
-        "units": {"glusterd": "active", "etcd": "inactive"},
+        "unit_states": {"glusterd": "active", "etcd": "inactive"},
     }
     return MachineInspection(**(facts | more))  # type: ignore[arg-type]
 
@@ -50,29 +50,31 @@ def inspection(**more: object) -> JoinFacts:
     pool = GlusterState((), tuple(map(peer, NODES)), queried_node="node1")
     facts: dict[str, object] = {
         "node": NodeProfile("node5", "10.0.0.5"),
-        "members": NODES,
+        "other_nodes": NODES,
         "machine": machine("node5"),
-        "config": NodeConfig("node5", uuid="uuid-new", op_version="100000", version="10.3"),
+        "glusterd_config": NodeConfig("node5", uuid="uuid-new", op_version="100000", version="10.3"),
         "disks": (
             Disk(node="node5", device="/dev/sdb", mount="/bricks/d1", filesystem="xfs", size=1 << 40, free=1 << 40),
         ),
         "heartbeat": HeartbeatStatus(),
-        "others": {name: machine(name) for name in NODES},
-        "other_configs": {n: NodeConfig(n, uuid=f"uuid-{n}", op_version="100000") for n in NODES},
-        "clocks": {name: ClockOffset(0.02, 0.01) for name in (*NODES, "node5")},
+        "other_machines": {name: machine(name) for name in NODES},
+        "other_glusterd_configs": {n: NodeConfig(n, uuid=f"uuid-{n}", op_version="100000") for n in NODES},
+        "clock_offsets": {name: ClockOffset(0.02, 0.01) for name in (*NODES, "node5")},
         "gluster": pool,
         "etcd": EtcdState((member("node1", True), member("node2"))),
         "endpoints": ENDPOINTS,
         "has_etcd": True,
-        "hosts": ADDRESSES,
+        "node_addresses": ADDRESSES,
         "address": "10.0.0.5",
         "resolved_by_machine": {name: (address,) for name, address in ADDRESSES.items()},
         "resolved_by_nodes": dict.fromkeys(NODES, ("10.0.0.5",)),
-        "ports_out": {(address, port): PortStatus.OPEN for address in ADDRESSES.values() for port in (24007, 2379)},
-        "ports_in": {
+        "outbound_ports": {
+            (address, port): PortStatus.OPEN for address in ADDRESSES.values() for port in (24007, 2379)
+        },
+        "inbound_ports": {
             name: {("10.0.0.5", 24007): PortStatus.OPEN, ("10.0.0.5", 49152): PortStatus.REFUSED} for name in NODES
         },
-        "login": LOGIN,
+        "heartbeat_login": LOGIN,
         "login_error": "",
     }
     return JoinFacts(**(facts | more))  # type: ignore[arg-type]

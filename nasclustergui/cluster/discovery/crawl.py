@@ -57,28 +57,28 @@ class DiscoveredMachine:
 
     Attributes:
         node: The login settings that were used.
-        error: Why the visit failed. If set, only `node` and `candidate` are known.
-        candidate: How it was found, or None for a node that was given.
+        error: Why the visit failed. If set, only `node` and `found_as` are known.
+        found_as: How it was found, or None for a node that was given.
         detections: What each service reported, by subsystem id.
-        failures: Why a service could not be queried, by subsystem id.
+        detection_errors: Why a service could not be queried, by subsystem id.
         neighbours: The machines that its services list.
     """
 
     node: NodeProfile
     error: NasError | None = None
-    candidate: NodeCandidate | None = None
+    found_as: NodeCandidate | None = None
     hostname: str = ""
     boot_id: str = ""
     scan: NodeDaemons = field(default_factory=NodeDaemons)
     detections: Mapping[str, Detection] = field(default_factory=dict)
-    failures: Mapping[str, str] = field(default_factory=dict)
+    detection_errors: Mapping[str, str] = field(default_factory=dict)
     neighbours: tuple[NodeCandidate, ...] = ()
 
     @property
     def hosts(self) -> set[str]:
         """Return every name and address by which a service may refer to this machine."""
         hosts = {self.node.host, self.node.name, self.hostname, *self.scan.addresses}
-        hosts.update(self.candidate.hosts if self.candidate else ())
+        hosts.update(self.found_as.hosts if self.found_as else ())
         return {host.lower() for host in hosts if host}
 
 
@@ -134,7 +134,7 @@ def visit(node: Node, job: Job) -> DiscoveredMachine:
         boot_id=tags["boot"][0],
         scan=scan,
         detections=detections,
-        failures=failures,
+        detection_errors=failures,
         neighbours=tuple(_with_addresses(candidate, resolved) for candidate in candidates if candidate.hosts),
     )
 
@@ -223,7 +223,7 @@ def _visit_candidates(
             name = machine.node.name
             earlier = results.get(name)
             if earlier is None or _attempt_progress(machine) > _attempt_progress(earlier):
-                results[name] = replace(machine, candidate=by_name[name])
+                results[name] = replace(machine, found_as=by_name[name])
             if not isinstance(machine.error, Unreachable | HostKeyUnknown):
                 attempts[name].clear()
     return list(results.values())
@@ -238,11 +238,11 @@ def _attempt_progress(machine: DiscoveredMachine) -> int:
 
 def _add_machine(machines: list[DiscoveredMachine], new: DiscoveredMachine) -> None:
     """Add a machine. If it is already known under another address, only record the new address."""
-    assert new.candidate is not None
+    assert new.found_as is not None
     for index, known in enumerate(machines):
         same_identity = new.error is None and (new.hostname, new.boot_id) == (known.hostname, known.boot_id)
         if same_identity:
-            addresses = (*known.scan.addresses, *new.candidate.hosts)
+            addresses = (*known.scan.addresses, *new.found_as.hosts)
             machines[index] = replace(known, scan=replace(known.scan, addresses=addresses))
             return
     machines.append(new)

@@ -47,7 +47,7 @@ def build_discovery_result(profile: Profile, machines: Sequence[DiscoveredMachin
     new = [
         machine
         for machine in named
-        if machine.candidate is not None and (machine.error is None or machine.candidate.confirmed)
+        if machine.found_as is not None and (machine.error is None or machine.found_as.confirmed)
     ]
     extended = replace(profile, nodes=(*profile.nodes, *(machine.node for machine in new)))
     additions = []
@@ -93,14 +93,14 @@ def _without_duplicates(machines: Sequence[DiscoveredMachine]) -> list[Discovere
     return [
         candidate
         for candidate in machines
-        if candidate.error is None or candidate.candidate is None or visited.isdisjoint(candidate.hosts)
+        if candidate.error is None or candidate.found_as is None or visited.isdisjoint(candidate.hosts)
     ]
 
 
 def _assign_names(machines: Sequence[DiscoveredMachine]) -> list[DiscoveredMachine]:
     """Name the new machines after their host names and sort them by name."""
-    named = [machine for machine in machines if machine.candidate is None]
-    discovered = (machine for machine in machines if machine.candidate is not None)
+    named = [machine for machine in machines if machine.found_as is None]
+    discovered = (machine for machine in machines if machine.found_as is not None)
     for machine in sorted(discovered, key=lambda candidate: candidate.hostname or candidate.node.name):
         name = unused_node_name(machine.hostname or machine.node.name, (candidate.node.name for candidate in named))
         named.append(replace(machine, node=replace(machine.node, name=name)))
@@ -108,13 +108,13 @@ def _assign_names(machines: Sequence[DiscoveredMachine]) -> list[DiscoveredMachi
 
 
 def _machine_notes(machine: DiscoveredMachine) -> list[str]:
-    if machine.error is None or machine.candidate is None:
-        return list(machine.failures.values())
+    if machine.error is None or machine.found_as is None:
+        return list(machine.detection_errors.values())
     note = _("{service} lists {node}, which could not be scanned: {error}")
-    if not machine.candidate.confirmed:
+    if not machine.found_as.confirmed:
         note = _("{service} lists {node}, which could not be scanned and was left out: {error}")
     error = str(machine.error).removeprefix(f"{machine.node.name}: ")
-    return [note.format(service=machine.candidate.found_by, node=_node_label(machine.node), error=error)]
+    return [note.format(service=machine.found_as.found_by, node=_node_label(machine.node), error=error)]
 
 
 def _node_label(node: NodeProfile) -> str:

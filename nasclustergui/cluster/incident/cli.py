@@ -83,12 +83,12 @@ def _print_summary(
     if anonymizer and (unreplaced_note := unreplaced_words_note(anonymizer)):
         print_note(unreplaced_note)
     if options.json:
-        missing = [str(error) for error in collected.errors]
+        missing = [str(error) for error in collected.log_errors]
         print_json({"file": str(target), "size": file_size, "parts": parts, "names": names, "missing": missing})
         return
     part_list = ", ".join(f"{name} {size(part_size)}" for name, part_size in parts.items())
     print_line(_("{file}: {size} ({parts})").format(file=target, size=size(file_size), parts=part_list))
     for old, new in names.items():
         print_line(f"{new}\t{old}")
-    for error in collected.errors:
+    for error in collected.log_errors:
         print_note(str(error))

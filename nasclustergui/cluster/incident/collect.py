@@ -29,12 +29,12 @@ class CollectedIncident(NamedTuple):
     """The collected data of an incident.
 
     Attributes:
-        errors: Why some logs are missing.
+        log_errors: Why some logs are missing.
         logs_truncated: Whether some logs contain only their newest entries.
     """
 
     draft: BundleDraft
-    errors: tuple[NasError, ...] = ()
+    log_errors: tuple[NasError, ...] = ()
     logs_truncated: bool = False
 
 

@@ -157,8 +157,8 @@ class IncidentDialog(SmallDialog):
             self._show_part(name, available.get(name))
         self.save_button.set_enabled(True)
         self._banner.hide()
-        if collected.errors:
-            self._show_message("warn", _("Some logs are missing"), "\n".join(map(str, collected.errors[:3])))
+        if collected.log_errors:
+            self._show_message("warn", _("Some logs are missing"), "\n".join(map(str, collected.log_errors[:3])))
         self.fit_to_content()
 
     def _show_part(self, name: str, part: BundlePart | None) -> None:

@@ -127,14 +127,14 @@ def _shutdown_effects(node: str, probe: NodeProbe, *, is_rebooting: bool) -> Ite
         yield Effect(Harm.DEGRADED, _("{node} is shutting down").format(node=node), temporary=True)
     for shutdown in probe.shutdowns:
         title = _("{node} is scheduled to shut down in {time}").format(
-            node=node, time=duration(round(shutdown.seconds))
+            node=node, time=duration(round(shutdown.starts_in))
         )
         text = _("Scheduled by {source}.").format(source=shutdown.source)
-        if is_rebooting or shutdown.seconds > OVERLAP_WINDOW:
+        if is_rebooting or shutdown.starts_in > OVERLAP_WINDOW:
             yield Effect(Harm.NONE, title, text)
         else:
             todo = _("Wait until it is back, or cancel the shutdown.")
-            yield Effect(Harm.DEGRADED, title, text, todo, temporary=True, seconds_left=(shutdown.seconds,) * 3)
+            yield Effect(Harm.DEGRADED, title, text, todo, temporary=True, seconds_left=(shutdown.starts_in,) * 3)
 
 
 def _reservation_effect(reservation: Reservation) -> Effect:
@@ -143,10 +143,10 @@ def _reservation_effect(reservation: Reservation) -> Effect:
     return Effect(
         Harm.DEGRADED,
         title.format(who=reservation.user, nodes=summarize_names(reservation.boot_ids) or _("a node")),
-        text.format(time=duration(round(reservation.seconds))),
+        text.format(time=duration(round(reservation.ttl))),
         _("If that reboot has been cancelled, run “node may-reboot --release” with the same node names."),
         temporary=True,
-        seconds_left=(min(60.0, reservation.seconds), min(300.0, reservation.seconds), reservation.seconds),
+        seconds_left=(min(60.0, reservation.ttl), min(300.0, reservation.ttl), reservation.ttl),
     )
 
 

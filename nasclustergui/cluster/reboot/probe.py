@@ -68,11 +68,11 @@ class ScheduledShutdown:
 
     Attributes:
         source: "shutdown" or the name of a systemd timer.
-        seconds: The seconds until it starts.
+        starts_in: The seconds until it starts.
     """
 
     source: str
-    seconds: float
+    starts_in: float
 
 
 @dataclass(frozen=True)

@@ -41,13 +41,13 @@ class Reservation:
     Attributes:
         token: A unique id.
         boot_ids: Each node's boot id at the time of the GO.
-        seconds: The seconds until it expires.
+        ttl: The seconds until it expires.
     """
 
     token: str
     user: str
     boot_ids: Mapping[str, str]
-    seconds: float
+    ttl: float
 
     def is_fulfilled(self, current_boot_ids: Mapping[str, str]) -> bool:
         """Return whether every reserved node is back with a new boot id.
@@ -113,9 +113,7 @@ def _delete_everywhere(nodes: Nodes, names: Sequence[str], token: str, job: Job)
 
 def _write(nodes: Nodes, name: str, reservation: Reservation, replaces: str, job: Job) -> bool:
     details = json.dumps({"who": reservation.user, "boot_ids": dict(reservation.boot_ids)})
-    command = _locked_command(
-        _WRITE_SCRIPT, replaces, str(max(1, round(reservation.seconds))), reservation.token, details
-    )
+    command = _locked_command(_WRITE_SCRIPT, replaces, str(max(1, round(reservation.ttl))), reservation.token, details)
     result = nodes[name].run(command, job)
     if result.status == _EXIT_TAKEN:
         return False

@@ -74,19 +74,19 @@ def _kernel_flavour(release: str) -> str:
 
 @dataclass(frozen=True)
 class ClockSkew:
-    """The offset of a clock from the median, in `seconds` (positive: ahead) ± `error`.
+    """The offset of a clock from the median, in `seconds` (positive: ahead) ± `uncertainty`.
 
     `name` is a node or WORKSTATION.
     """
 
     name: str
     seconds: float
-    error: float
+    uncertainty: float
 
     @property
     def is_excessive(self) -> bool:
         """Whether the offset exceeds MAX_SKEW_SECONDS even after subtracting the measurement error."""
-        return abs(self.seconds) - self.error > MAX_SKEW_SECONDS
+        return abs(self.seconds) - self.uncertainty > MAX_SKEW_SECONDS
 
 
 def clock_skews(clocks: Mapping[str, ClockOffset]) -> tuple[ClockSkew, ...]:
@@ -98,9 +98,9 @@ def clock_skews(clocks: Mapping[str, ClockOffset]) -> tuple[ClockSkew, ...]:
     ordered = sorted(clock.seconds_ahead for clock in all_clocks.values())
     middle = {ordered[(len(ordered) - 1) // 2], ordered[len(ordered) // 2]}
     median = min(middle, key=abs)
-    error = min(clock.error for clock in all_clocks.values() if clock.seconds_ahead == median)
+    error = min(clock.uncertainty for clock in all_clocks.values() if clock.seconds_ahead == median)
     return tuple(
-        ClockSkew(name, clock.seconds_ahead - median, clock.error + error) for name, clock in all_clocks.items()
+        ClockSkew(name, clock.seconds_ahead - median, clock.uncertainty + error) for name, clock in all_clocks.items()
     )
 
 
@@ -114,4 +114,4 @@ def largest_clock_difference(clocks: Mapping[str, ClockOffset]) -> tuple[float, 
     behind = min(clocks, key=lambda name: clocks[name].seconds_ahead)
     first = clocks[ahead]
     last = clocks[behind]
-    return first.seconds_ahead - last.seconds_ahead, first.error + last.error, ahead, behind
+    return first.seconds_ahead - last.seconds_ahead, first.uncertainty + last.uncertainty, ahead, behind

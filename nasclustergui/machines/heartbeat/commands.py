@@ -89,8 +89,8 @@ def write_settings(settings: HeartbeatSettings) -> Command:
     The password is passed on standard input and is never displayed.
     """
     password = settings.login.password
-    secret = password.quoted(f"{PASSWORD_VARIABLE}=") if password and not settings.login.keep else None
-    args = (SETTINGS_PATH, "600", "keep" if settings.login.keep else "")
+    secret = password.quoted(f"{PASSWORD_VARIABLE}=") if password and not settings.login.keep_password else None
+    args = (SETTINGS_PATH, "600", "keep" if settings.login.keep_password else "")
     return shell(WRITE_SCRIPT, *args, stdin=settings_text(settings).encode(), secret=secret)
 
 
@@ -131,7 +131,15 @@ def check_login(node: Node, endpoints: Sequence[str], login: HeartbeatLogin, nam
 
     Return etcdctl's error message, or "" on success. Raises NodeError.
     """
-    args = (",".join(endpoints), login.ca, login.cert, login.key, login.user, name, "keep" if login.keep else "")
+    args = (
+        ",".join(endpoints),
+        login.ca,
+        login.cert,
+        login.key,
+        login.user,
+        name,
+        "keep" if login.keep_password else "",
+    )
     command = shell(LOGIN_TEST_SCRIPT, *args, SETTINGS_PATH, timeout=25.0, stdin=b"\n", secret=login.password)
     return parse_login_error(node.run(command, job))
 
@@ -173,7 +181,7 @@ def parse_status(node: str, result: Result) -> HeartbeatStatus:
     version_text = first.get("version")
     return HeartbeatStatus(
         version=None if version_text is None else _parse_count(version_text),
-        current=tuple(first.get("digests", "").split()) == digests(),
+        files_up_to_date=tuple(first.get("digests", "").split()) == digests(),
         active_state=first.get("active") or "inactive",
         enabled=first.get("enabled") == "enabled",
         since=float(first["since"]) if first.get("since", "").isdigit() else None,
@@ -202,7 +210,7 @@ def install_steps(node: str, settings: HeartbeatSettings, status: HeartbeatStatu
     `ca` is etcd's CA certificate in PEM format, if the node doesn't have it yet.
     """
     steps = []
-    if not status.current and not status.is_newer:
+    if not status.files_up_to_date and not status.is_newer:
         steps += [
             verified_write_step(
                 node, title=_("Install the heartbeat script"), path=SCRIPT_PATH, text=files.script_text(), mode="755"

@@ -6,6 +6,7 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 from nasclustergui.core.command import Secret
+from nasclustergui.core.stored import stored_as
 from nasclustergui.machines.heartbeat.files import version
 
 TTL = 30  # seconds until etcd drops a silent node; the heartbeat renews the lease every TTL / 3
@@ -16,8 +17,8 @@ class HeartbeatLogin:
     """The heartbeat's etcd credentials: certificate paths on the node, plus a user if certificates are not enough.
 
     Attributes:
-        password: None if there is no user, or if `keep` is set.
-        keep: Keep the password that is already stored on the node.
+        password: None if there is no user, or if `keep_password` is set.
+        keep_password: Keep the password that is already stored on the node.
     """
 
     ca: str = ""
@@ -25,7 +26,7 @@ class HeartbeatLogin:
     key: str = ""
     user: str = ""
     password: Secret | None = field(default=None, repr=False)
-    keep: bool = False
+    keep_password: bool = False
 
 
 @dataclass(frozen=True)
@@ -43,13 +44,14 @@ class HeartbeatSettings:
     ttl: int = TTL
 
 
+@stored_as(files_up_to_date="current")
 @dataclass(frozen=True)
 class HeartbeatStatus:
     """The status of the heartbeat service on a node.
 
     Attributes:
         version: Version of the script; 0 if it has no version, None if it is not installed.
-        current: Whether the script and unit match those shipped with the application.
+        files_up_to_date: Whether the script and unit match those shipped with the application.
         active_state: The systemd state: "active", "activating", "failed" or "inactive".
         enabled: Whether it starts at boot.
         since: Unix time of its last start, or None if it is not running.
@@ -60,7 +62,7 @@ class HeartbeatStatus:
     """
 
     version: int | None = None
-    current: bool = False
+    files_up_to_date: bool = False
     active_state: str = "inactive"
     enabled: bool = False
     since: float | None = None
@@ -81,7 +83,7 @@ class HeartbeatStatus:
     @property
     def is_outdated(self) -> bool:
         """Whether the installed files differ from the application's: another version, or edited manually."""
-        return self.version is not None and not self.current
+        return self.version is not None and not self.files_up_to_date
 
     @property
     def is_newer(self) -> bool:
@@ -96,4 +98,4 @@ class HeartbeatStatus:
     def login(self) -> HeartbeatLogin:
         """Its etcd credentials. The password is not included and stays on the node."""
         ca, cert, key, user = (self.values.get(f"ETCDCTL_{name}", "") for name in ("CACERT", "CERT", "KEY", "USER"))
-        return HeartbeatLogin(ca, cert, key, user, keep=self.has_password)
+        return HeartbeatLogin(ca, cert, key, user, keep_password=self.has_password)

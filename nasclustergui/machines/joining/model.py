@@ -17,10 +17,10 @@ class PortStatus(StrEnum):
 
 @dataclass(frozen=True)
 class ClockOffset:
-    """Offset of a machine's clock from this workstation's, in seconds. `error` is half the round-trip time."""
+    """Offset of a machine's clock from this workstation's, in seconds. `uncertainty` is half the round-trip time."""
 
     seconds_ahead: float
-    error: float
+    uncertainty: float
 
 
 @dataclass(frozen=True)
@@ -30,15 +30,15 @@ class MachineInspection:
     Attributes:
         addresses: Its IP addresses, without loopback.
         machine_id: The systemd machine ID, which is identical on clones.
-        system: Operating system, e.g. "Debian GNU/Linux 12 (bookworm)".
-        release: Its version, e.g. "12".
-        ntp: Whether the clock is synchronised by NTP; None if unknown.
+        os_name: Operating system, e.g. "Debian GNU/Linux 12 (bookworm)".
+        os_version: Its version, e.g. "12".
+        ntp_synchronised: Whether the clock is synchronised by NTP; None if unknown.
         versions: Version of each installed program ("gluster", "etcd", "etcdctl").
-        units: systemd state of "glusterd", "etcd", "nascluster-heartbeat" and "nas-agent"; "" if not installed.
+        unit_states: systemd state of "glusterd", "etcd", "nascluster-heartbeat" and "nas-agent"; "" if not installed.
         etcd: The relevant etcd settings by name, e.g. "ETCD_CERT_FILE".
         etcd_data_dir: The etcd data directory if it contains member data, otherwise "".
         existing_files: Those of the requested paths that exist.
-        bricks: Former brick directories, mapped to their volume ID.
+        leftover_bricks: Former brick directories, mapped to their volume ID.
         bricks_known: False if getfattr is not installed.
         added_host_names: Host names in the /etc/hosts lines that the application added.
     """
@@ -46,18 +46,18 @@ class MachineInspection:
     hostname: str = ""
     addresses: tuple[str, ...] = ()
     machine_id: str = ""
-    system: str = ""
-    release: str = ""
+    os_name: str = ""
+    os_version: str = ""
     kernel: str = ""
-    ntp: bool | None = None
+    ntp_synchronised: bool | None = None
     versions: Mapping[str, str] = field(default_factory=dict)
-    units: Mapping[str, str] = field(default_factory=dict)
+    unit_states: Mapping[str, str] = field(default_factory=dict)
     etcd: Mapping[str, str] = field(default_factory=dict)
     etcd_data_dir: str = ""
     existing_files: frozenset[str] = frozenset()
-    bricks: Mapping[str, str] = field(default_factory=dict)
+    leftover_bricks: Mapping[str, str] = field(default_factory=dict)
     bricks_known: bool = True
     added_host_names: tuple[str, ...] = ()
 
     def is_unit_active(self, unit: str) -> bool:
-        return self.units.get(unit) == "active"
+        return self.unit_states.get(unit) == "active"

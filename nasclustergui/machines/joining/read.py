@@ -101,7 +101,7 @@ def measure_clock(node: Node, job: Job) -> ClockOffset:
         result = check_result(node.name, CLOCK, node.run(CLOCK, job))
         span = (sent_at, wall_time()) if result.at is None else (result.at, result.at)
         measurements.append(parse_clock(node.name, result, *span))
-    return min(measurements, key=lambda offset: offset.error)
+    return min(measurements, key=lambda offset: offset.uncertainty)
 
 
 def resolve_names(node: Node, hostnames: Sequence[str], job: Job) -> dict[str, tuple[str, ...]]:
@@ -123,16 +123,16 @@ def parse_join_facts(node: str, result: Result) -> MachineInspection:
         hostname=first.get("hostname", ""),
         addresses=tuple(first.get("addresses", "").split()),
         machine_id=first.get("machine-id", ""),
-        system=first.get("system", ""),
-        release=first.get("release", ""),
+        os_name=first.get("system", ""),
+        os_version=first.get("release", ""),
         kernel=first.get("kernel", ""),
-        ntp={"yes": True, "no": False}.get(first.get("ntp", "")),
+        ntp_synchronised={"yes": True, "no": False}.get(first.get("ntp", "")),
         versions={name: first[name] for name in ("gluster", "etcd", "etcdctl") if first.get(name)},
-        units=dict(_split_first_word(line) for line in tags.get("unit", ())),
+        unit_states=dict(_split_first_word(line) for line in tags.get("unit", ())),
         etcd={name: value for name, _equals, value in settings},
         etcd_data_dir=first.get("etcd-data", ""),
         existing_files=frozenset(tags.get("file", ())),
-        bricks={path: id for id, path in (_split_first_word(line) for line in tags.get("brick", ()))},
+        leftover_bricks={path: id for id, path in (_split_first_word(line) for line in tags.get("brick", ()))},
         bricks_known="bricks" not in tags,
         added_host_names=tuple(line.split()[1] for line in tags.get("host", ()) if len(line.split()) > 1),
     )

@@ -42,7 +42,7 @@ class SnapshotInfo:
     sha256: str  # The database's checksum, in hex.
     verified_with: str = ""  # The tool that also checked it, such as "etcdutl". If "", the following fields are None.
     revision: int | None = None
-    keys: int | None = None
+    key_count: int | None = None
 
 
 def check_snapshot_path(path: Path) -> None:
@@ -139,7 +139,7 @@ def _check_with_tool(info: SnapshotInfo) -> SnapshotInfo:
         sha256=info.sha256,
         verified_with=tool,
         revision=status.get("revision"),
-        keys=status.get("totalKey"),
+        key_count=status.get("totalKey"),
     )
 
 

@@ -76,13 +76,13 @@ class HostConfig:
         return int(self.text("port", str(SSH_PORT)))
 
     @property
-    def jump(self) -> str:
+    def proxy_jump(self) -> str:
         """The ProxyJump, or ""."""
         value = self.expand(self.text("proxyjump"))
         return "" if value.lower() == "none" else value
 
     @property
-    def command(self) -> str:
+    def proxy_command(self) -> str:
         """The expanded ProxyCommand, or ""."""
         value = self.text("proxycommand")
         return "" if value.lower() == "none" else self.expand(value)
@@ -119,7 +119,7 @@ class HostConfig:
         )
 
     @property
-    def agent(self) -> str | None:
+    def agent_socket(self) -> str | None:
         """The agent's socket, "" for the default agent, or None for no agent."""
         value = self.text("identityagent")
         if value.lower() == "none":

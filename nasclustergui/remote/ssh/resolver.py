@@ -99,16 +99,16 @@ class HostResolver:
             return parse_host_config(self._files, *target)
         if result.status == 0:
             return HostConfig(host, _parse(result.stdout))
-        if refused := _UNSAFE.search(result.errors):
+        if refused := _UNSAFE.search(result.stderr):
             raise WritableByOthers(refused[1])
         parsed = parse_host_config(self._files, *target)
         if result.status is None:
             self._timed_out_stamp = stamp
             note = _("ssh took too long to read its configuration, so the application parsed it instead.")
             return replace(parsed, notes=(note, *parsed.notes))
-        if "usage:" in result.errors:  # Too old to support -G.
+        if "usage:" in result.stderr:  # Too old to support -G.
             return parsed
-        reason = "; ".join(line.strip() for line in result.errors.splitlines() if "terminating," not in line)
+        reason = "; ".join(line.strip() for line in result.stderr.splitlines() if "terminating," not in line)
         note = _("ssh rejected its configuration, so the application parsed it instead: {reason}").format(reason=reason)
         return replace(parsed, notes=(note,))
 

@@ -147,18 +147,18 @@ class _RouteBuilder:
             identity_files=self.identities if use_profile_keys else configured_keys,
             explicit_keys=use_profile_keys or config.has_explicit_keys,
             identities_only=config.is_enabled("identitiesonly"),
-            agent=self.defaults.agent and config.agent is not None and use_keys,
+            agent=self.defaults.agent and config.agent_socket is not None and use_keys,
             has_host_key_alias="hostkeyalias" in config.options,
             known_hosts=config.known_hosts,
             certificate_files=config.certificate_files,
-            agent_socket=config.agent or "",
-            proxy_command=config.command,
+            agent_socket=config.agent_socket or "",
+            proxy_command=config.proxy_command,
             alias=config.alias,
         )
 
     def hops_to(self, config: HostConfig, hop: Hop, profile_jumps: str = "", depth: int = 0) -> tuple[Hop, ...]:
         """Return all hops up to and including this host. `profile_jumps` overrides the jump hosts in ssh_config."""
-        jumps = profile_jumps or config.jump or _as_proxy_jump(hop)
+        jumps = profile_jumps or config.proxy_jump or _as_proxy_jump(hop)
         if jumps.lower() in ("", "none"):
             return (replace(hop, proxy_command="") if jumps else hop,)
         if depth > MAX_JUMPS:

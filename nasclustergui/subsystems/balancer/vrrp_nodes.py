@@ -72,16 +72,16 @@ class KeepalivedReading:
     Attributes:
         text: The configuration; b"" if there is none.
         interface_addresses: Interface → the node's addresses on it, such as "10.0.0.11/24".
-        routers: Instance name → state and effective priority, up to a minute old; empty while keepalived is not
+        router_states: Instance name → state and effective priority, up to a minute old; empty while keepalived is not
             running.
-        running: The instances as the running keepalived reports them.
+        running_instances: The instances as the running keepalived reports them.
         unknown_reason: A sentence that says why its virtual IPs are unknown.
     """
 
     text: bytes = b""
     interface_addresses: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
-    routers: Mapping[str, tuple[str, int]] = field(default_factory=dict)
-    running: tuple[VirtualIp, ...] = ()
+    router_states: Mapping[str, tuple[str, int]] = field(default_factory=dict)
+    running_instances: tuple[VirtualIp, ...] = ()
     unknown_reason: str = ""
 
 
@@ -151,7 +151,7 @@ def _unknown_reason(keepalived: KeepalivedReading, parts: Mapping[str, bytes]) -
     effective = _effective_instances(keepalived)
     if unclear := next((instance for instance in effective if not _is_fully_parsed(instance)), None):
         return _("The addresses or the router ID of instance {name} cannot be parsed.").format(name=unclear.name)
-    if effective and "vrrp_runs" in parts and not keepalived.routers:
+    if effective and "vrrp_runs" in parts and not keepalived.router_states:
         return _("keepalived is running, but does not report its state.")
     return ""
 
@@ -164,7 +164,7 @@ def _effective_instances(keepalived: KeepalivedReading) -> list[VirtualIp]:
     """Return the configured instances, using runtime values where the files are unclear, then those that exist only at
     runtime.
     """
-    running = {instance.name: instance for instance in keepalived.running}
+    running = {instance.name: instance for instance in keepalived.running_instances}
     by_name: dict[str, VirtualIp] = {}
     for instance in instances(keepalived.text):
         known = instance if _is_fully_parsed(instance) else running.get(instance.name, instance)
@@ -184,7 +184,7 @@ def virtual_ips(nodes: Mapping[str, KeepalivedReading]) -> tuple[VirtualIp, ...]
             for link_addresses in keepalived.interface_addresses.values()
             for address in link_addresses
         }
-        running = {instance.name: instance for instance in keepalived.running}
+        running = {instance.name: instance for instance in keepalived.running_instances}
         link_addresses = [
             instance
             for instance in _effective_instances(keepalived)
@@ -195,7 +195,7 @@ def virtual_ips(nodes: Mapping[str, KeepalivedReading]) -> tuple[VirtualIp, ...]
             name = matches.get(instance.name) or _unused_name(instance.name, node, by_name)
             known = by_name.get(name, replace(instance, name=name, routers=()))
             actual = running.get(instance.name, instance)
-            state, priority = keepalived.routers.get(instance.name, ("", 0))
+            state, priority = keepalived.router_states.get(instance.name, ("", 0))
             holds_address = bool((_ips(instance) | _ips(actual)) & held_ips)
             if state in ("master", "backup"):
                 state = "master" if holds_address else "backup"

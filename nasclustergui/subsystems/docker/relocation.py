@@ -58,7 +58,7 @@ class BindSource(NamedTuple):
 class NodeReadiness(NamedTuple):
     """The availability of a service's image and bind mount sources on one node."""
 
-    image: ImageAccess
+    image_access: ImageAccess
     bind_sources: Mapping[str, BindSource]
 
 
@@ -106,9 +106,11 @@ def evaluate_relocation(
     known = {node: readiness for node, readiness in readiness_by_node.items() if isinstance(readiness, NodeReadiness)}
     mountable = {node: readiness for node, readiness in known.items() if not _missing_paths(readiness)}
     possible = {
-        node: readiness for node, readiness in mountable.items() if readiness.image is not ImageAccess.UNAVAILABLE
+        node: readiness
+        for node, readiness in mountable.items()
+        if readiness.image_access is not ImageAccess.UNAVAILABLE
     }
-    if any(readiness.image is ImageAccess.AVAILABLE for readiness in possible.values()):
+    if any(readiness.image_access is ImageAccess.AVAILABLE for readiness in possible.values()):
         return _different_data_effect(service, current_sources, possible)
 
     image = service.spec.image

@@ -18,10 +18,10 @@ _LINE = re.compile(r"^([0-9a-f]{64}) ([\d.]+) ([\d.]+) (\d+)$", re.MULTILINE)
 class UsageSample(NamedTuple):
     """One usage sample.
 
-    `at` is the node's uptime and `cpu_time` the CPU time used, both in seconds. `memory_mib` is in MiB.
+    `uptime` is the node's uptime and `cpu_time` the CPU time used, both in seconds. `memory_mib` is in MiB.
     """
 
-    at: float
+    uptime: float
     cpu_time: float
     memory_mib: int
 
@@ -46,7 +46,11 @@ def with_usage(containers: Iterable[Container], current: UsageSamples, previous:
         if (sample := current.get(container.id)) is None:
             return container
         old = previous.get(container.id, sample)
-        cpu = round(100 * (sample.cpu_time - old.cpu_time) / (sample.at - old.at)) if sample.at > old.at else None
+        cpu = (
+            round(100 * (sample.cpu_time - old.cpu_time) / (sample.uptime - old.uptime))
+            if sample.uptime > old.uptime
+            else None
+        )
         return replace(container, cpu=cpu, memory=sample.memory_mib << 20)
 
     return tuple(map(add_usage, containers))

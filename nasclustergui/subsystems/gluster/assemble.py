@@ -186,7 +186,7 @@ def _runs_without_glusterd(brick: Brick, reading: StatusReading) -> bool | None:
 
 def _with_node_sample(brick: Brick, sample: BrickNodeSample) -> Brick:
     """Return the brick with the status and sizes that were read directly from its node."""
-    space = sample.spaces.get(brick.path)
+    space = sample.space_by_path.get(brick.path)
     return replace(brick, online=sample.is_brick_running(brick.path), **(vars(space) if space else {}))
 
 

@@ -18,13 +18,13 @@ class ConnectedClients:
 
     Attributes:
         hosts: The client hosts, by name where one is known.
-        clients: The number of mounts and programs.
+        client_count: The number of mounts and programs.
         unknown_reason: Why the clients could not be determined, or "".
         volume: The volume name, kept so that the query can be repeated.
     """
 
     hosts: tuple[str, ...] = ()
-    clients: int = 0
+    client_count: int = 0
     unknown_reason: str = ""
     volume: str = field(default="", compare=False)
 
@@ -41,12 +41,12 @@ def client_consequences(volume: str, connected: ConnectedClients | None) -> tupl
     if connected.unknown_reason:
         title = _("The clients of {volume} are unknown").format(volume=volume)
         return (Consequence(Severity.WARN, title, connected.unknown_reason),)
-    if not connected.clients:
+    if not connected.client_count:
         text = _("This does not include machines that are powered off now and will mount it later.")
         return (Consequence(Severity.OK, _("No client is connected to {volume}").format(volume=volume), text),)
     shown = ", ".join(connected.hosts[:MAX_LISTED_HOSTS])
     if unlisted := len(connected.hosts) - MAX_LISTED_HOSTS:
         shown += " " + _("and {n} more").format(n=count(unlisted)) if unlisted > 0 else ""
-    title = ngettext("{n} client is connected: {hosts}", "{n} clients are connected: {hosts}", connected.clients)
+    title = ngettext("{n} client is connected: {hosts}", "{n} clients are connected: {hosts}", connected.client_count)
     text = _("Programs on these hosts will get errors for every open file. Unmount the volume there first.")
-    return (Consequence(Severity.CRITICAL, title.format(n=count(connected.clients), hosts=shown), text),)
+    return (Consequence(Severity.CRITICAL, title.format(n=count(connected.client_count), hosts=shown), text),)

@@ -46,7 +46,7 @@ class _CachedNames:
 
     names: tuple[str, ...] = ()
     resolved_at: float = -IDENTIFY_INTERVAL
-    pool: frozenset[str] = field(default_factory=frozenset)
+    member_uuids: frozenset[str] = field(default_factory=frozenset)
 
 
 class PeerResolver:
@@ -120,10 +120,10 @@ class PeerResolver:
         """Return the host names by which the pool knows the queried node."""
         cached = self._cached_names.setdefault(local_peer.uuid, _CachedNames())
         members = frozenset(peer.uuid for peer in peers)
-        if cached.pool == members and time.monotonic() - cached.resolved_at < IDENTIFY_INTERVAL:
+        if cached.member_uuids == members and time.monotonic() - cached.resolved_at < IDENTIFY_INTERVAL:
             return cached.names
         names = self._names_from_peers(local_peer, peers, job)
-        if not names and (not cached.names or cached.pool != members):
+        if not names and (not cached.names or cached.member_uuids != members):
             names = self._own_names(local_peer.node, job)
         self._cached_names[local_peer.uuid] = _CachedNames(names or cached.names, time.monotonic(), members)
         return names or cached.names

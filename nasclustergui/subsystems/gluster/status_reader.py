@@ -378,7 +378,7 @@ def _with_current_sizes(
         (volume.name, brick.host_uuid or brick.host, brick.path): space
         for volume in started
         for brick in volume.bricks
-        if (space := samples[brick.node].spaces.get(brick.path)) is not None
+        if (space := samples[brick.node].space_by_path.get(brick.path)) is not None
     }
 
     def with_size(volume: str, brick: Brick) -> Brick:

@@ -67,7 +67,8 @@ POOL = GlusterState(
 
 def causes(asked: str, **changes_on_a) -> list[str]:
     stores = {
-        node: GlusterdStore(node, peers=frozenset(NODES) - {node}, volumes={"data": ("4", "same")}) for node in NODES
+        node: GlusterdStore(node, peer_uuids=frozenset(NODES) - {node}, volumes={"data": ("4", "same")})
+        for node in NODES
     }
     stores["a"] = replace(stores["a"], **changes_on_a)
     return [text for text, _todo in store_faults(asked, stores, POOL)]

@@ -42,7 +42,7 @@ def discover(options: Namespace) -> Exit:
     profile, first = _starting_profile(stored, options)
     machines = _crawl_with_host_keys(profile, options.trust)
     for machine in machines:
-        if machine.node.name == first and machine.candidate is None and machine.error is not None:
+        if machine.node.name == first and machine.found_as is None and machine.error is not None:
             if isinstance(machine.error, HostKeyUnknown):
                 machine.error.hint = _trust_hint([machine.error])
             raise machine.error
@@ -152,7 +152,7 @@ def _result_data(result: DiscoveryResult, saved: Path | None) -> dict[str, Any]:
         {
             "name": machine.node.name,
             "host": machine.node.host,
-            "found_by": machine.candidate.found_by if machine.candidate else None,
+            "found_by": machine.found_as.found_by if machine.found_as else None,
             "in_profile": machine.node in profile.nodes,
             "reachable": machine.error is None,
             "failure": error_data(machine.error) if machine.error else None,

@@ -218,7 +218,7 @@ def _heartbeat_login(report: JoinReport, options: Namespace) -> HeartbeatLogin:
 
 def _login_on_node(report: JoinReport, options: Namespace) -> HeartbeatLogin:
     """Return the login detected on the node, overridden by the options."""
-    detected = report.facts.login
+    detected = report.facts.heartbeat_login
     files = {name: value for name in ("ca", "cert", "key") if (value := getattr(options, name)) is not None}
     login = replace(detected, **files)
     user = options.etcd_user
@@ -228,13 +228,13 @@ def _login_on_node(report: JoinReport, options: Namespace) -> HeartbeatLogin:
             raise InvalidInput(reason, field="own-user", hint=_("Use --etcd-user instead."))
         return replace(preflight.dedicated_login(report.facts), **files)
     if user is None:
-        login_works = report.facts.login_error == "" and not detected.keep
+        login_works = report.facts.login_error == "" and not detected.keep_password
         return replace(login, user="") if login_works else login
     if not user:
-        return replace(login, user="", password=None, keep=False)
-    if not options.password_file and detected.keep and user == detected.user and not is_interactive():
+        return replace(login, user="", password=None, keep_password=False)
+    if not options.password_file and detected.keep_password and user == detected.user and not is_interactive():
         return login
-    return replace(login, user=user, password=_password(user, options), keep=False)
+    return replace(login, user=user, password=_password(user, options), keep_password=False)
 
 
 def _password(user: str, options: Namespace) -> Secret:

@@ -56,15 +56,15 @@ def _check_hostname(facts: JoinFacts, machine: MachineInspection) -> Iterator[Jo
 
 
 def _check_clock(facts: JoinFacts, machine: MachineInspection) -> Iterator[JoinFinding]:
-    own_clock = facts.clocks.get(facts.name)
+    own_clock = facts.clock_offsets.get(facts.name)
     if own_clock is None:
         return
-    other_offsets = [clock.seconds_ahead for name, clock in facts.clocks.items() if name != facts.name]
+    other_offsets = [clock.seconds_ahead for name, clock in facts.clock_offsets.items() if name != facts.name]
     from statistics import median  # imported late to keep startup fast
 
     offset = own_clock.seconds_ahead - median(other_offsets) if other_offsets else own_clock.seconds_ahead
-    uncertainty = own_clock.error + max(
-        (facts.clocks[name].error for name in facts.clocks if name != facts.name), default=0.0
+    uncertainty = own_clock.uncertainty + max(
+        (facts.clock_offsets[name].uncertainty for name in facts.clock_offsets if name != facts.name), default=0.0
     )
     skew = max(0.0, abs(offset) - uncertainty)
     if skew >= CLOCK_SKEW_WARNING:
@@ -86,11 +86,11 @@ def _check_clock(facts: JoinFacts, machine: MachineInspection) -> Iterator[JoinF
     if (
         other_offsets
         and skew < CLOCK_SKEW_WARNING
-        and abs(own_clock.seconds_ahead) - own_clock.error >= CLOCK_SKEW_WARNING
+        and abs(own_clock.seconds_ahead) - own_clock.uncertainty >= CLOCK_SKEW_WARNING
     ):
         text = _("The clock of this workstation differs from all nodes by {seconds} s")
         yield JoinFinding(JoinCheck.CLOCK, Severity.INFO, text.format(seconds=decimal(abs(own_clock.seconds_ahead), 1)))
-    if machine.ntp is False:
+    if machine.ntp_synchronised is False:
         hint = _("Install chrony or systemd-timesyncd.")
         yield JoinFinding(JoinCheck.CLOCK, Severity.INFO, _("The clock is not synchronized by NTP"), hint)
 
@@ -106,13 +106,13 @@ def _clock_skew_text(*, relative_to_nodes: bool, ahead: bool) -> str:
 
 
 def _check_versions(facts: JoinFacts, machine: MachineInspection) -> Iterator[JoinFinding]:
-    release = _most_common({name: other.release for name, other in facts.others.items()})
-    if release and machine.release != release:
+    release = _most_common({name: other.os_version for name, other in facts.other_machines.items()})
+    if release and machine.os_version != release:
         text = _("{release} on this machine, release {other_release} on the other nodes").format(
-            release=machine.system, other_release=release
+            release=machine.os_name, other_release=release
         )
         yield JoinFinding(JoinCheck.VERSIONS, Severity.WARN, text, _("Mix releases only during an upgrade."))
-    kernel = _most_common({name: _version_prefix(other.kernel, 2) for name, other in facts.others.items()})
+    kernel = _most_common({name: _version_prefix(other.kernel, 2) for name, other in facts.other_machines.items()})
     if kernel and _version_prefix(machine.kernel, 2) != kernel:
         text = _("Kernel {version} on this machine, {other_version} on the other nodes").format(
             version=machine.kernel, other_version=kernel
@@ -122,7 +122,7 @@ def _check_versions(facts: JoinFacts, machine: MachineInspection) -> Iterator[Jo
         yield from _check_gluster_version(facts, machine.versions.get("gluster", ""))
     if facts.has_etcd:
         yield from _check_etcd_version(facts, machine.versions.get("etcd", ""))
-    parts = [machine.system.partition("(")[0].strip(), _("kernel {version}").format(version=machine.kernel)]
+    parts = [machine.os_name.partition("(")[0].strip(), _("kernel {version}").format(version=machine.kernel)]
     names = {"gluster": "GlusterFS", "etcd": "etcd"}
     parts += [f"{names[name]} {version}" for name, version in machine.versions.items() if name in names]
     yield _ok(JoinCheck.VERSIONS, ", ".join(part for part in parts if part))
@@ -133,11 +133,15 @@ def _check_gluster_version(facts: JoinFacts, version: str) -> Iterator[JoinFindi
         hint = _("Install the glusterfs-server package in the same version as on the other nodes.")
         yield JoinFinding(JoinCheck.VERSIONS, Severity.CRITICAL, _("GlusterFS is not installed"), hint)
         return
-    op_versions = [int(config.op_version) for config in facts.other_configs.values() if config.op_version.isdigit()]
+    op_versions = [
+        int(config.op_version) for config in facts.other_glusterd_configs.values() if config.op_version.isdigit()
+    ]
     max_supported_op_version = (
         int(_version_prefix(version)) * 10_000 + 9_999 if _version_prefix(version).isdigit() else 0
     )
-    pool_version = _most_common({name: other.versions.get("gluster", "") for name, other in facts.others.items()})
+    pool_version = _most_common(
+        {name: other.versions.get("gluster", "") for name, other in facts.other_machines.items()}
+    )
     if max_supported_op_version and op_versions and max(op_versions) > max_supported_op_version:
         text = _("GlusterFS {version} is too old for this pool").format(version=version)
         hint = _("The pool runs at op-version {number}.").format(number=max(op_versions))
@@ -235,16 +239,16 @@ def missing_certificate_finding() -> JoinFinding:
 
 def _check_login(facts: JoinFacts) -> Iterator[JoinFinding]:
     login_error = facts.login_error
-    if facts.certificate_required and not facts.login.cert:
+    if facts.certificate_required and not facts.heartbeat_login.cert:
         yield missing_certificate_finding()
     elif login_error is None:
         text = _("The heartbeat's etcd login will be tested later")
-        fix = _("The join first copies etcd's CA certificate to the machine.") if facts.send_ca else ""
+        fix = _("The join first copies etcd's CA certificate to the machine.") if facts.needs_ca_certificate else ""
         yield JoinFinding(JoinCheck.ETCD, Severity.INFO, text, planned_fix=fix)
     elif not login_error:
         text = (
             _("The machine can query etcd with its existing certificates")
-            if facts.login.cert
+            if facts.heartbeat_login.cert
             else _("The machine can query etcd")
         )
         yield _ok(JoinCheck.ETCD, text)
@@ -309,7 +313,7 @@ def _check_leftovers(facts: JoinFacts, machine: MachineInspection) -> Iterator[J
 
 
 def _check_machine_id(facts: JoinFacts, machine: MachineInspection) -> Iterator[JoinFinding]:
-    clones = [name for name, other in facts.others.items() if other.machine_id == machine.machine_id]
+    clones = [name for name, other in facts.other_machines.items() if other.machine_id == machine.machine_id]
     if clones and machine.machine_id:
         text = _("Same machine-id as {nodes}: one is a clone of the other").format(nodes=", ".join(clones))
         hint = _(
@@ -321,7 +325,7 @@ def _check_machine_id(facts: JoinFacts, machine: MachineInspection) -> Iterator[
 
 def cloned_from(facts: JoinFacts) -> str:
     """Return the peer whose UUID the machine's glusterd shares because it was cloned, or ""."""
-    config = facts.config
+    config = facts.glusterd_config
     if config is None or not config.uuid or facts.peer is not None:
         return ""
     peers = facts.gluster.peers if facts.gluster else ()
@@ -331,10 +335,10 @@ def cloned_from(facts: JoinFacts) -> str:
 
 def must_move_gluster_state(facts: JoinFacts) -> bool:
     """Return whether the old glusterd state must be moved aside and can be moved safely."""
-    config = facts.config
+    config = facts.glusterd_config
     if config is None or facts.peer is not None or not facts.hosts_bricks:
         return False
-    if not cloned_from(facts) and (facts.connected or _started_volumes(config)):
+    if not cloned_from(facts) and (facts.connected_peers or _started_volumes(config)):
         return False
     return bool(cloned_from(facts) or config.peers or config.volumes)
 
@@ -344,7 +348,7 @@ def _started_volumes(config: NodeConfig) -> list[str]:
 
 
 def _check_old_pool(facts: JoinFacts) -> Iterator[JoinFinding]:
-    config = facts.config
+    config = facts.glusterd_config
     if config is None or facts.peer is not None or not facts.hosts_bricks:
         return
     fix = _("The join renames glusterd's state directory and restarts it with a new UUID. Nothing is deleted.")
@@ -352,8 +356,8 @@ def _check_old_pool(facts: JoinFacts) -> Iterator[JoinFinding]:
     if original:
         text = _("glusterd has the same UUID as {node}: the machine was cloned").format(node=original)
         yield JoinFinding(JoinCheck.LEFTOVERS, Severity.WARN, text, planned_fix=fix)
-    elif facts.connected:
-        text = _("The machine belongs to another pool, with {peers}").format(peers=", ".join(facts.connected))
+    elif facts.connected_peers:
+        text = _("The machine belongs to another pool, with {peers}").format(peers=", ".join(facts.connected_peers))
         yield JoinFinding(JoinCheck.LEFTOVERS, Severity.CRITICAL, text, _("Remove it from that pool first."))
     elif started := _started_volumes(config):
         text = _("The machine serves its own volumes: {names}").format(names=", ".join(sorted(started)))
@@ -384,7 +388,7 @@ def must_move_etcd_data(facts: JoinFacts) -> bool:
 
 
 def _has_foreign_etcd(facts: JoinFacts, machine: MachineInspection) -> bool:
-    return bool(machine.etcd_data_dir) and facts.member is None and facts.etcd is not None
+    return bool(machine.etcd_data_dir) and facts.etcd_member is None and facts.etcd is not None
 
 
 def _is_in_etcd_cluster(machine: MachineInspection) -> bool:
@@ -426,7 +430,7 @@ def _check_old_bricks(facts: JoinFacts, machine: MachineInspection) -> Iterator[
         for brick in v.bricks
         if brick.node == facts.name
     }
-    old = [path for path in machine.bricks if path not in known]
+    old = [path for path in machine.leftover_bricks if path not in known]
     if old:
         text = _("Former brick directories: {paths}").format(paths=", ".join(sorted(old)[:5]))
         hint = _("Their files are kept. A new volume must use other directories or move these aside.")

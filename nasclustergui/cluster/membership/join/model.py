@@ -88,28 +88,28 @@ class JoinFacts:
     Attributes:
         node: The machine, from the profile or as entered.
         role: Its intended role.
-        members: The other nodes of the profile.
+        other_nodes: The other nodes of the profile.
         node_errors: Why a member could not be queried, by name.
         machine: The system information of the machine.
-        config: The configuration that its glusterd has stored.
-        connected: The peers that its glusterd reports as connected.
-        others: The system information of the other nodes, by name.
-        other_configs: Their glusterd configuration, by name.
-        clocks: Each node's clock relative to this workstation, including the machine's own.
+        glusterd_config: The configuration that its glusterd has stored.
+        connected_peers: The peers that its glusterd reports as connected.
+        other_machines: The system information of the other nodes, by name.
+        other_glusterd_configs: Their glusterd configuration, by name.
+        clock_offsets: Each node's clock relative to this workstation, including the machine's own.
         gluster_error: Why the pool could not be read.
         etcd_error: Why etcd could not be read.
         endpoints: The client URLs of the etcd members.
         has_etcd: Whether the profile configures etcd.
-        hosts: The address of each other node, by the name that the cluster uses for it.
+        node_addresses: The address of each other node, by the name that the cluster uses for it.
         address: The address of the machine.
         resolved_by_machine: The addresses to which the machine resolves each name.
         resolved_by_nodes: The addresses to which each node resolves the machine's name.
-        ports_out: The ports that the machine can reach.
-        ports_in: The machine's ports that each node can reach.
-        login: The etcd login for its heartbeat, as far as its files show.
+        outbound_ports: The ports that the machine can reach.
+        inbound_ports: The machine's ports that each node can reach.
+        heartbeat_login: The etcd login for its heartbeat, as far as its files show.
         login_error: What etcdctl printed when that login was tried; "" on success, None if not tried.
-        send_ca: Whether it lacks etcd's CA certificate and needs this workstation's copy.
-        lifecycle: The steps of the other subsystems.
+        needs_ca_certificate: Whether it lacks etcd's CA certificate and needs this workstation's copy.
+        lifecycle_steps: The steps of the other subsystems.
         etcd_users: The etcd users and roles, or None if our login may not list (and so not create) them.
         certificate_required: Whether etcd requires client certificates.
         glusterd_enabled: Whether its glusterd starts at boot, or None if unknown.
@@ -117,33 +117,33 @@ class JoinFacts:
 
     node: NodeProfile
     role: NodeRole = NodeRole.WORKER
-    members: tuple[str, ...] = ()
+    other_nodes: tuple[str, ...] = ()
     node_errors: Mapping[str, str] = field(default_factory=dict)
     machine: MachineInspection | None = None
-    config: NodeConfig | None = None
-    connected: tuple[str, ...] = ()
+    glusterd_config: NodeConfig | None = None
+    connected_peers: tuple[str, ...] = ()
     disks: tuple[Disk, ...] = ()
     heartbeat: HeartbeatStatus | None = None
-    others: Mapping[str, MachineInspection] = field(default_factory=dict)
-    other_configs: Mapping[str, NodeConfig] = field(default_factory=dict)
-    clocks: Mapping[str, ClockOffset] = field(default_factory=dict)
+    other_machines: Mapping[str, MachineInspection] = field(default_factory=dict)
+    other_glusterd_configs: Mapping[str, NodeConfig] = field(default_factory=dict)
+    clock_offsets: Mapping[str, ClockOffset] = field(default_factory=dict)
     gluster: GlusterState | None = None
     gluster_error: str = ""
     etcd: EtcdState | None = None
     etcd_error: str = ""
     endpoints: tuple[str, ...] = ()
     has_etcd: bool = False
-    hosts: Mapping[str, str] = field(default_factory=dict)
+    node_addresses: Mapping[str, str] = field(default_factory=dict)
     address: str = ""
     resolved_by_machine: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     resolved_by_nodes: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
-    ports_out: Mapping[tuple[str, int], PortStatus] = field(default_factory=dict)
-    ports_in: Mapping[str, Mapping[tuple[str, int], PortStatus]] = field(default_factory=dict)
-    login: HeartbeatLogin = field(default_factory=HeartbeatLogin)
+    outbound_ports: Mapping[tuple[str, int], PortStatus] = field(default_factory=dict)
+    inbound_ports: Mapping[str, Mapping[tuple[str, int], PortStatus]] = field(default_factory=dict)
+    heartbeat_login: HeartbeatLogin = field(default_factory=HeartbeatLogin)
     login_error: str | None = None
-    send_ca: bool = False
+    needs_ca_certificate: bool = False
     etcd_users: tuple[frozenset[str], frozenset[str]] | None = None
-    lifecycle: LifecycleSteps = field(default_factory=LifecycleSteps)
+    lifecycle_steps: LifecycleSteps = field(default_factory=LifecycleSteps)
     certificate_required: bool = False
     glusterd_enabled: bool | None = None
 
@@ -170,14 +170,14 @@ class JoinFacts:
     @property
     def duplicate_of(self) -> str:
         """The name of another node in the profile that is the same machine, or ""."""
-        return next((name for name in self.members if self._is_own_host(self.hosts.get(name, name))), "")
+        return next((name for name in self.other_nodes if self._is_own_host(self.node_addresses.get(name, name))), "")
 
     def _is_own_host(self, host: str) -> bool:
         own_addresses = self.machine.addresses if self.machine else ()
-        return host == self.name or host in own_addresses or self.hosts.get(host) in own_addresses
+        return host == self.name or host in own_addresses or self.node_addresses.get(host) in own_addresses
 
     @property
-    def member(self) -> Member | None:
+    def etcd_member(self) -> Member | None:
         for member in self.etcd.members if self.etcd else ():
             hosts = (urlsplit(url).hostname or "" for url in (*member.client_urls, *member.peer_urls))
             if self.name in (member.node, member.name) or any(map(self._is_own_host, hosts)):

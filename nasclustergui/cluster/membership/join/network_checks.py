@@ -32,7 +32,9 @@ def is_loopback(text: str) -> bool:
 def names_missing_on_machine(facts: JoinFacts) -> dict[str, str]:
     """Return the address of each node whose name the machine cannot resolve."""
     return {
-        name: address for name, address in facts.hosts.items() if address and facts.resolved_by_machine.get(name) == ()
+        name: address
+        for name, address in facts.node_addresses.items()
+        if address and facts.resolved_by_machine.get(name) == ()
     }
 
 
@@ -78,7 +80,7 @@ def _wrong_addresses(facts: JoinFacts) -> Iterator[JoinFinding]:
             text = _("{node} resolves {name} to {found} instead of {address}")
             text = text.format(node=node, name=facts.name, found=", ".join(addresses), address=facts.address)
             yield JoinFinding(JoinCheck.NAMES, Severity.CRITICAL, text, hint)
-    for name, address in facts.hosts.items():
+    for name, address in facts.node_addresses.items():
         resolved = facts.resolved_by_machine.get(name, ())
         if resolved and address and address not in resolved:
             text = _("The machine resolves {name} to {found} instead of {address}")
@@ -101,7 +103,10 @@ def required_outbound_ports(facts: JoinFacts) -> list[tuple[str, int]]:
     pairs: list[tuple[str, int]] = []
     if facts.hosts_bricks:
         pairs += [
-            (address, port) for address in facts.hosts.values() if address for port in (GLUSTERD_PORT, FIRST_BRICK_PORT)
+            (address, port)
+            for address in facts.node_addresses.values()
+            if address
+            for port in (GLUSTERD_PORT, FIRST_BRICK_PORT)
         ]
     pairs += [(host, port) for host, port in map(_host_port, facts.endpoints) if host]
     if facts.role == NodeRole.MANAGER:
@@ -117,15 +122,15 @@ def _host_port(url: str) -> tuple[str, int]:
 
 def check_ports(facts: JoinFacts, machine: MachineInspection) -> Iterator[JoinFinding]:
     """Check the ports in both directions. A port with no listener yet must at least refuse the connection."""
-    if not facts.ports_in and not facts.ports_out:
+    if not facts.inbound_ports and not facts.outbound_ports:
         return
-    names = {address: name for name, address in facts.hosts.items()}
+    names = {address: name for name, address in facts.node_addresses.items()}
     outbound: dict[int, dict[str, PortStatus]] = {}
-    for (host, port), state in facts.ports_out.items():
+    for (host, port), state in facts.outbound_ports.items():
         outbound.setdefault(port, {})[names.get(host, host)] = state
     yield from _blocked_ports(machine, outbound, outward=True)
     inbound: dict[int, dict[str, PortStatus]] = {}
-    for node, results in facts.ports_in.items():
+    for node, results in facts.inbound_ports.items():
         for (_host, port), state in results.items():
             inbound.setdefault(port, {})[node] = state
     yield from _blocked_ports(machine, inbound, outward=False)

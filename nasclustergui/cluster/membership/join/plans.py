@@ -47,7 +47,7 @@ def missing_parts(facts: JoinFacts) -> tuple[str, ...]:
         parts.append(_("glusterd not enabled"))
     if facts.has_etcd and not _is_heartbeat_active(facts):
         parts.append(_("no heartbeat"))
-    if facts.role == NodeRole.MANAGER and facts.member is None:
+    if facts.role == NodeRole.MANAGER and facts.etcd_member is None:
         parts.append(_("no etcd member"))
     return tuple(parts)
 
@@ -75,13 +75,13 @@ def plan_join(
     if obstacles := report.obstacles_with(login):
         first = obstacles[0]
         raise InvalidInput(f"{facts.name}: {first.text}.", field="node", hint=first.hint)
-    for problem in facts.lifecycle.blockers:
+    for problem in facts.lifecycle_steps.blockers:
         raise InvalidInput(problem.title, hint=problem.text, field="node")
     steps = (
         *_preparation_steps(facts, timestamp),
         *_heartbeat_steps(facts, login, ca_pem, issued_certificate),
         *_peer_steps(facts, cluster),
-        *facts.lifecycle.steps,
+        *facts.lifecycle_steps.steps,
     )
     if not steps:
         hint = _("The next step is to promote it to a manager.") if missing_parts(facts) else ""
@@ -198,7 +198,7 @@ def node_step(
 
 def heartbeat_settings(facts: JoinFacts, login: HeartbeatLogin) -> HeartbeatSettings:
     """Return the heartbeat's settings. A future manager registers as a worker until it is an etcd member."""
-    role = NodeRole.WORKER if facts.role == NodeRole.MANAGER and facts.member is None else facts.role
+    role = NodeRole.WORKER if facts.role == NodeRole.MANAGER and facts.etcd_member is None else facts.role
     return HeartbeatSettings(name=facts.name, ip=facts.address, role=role, endpoints=facts.endpoints, login=login)
 
 
@@ -211,7 +211,7 @@ def _heartbeat_steps(
     installed = facts.heartbeat or HeartbeatStatus()
     if (
         _is_heartbeat_active(facts)
-        and (installed.current or installed.is_newer)
+        and (installed.files_up_to_date or installed.is_newer)
         and has_same_settings(installed, desired)
         and issued_certificate is None
     ):
@@ -226,7 +226,7 @@ def _install_steps(
         facts.name,
         heartbeat_settings(facts, login),
         facts.heartbeat or HeartbeatStatus(),
-        ca_pem if facts.send_ca else "",
+        ca_pem if facts.needs_ca_certificate else "",
     )
     return (*etcd_user_steps(facts, login), *_certificate_steps(facts.name, login, issued_certificate), *install)
 
@@ -279,7 +279,7 @@ def has_same_settings(installed: HeartbeatStatus, desired: HeartbeatSettings) ->
 def _peer_steps(facts: JoinFacts, cluster: str) -> tuple[Step, ...]:
     if not facts.hosts_bricks or facts.peer is not None or facts.gluster is None:
         return ()
-    uuid = facts.config.uuid if facts.config else ""
+    uuid = facts.glusterd_config.uuid if facts.glusterd_config else ""
     pool = replace(
         facts.gluster, queried_node=facts.gluster.queried_node if facts.gluster.queried_node != facts.name else ""
     )
@@ -293,14 +293,14 @@ def _join_consequences(report: JoinReport) -> Iterator[Consequence]:
         is_settled = finding.check is JoinCheck.ETCD and finding.severity is Severity.INFO
         if (finding.severity is Severity.WARN or finding.planned_fix) and not is_settled:
             yield Consequence(finding.severity, finding.text, finding.planned_fix or finding.hint)
-    yield from facts.lifecycle.consequences
+    yield from facts.lifecycle_steps.consequences
     if facts.node_errors:
         title = _("Not checked: {nodes}").format(nodes=", ".join(facts.node_errors))
         text = _(
             "They learn about the new node when they are back online. It is unknown whether they can resolve its name."
         )
         yield Consequence(Severity.WARN, title, text)
-    if facts.role == NodeRole.MANAGER and facts.member is None:
+    if facts.role == NodeRole.MANAGER and facts.etcd_member is None:
         text = _(
             "Until then it registers as a worker. Promotion is a separate plan because it changes the etcd quorum."
         )
@@ -348,7 +348,7 @@ def plan_heartbeat(
     desired = heartbeat_settings(facts, login)
     if (
         _is_heartbeat_active(facts)
-        and installed.current
+        and installed.files_up_to_date
         and has_same_settings(installed, desired)
         and issued_certificate is None
     ):
@@ -426,7 +426,7 @@ def plan_undo_join(facts: JoinFacts, cluster: str) -> Plan:
         text = ngettext("{node} has {n} brick.", "{node} has {n} bricks.", len(bricks))
         hint = _("Drain and remove the node instead.")
         raise InvalidInput(text.format(node=facts.name, n=len(bricks)), field="node", hint=hint)
-    if facts.member is not None:
+    if facts.etcd_member is not None:
         text = _("{node} is an etcd member.").format(node=facts.name)
         raise InvalidInput(text, field="node", hint=_("Demote it to a worker first."))
     steps = tuple(_undo_join_steps(facts, cluster))
@@ -451,9 +451,9 @@ def _undo_join_steps(facts: JoinFacts, cluster: str) -> Iterator[Step]:
         yield from heartbeat_removal_steps(facts)
     if facts.peer is not None and facts.gluster is not None:
         yield from plan_detach(facts.peer, facts.gluster, cluster).steps
-    for node in (facts.name, *facts.others):
+    for node in (facts.name, *facts.other_machines):
         is_leaving_node = node == facts.name
-        machine = facts.machine if is_leaving_node else facts.others[node]
+        machine = facts.machine if is_leaving_node else facts.other_machines[node]
         added_names = [
             name for name in (machine.added_host_names if machine else ()) if is_leaving_node or name == facts.name
         ]

@@ -140,17 +140,17 @@ def verify_login(
     if facts.certificate_required and not login.cert:
         finding = missing_certificate_finding()
         raise InvalidInput(f"{facts.name}: {finding.text}.", field="login", hint=finding.hint)
-    if login == facts.login and facts.login_error == "":
+    if login == facts.heartbeat_login and facts.login_error == "":
         return
     to_send = {}
-    if facts.send_ca and login.ca == CA_PATH:
+    if facts.needs_ca_certificate and login.ca == CA_PATH:
         to_send["ca"] = ca_to_send(session, facts)
     if issued_certificate is not None:
         to_send |= {"cert": issued_certificate.certificate, "key": issued_certificate.key}
     if to_send and session.profile.read_only:
         return  # read-only profile: do not write even a temporary file; the plan cannot run anyway
     user_is_new = bool(etcd_user_steps(facts, login))
-    trial_login = replace(login, user="", password=None, keep=False) if user_is_new else login
+    trial_login = replace(login, user="", password=None, keep_password=False) if user_is_new else login
 
     node = session.nodes[facts.name]
     with _temporary_files(node, to_send, job) as paths:
@@ -194,7 +194,12 @@ def _temporary_files(node: Node, contents: Mapping[str, str], job: Job) -> Itera
 
 def dedicated_login(facts: JoinFacts) -> HeartbeatLogin:
     """Return a login with a dedicated etcd user for this node's heartbeat and a random password."""
-    return replace(facts.login, user=heartbeat_user(facts.name), password=Secret(secrets.token_urlsafe(24)), keep=False)
+    return replace(
+        facts.heartbeat_login,
+        user=heartbeat_user(facts.name),
+        password=Secret(secrets.token_urlsafe(24)),
+        keep_password=False,
+    )
 
 
 def prepare_join(session: Session, report: JoinReport, login: HeartbeatLogin, job: Job) -> Plan:
@@ -228,7 +233,7 @@ def prepare_heartbeat(session: Session, report: JoinReport, login: HeartbeatLogi
 
 def ca_to_send(session: Session, facts: JoinFacts) -> str:
     """Return this workstation's copy of etcd's CA certificate if the node lacks it. Raises InvalidInput."""
-    return read_text(Path(session.profile.etcd.ca)) if facts.send_ca else ""
+    return read_text(Path(session.profile.etcd.ca)) if facts.needs_ca_certificate else ""
 
 
 def inspect_machine(
@@ -298,7 +303,7 @@ def _read_cluster(session: Session, facts: JoinFacts, job: Job) -> JoinFacts:
     }
     if session.has(ETCD):
         tasks["etcd"] = session.of(ETCD).read
-    for name in facts.members:
+    for name in facts.other_nodes:
         tasks[f"machine {name}"] = partial(read.read_join_facts, session.nodes[name], ())
         tasks[f"clock {name}"] = partial(read.measure_clock, session.nodes[name])
         tasks[f"config {name}"] = partial(_read_glusterd_config, session.nodes[name])
@@ -308,19 +313,19 @@ def _read_cluster(session: Session, facts: JoinFacts, job: Job) -> JoinFacts:
     lifecycle = results["lifecycle"]
     if isinstance(lifecycle, NasError):
         raise lifecycle
-    machines = {name: results[f"machine {name}"] for name in facts.members}
+    machines = {name: results[f"machine {name}"] for name in facts.other_nodes}
     return replace(
         facts,
         node_errors={name: str(result) for name, result in machines.items() if isinstance(result, NasError)},
-        others={name: result for name, result in machines.items() if isinstance(result, MachineInspection)},
-        clocks={n: c for n in facts.members if isinstance(c := results[f"clock {n}"], ClockOffset)},
-        other_configs={n: c for n in facts.members if isinstance(c := results[f"config {n}"], NodeConfig)},
+        other_machines={name: result for name, result in machines.items() if isinstance(result, MachineInspection)},
+        clock_offsets={n: c for n in facts.other_nodes if isinstance(c := results[f"clock {n}"], ClockOffset)},
+        other_glusterd_configs={n: c for n in facts.other_nodes if isinstance(c := results[f"config {n}"], NodeConfig)},
         gluster=gluster if isinstance(gluster, GlusterState) else None,
         gluster_error=str(gluster) if isinstance(gluster, NasError) else "",
         etcd=etcd if isinstance(etcd, EtcdState) else None,
         etcd_error=str(etcd) if isinstance(etcd, NasError) else "",
         endpoints=_endpoints(session.profile, etcd),
-        lifecycle=lifecycle,
+        lifecycle_steps=lifecycle,
     )
 
 
@@ -336,7 +341,9 @@ def _read_glusterd_config(node: Node, job: Job) -> NodeConfig:
 
 
 def _read_machine(session: Session, facts: JoinFacts, target: Node, job: Job) -> JoinFacts:
-    files = {path for other in facts.others.values() for name, path in other.etcd.items() if name.endswith("_FILE")}
+    files = {
+        path for other in facts.other_machines.values() for name, path in other.etcd.items() if name.endswith("_FILE")
+    }
     tasks: dict[str, ReadTask] = {
         "machine": partial(read.read_join_facts, target, sorted({*files, CA_PATH})),
         "clock": partial(read.measure_clock, target),
@@ -350,9 +357,9 @@ def _read_machine(session: Session, facts: JoinFacts, target: Node, job: Job) ->
     results = gather(tasks, job)
     succeeded = {name: answer for name, answer in results.items() if not isinstance(answer, NasError)}
     clock = {facts.name: succeeded.pop("clock")} if "clock" in succeeded else {}
-    facts = replace(facts, clocks=dict(facts.clocks) | clock, **succeeded)
+    facts = replace(facts, clock_offsets=dict(facts.clock_offsets) | clock, **succeeded)
     login, send_ca = _find_login(session.profile, facts)
-    return replace(facts, login=login, send_ca=send_ca)
+    return replace(facts, heartbeat_login=login, needs_ca_certificate=send_ca)
 
 
 def _glusterd_enabled(target: Node, job: Job) -> bool | None:
@@ -374,7 +381,7 @@ def _is_certificate_required(session: Session, facts: JoinFacts, _job: Job) -> b
     results = {endpoint.requires_client_cert for endpoint in endpoint_states(session.of(ETCD).store().client)} - {None}
     if results:
         return all(results)
-    return any(other.etcd.get("ETCD_TRUSTED_CA_FILE") for other in facts.others.values())
+    return any(other.etcd.get("ETCD_TRUSTED_CA_FILE") for other in facts.other_machines.values())
 
 
 def _connected_peers(target: Node, job: Job) -> tuple[str, ...]:
@@ -392,7 +399,7 @@ def _find_login(profile: Profile, facts: JoinFacts) -> tuple[HeartbeatLogin, boo
     if installed is not None and (installed.cert or not facts.certificate_required):
         return installed, False
     machine = facts.machine or MachineInspection()
-    etcd_settings = [machine.etcd, *(other.etcd for other in facts.others.values())]
+    etcd_settings = [machine.etcd, *(other.etcd for other in facts.other_machines.values())]
     tls_files = {"ETCD_TRUSTED_CA_FILE": "", "ETCD_CERT_FILE": "", "ETCD_KEY_FILE": ""}
     for name in tls_files:
         paths = [settings[name] for settings in etcd_settings if settings.get(name)]
@@ -411,10 +418,12 @@ def _find_login(profile: Profile, facts: JoinFacts) -> tuple[HeartbeatLogin, boo
 
 
 def _resolve_names(session: Session, facts: JoinFacts, target: Node, job: Job) -> JoinFacts:
-    peer_names = list(dict.fromkeys([*(_cluster_name(facts, name) for name in facts.members), *_unlisted_peers(facts)]))
+    peer_names = list(
+        dict.fromkeys([*(_cluster_name(facts, name) for name in facts.other_nodes), *_unlisted_peers(facts)])
+    )
     all_names = [*peer_names, facts.name]
     tasks: dict[str, ReadTask] = {
-        name: partial(read.resolve_names, session.nodes[name], all_names) for name in facts.others
+        name: partial(read.resolve_names, session.nodes[name], all_names) for name in facts.other_machines
     }
     tasks[""] = partial(read.resolve_names, target, peer_names)
     results = gather(tasks, job)
@@ -422,7 +431,9 @@ def _resolve_names(session: Session, facts: JoinFacts, target: Node, job: Job) -
     resolved_by_machine = resolved.pop("", {})
     hosts = {name: _node_address(session, facts, name, resolved) for name in peer_names}
     resolved_by_nodes = {node: result.get(facts.name, ()) for node, result in resolved.items()}
-    facts = replace(facts, hosts=hosts, resolved_by_machine=resolved_by_machine, resolved_by_nodes=resolved_by_nodes)
+    facts = replace(
+        facts, node_addresses=hosts, resolved_by_machine=resolved_by_machine, resolved_by_nodes=resolved_by_nodes
+    )
     return replace(facts, address=_machine_address(facts))
 
 
@@ -457,7 +468,7 @@ def _node_address(
         return ""
     if is_address(node.host):
         return node.host
-    own_addresses = facts.others[node.name].addresses if node.name in facts.others else ()
+    own_addresses = facts.other_machines[node.name].addresses if node.name in facts.other_machines else ()
     return own_addresses[0] if own_addresses else ""
 
 
@@ -469,7 +480,7 @@ def _machine_address(facts: JoinFacts) -> str:
     address_counts = Counter(a for result in facts.resolved_by_nodes.values() for a in result if a in own_addresses)
     if address_counts:
         return address_counts.most_common(1)[0][0]
-    subnets = {address.rpartition(".")[0] for address in facts.hosts.values()}
+    subnets = {address.rpartition(".")[0] for address in facts.node_addresses.values()}
     return next(
         (address for address in own_addresses if address.rpartition(".")[0] in subnets),
         own_addresses[0] if own_addresses else "",
@@ -479,21 +490,25 @@ def _machine_address(facts: JoinFacts) -> str:
 def _test_connections(session: Session, facts: JoinFacts, target: Node, job: Job) -> JoinFacts:
     """Test the ports in both directions, and the etcd login."""
     pairs = [(facts.address, port) for port in required_inbound_ports(facts)]
-    others = facts.others if facts.address else ()
+    others = facts.other_machines if facts.address else ()
     tasks: dict[str, ReadTask] = {name: partial(read.probe_ports, session.nodes[name], pairs) for name in others}
     tasks[""] = partial(read.probe_ports, target, required_outbound_ports(facts))
     if session.has(ETCD) and facts.etcd is not None:
         tasks["users"] = lambda inner: read_users_and_roles(session.of(ETCD).store(), inner) or False
     if _can_test_login(facts):
         tasks["login"] = lambda inner: check_login(
-            node=target, endpoints=facts.endpoints, login=_without_unknown_user(facts.login), name=facts.name, job=inner
+            node=target,
+            endpoints=facts.endpoints,
+            login=_without_unknown_user(facts.heartbeat_login),
+            name=facts.name,
+            job=inner,
         )
     results = gather(tasks, job)
     login_error = results.get("login")
     return replace(
         facts,
-        ports_out=result if isinstance(result := results[""], dict) else {},
-        ports_in={name: result for name in facts.others if isinstance(result := results.get(name), dict)},
+        outbound_ports=result if isinstance(result := results[""], dict) else {},
+        inbound_ports={name: result for name in facts.other_machines if isinstance(result := results.get(name), dict)},
         login_error=login_error if isinstance(login_error, str) else None,
         etcd_users=users if isinstance(users := results.get("users"), tuple) else None,
     )
@@ -501,13 +516,13 @@ def _test_connections(session: Session, facts: JoinFacts, target: Node, job: Job
 
 def _can_test_login(facts: JoinFacts) -> bool:
     has_etcdctl = facts.machine is not None and bool(facts.machine.versions.get("etcdctl"))
-    lacks_certificate = facts.certificate_required and not facts.login.cert
-    return bool(facts.endpoints) and has_etcdctl and not facts.send_ca and not lacks_certificate
+    lacks_certificate = facts.certificate_required and not facts.heartbeat_login.cert
+    return bool(facts.endpoints) and has_etcdctl and not facts.needs_ca_certificate and not lacks_certificate
 
 
 def _without_unknown_user(login: HeartbeatLogin) -> HeartbeatLogin:
     """Return the login without its user, unless the password is already stored on the node."""
-    return login if login.keep else replace(login, user="", password=None)
+    return login if login.keep_password else replace(login, user="", password=None)
 
 
 def read_lifecycle_steps(session: Session, node: str, event: LifecycleEvent, job: Job) -> LifecycleSteps:

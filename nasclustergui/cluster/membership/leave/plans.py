@@ -195,7 +195,7 @@ def _etcd_cleanup_steps(facts: NodeRemovalFacts, steps: Sequence[Step]) -> Itera
 def _facts_after_migration(facts: NodeRemovalFacts, state: GlusterState) -> JoinFacts:
     """Return the join facts as they will be without the node's bricks and etcd member, for `plan_undo_join`."""
     etcd = facts.join_facts.etcd
-    if etcd is not None and (member := facts.join_facts.member) is not None:
+    if etcd is not None and (member := facts.join_facts.etcd_member) is not None:
         etcd = replace(etcd, members=tuple(item for item in etcd.members if item.id != member.id))
     return replace(facts.join_facts, gluster=None if facts.is_dead else state, etcd=etcd)
 

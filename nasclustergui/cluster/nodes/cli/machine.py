@@ -81,11 +81,16 @@ def clocks(session: Session, options: Namespace) -> Exit:
     offsets = clock_skews(by_node)
     if options.json:
         rows = [
-            {"clock": item.name or None, "seconds": item.seconds, "uncertainty": item.error, "wrong": item.is_excessive}
+            {
+                "clock": item.name or None,
+                "seconds": item.seconds,
+                "uncertainty": item.uncertainty,
+                "wrong": item.is_excessive,
+            }
             for item in offsets
         ]
         workstation_offsets = {
-            name: {"seconds": clock.seconds_ahead, "uncertainty": clock.error} for name, clock in by_node.items()
+            name: {"seconds": clock.seconds_ahead, "uncertainty": clock.uncertainty} for name, clock in by_node.items()
         }
         print_json({"against_most": rows, "against_workstation": workstation_offsets, "errors": errors})
     else:
@@ -97,7 +102,7 @@ def clocks(session: Session, options: Namespace) -> Exit:
                 (
                     name,
                     local_offset,
-                    status_text.offset_text(item.seconds, item.error),
+                    status_text.offset_text(item.seconds, item.uncertainty),
                     _("skewed") if item.is_excessive else "",
                 )
             )
@@ -152,7 +157,11 @@ def _reading_data(name: str, reading: MachineDetails) -> dict[str, Any]:
         "updates": to_plain(updates) | {"security": updates.security, "lists_age": updates.lists_age},
         "clock": None
         if reading.clock is None
-        else {"seconds": reading.clock.seconds_ahead, "uncertainty": reading.clock.error, "read_at": reading.clock_at},
+        else {
+            "seconds": reading.clock.seconds_ahead,
+            "uncertainty": reading.clock.uncertainty,
+            "read_at": reading.clock_at,
+        },
         "asked_at": wall_time(),
     }
 

@@ -82,13 +82,13 @@ def offset_text(value: float, uncertainty: float) -> str:
 
 def clock_offset_text(clock: ClockOffset | None) -> str:
     """Format a clock's offset from this workstation."""
-    return DASH if clock is None else offset_text(clock.seconds_ahead, clock.error)
+    return DASH if clock is None else offset_text(clock.seconds_ahead, clock.uncertainty)
 
 
 def skew_description(skew: ClockSkew) -> str:
     """Format a clock skew as "2.1 s ± 0.1 s ahead" or "… behind"."""
     text = _("{seconds} ahead") if skew.seconds > 0 else _("{seconds} behind")
-    offset = offset_text(abs(skew.seconds), skew.error).lstrip("+")
+    offset = offset_text(abs(skew.seconds), skew.uncertainty).lstrip("+")
     return text.format(seconds=offset)
 
 

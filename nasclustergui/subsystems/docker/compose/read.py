@@ -306,13 +306,13 @@ class _ComposeFile(ComposeText):
         """Remove the settings that the swarm's Docker version does not support."""
         major = versions.major_version(self._context.docker_version)
         for feature in versions.FEATURES:
-            if major >= feature.docker:
+            if major >= feature.min_cli_version:
                 continue
             for location, mapping in versions.occurrences(service, feature):
                 del mapping[feature.path[-1]]
                 remark = [
                     _("Docker ignores “{name}”.").format(name=feature.path[-1]),
-                    self._version_hint(feature.docker),
+                    self._version_hint(feature.min_cli_version),
                 ]
                 if feature is versions.SUBPATH:
                     remark.append(_("The container gets the whole volume."))

@@ -17,23 +17,27 @@ class ComposeFeature(NamedTuple):
 
     Attributes:
         path: Its path below the service; "*" matches each entry of a list or mapping.
-        docker: The first major Docker version whose `stack deploy` passes it on.
+        min_cli_version: The first major Docker version whose `stack deploy` passes it on.
         min_engine_version: The first major Docker version that applies it to a task.
         min_schema_version: The first version of the Compose format that allows it.
     """
 
     path: tuple[str, ...]
-    docker: int
+    min_cli_version: int
     min_engine_version: int
     min_schema_version: str = BASE_SCHEMA
 
 
 JOBS_MIN_VERSION = 23
-SUBPATH = ComposeFeature(("volumes", "*", "volume", "subpath"), docker=28, min_engine_version=26)
+SUBPATH = ComposeFeature(("volumes", "*", "volume", "subpath"), min_cli_version=28, min_engine_version=26)
 FEATURES = (
-    ComposeFeature(("healthcheck", "start_interval"), docker=25, min_engine_version=25, min_schema_version="3.12"),
-    ComposeFeature(("networks", "*", "driver_opts"), docker=27, min_engine_version=20, min_schema_version="3.13"),
-    ComposeFeature(("oom_score_adj",), docker=28, min_engine_version=28, min_schema_version="3.13"),
+    ComposeFeature(
+        ("healthcheck", "start_interval"), min_cli_version=25, min_engine_version=25, min_schema_version="3.12"
+    ),
+    ComposeFeature(
+        ("networks", "*", "driver_opts"), min_cli_version=27, min_engine_version=20, min_schema_version="3.13"
+    ),
+    ComposeFeature(("oom_score_adj",), min_cli_version=28, min_engine_version=28, min_schema_version="3.13"),
     SUBPATH,
 )
 

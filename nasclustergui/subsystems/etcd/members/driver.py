@@ -310,7 +310,7 @@ def run_snapshot_status(_store: Store, command: Command, job: Job) -> Result:
     )
     if info.verified_with:
         output = _("{tool}: revision {revision}, {keys} keys")
-        output = output.format(tool=info.verified_with, revision=info.revision, keys=count(info.keys))
+        output = output.format(tool=info.verified_with, revision=info.revision, keys=count(info.key_count))
     return Result(0, f"{size(info.size)}, sha256 {info.sha256}\n{output}\n")
 
 

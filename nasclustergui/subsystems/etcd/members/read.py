@@ -23,12 +23,15 @@ _READ_SETTINGS_SCRIPT = (
 
 @dataclass(frozen=True)
 class EtcdNodeSettings:
-    """The etcd settings on a node. `user` is "" for root, and `active` is the output of `systemctl is-active etcd`."""
+    """The etcd settings on a node.
+
+    `service_user` is "" for root, and `active_state` is the output of `systemctl is-active etcd`.
+    """
 
     node: str
     variables: Mapping[str, str] = field(default_factory=dict)
-    user: str = ""
-    active: str = ""
+    service_user: str = ""
+    active_state: str = ""
 
     @property
     def name(self) -> str:

@@ -187,7 +187,7 @@ def _rejoin_steps(
             args=args,
         )
     backup_dir = f"{settings.data_dir}.lost-{timestamp}"
-    move_aside = on_node.move_data_aside(settings.data_dir, backup_dir, settings.user)
+    move_aside = on_node.move_data_aside(settings.data_dir, backup_dir, settings.service_user)
     restore = on_node.restore_data(settings.data_dir, backup_dir)
     yield etcd_step(
         title=_("Move the data directory aside"),

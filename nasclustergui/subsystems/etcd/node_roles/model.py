@@ -137,7 +137,7 @@ class PromotionCandidate:
     port_errors: Mapping[int, str] = field(default_factory=dict)
     # source node → "host:port" → error, "" if reachable
     reachability: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
-    missing: Sequence[str] = ()  # files other than certificates that the settings refer to but the node lacks
+    missing_files: Sequence[str] = ()  # files other than certificates that the settings refer to but the node lacks
 
     @property
     def blockers(self) -> tuple[PreflightFinding, ...]:

@@ -112,7 +112,7 @@ def _check_template(candidate: PromotionCandidate) -> Iterator[PreflightFinding]
         yield PreflightFinding(
             Severity.OK, text.format(example=candidate.template_node, encryption=tls_text, url=candidate.peer_url)
         )
-    for path in candidate.missing:
+    for path in candidate.missing_files:
         text = _("{node} lacks the file {path}, which etcd's settings refer to.").format(node=candidate.node, path=path)
         yield PreflightFinding(
             Severity.CRITICAL, text, _("Copy it from {example}.").format(example=candidate.template_node)

@@ -180,7 +180,7 @@ def _check_network_and_certificates(
     reached = {n.removeprefix("from "): probe.parse_connect(r) for n, r in results.items() if n.startswith("from ")}
     tried = {n: r for n, r in reached.items() if r} if "listen" in results else {}
     missing = [path for path in etcd_settings.other_files(draft.settings) if path not in node_files.contents]
-    candidate = _with_findings(replace(draft, port_errors=ports, reachability=tried, missing=missing))
+    candidate = _with_findings(replace(draft, port_errors=ports, reachability=tried, missing_files=missing))
     if draft.stage is PromotionStage.VOTER or (
         draft.installation is not None and draft.installation.running and draft.stage is PromotionStage.LEARNER
     ):

@@ -31,10 +31,10 @@ class GlusterdStore:
     """The on-disk state of one glusterd.
 
     Attributes:
-        peers: The UUIDs of the peers that have a usable file.
+        peer_uuids: The UUIDs of the peers that have a usable file.
         volumes: Version and digest of the info file, by volume name.
         damaged_files: Brick files that are missing or empty.
-        unresolved: Host names that the node cannot resolve.
+        unresolved_hosts: Host names that the node cannot resolve.
         volume_ids: The volume-id attribute in hexadecimal, by brick path. Empty if getfattr is not installed.
         secure_access: Whether it will use TLS for management connections.
     """
@@ -44,10 +44,10 @@ class GlusterdStore:
     volfile: str = "/etc/glusterfs/glusterd.vol"
     volfile_is_valid: bool = True
     disk_is_full: bool = False
-    peers: frozenset[str] = frozenset()
+    peer_uuids: frozenset[str] = frozenset()
     volumes: Mapping[str, tuple[str, str]] = field(default_factory=dict)
     damaged_files: tuple[str, ...] = ()
-    unresolved: frozenset[str] = frozenset()
+    unresolved_hosts: frozenset[str] = frozenset()
     volume_ids: Mapping[str, str] = field(default_factory=dict)
     secure_access: bool = False
     certificate: str = _DEFAULT_CERTIFICATE
@@ -95,10 +95,10 @@ def parse_store(node: str, result: Result) -> GlusterdStore:
             volfile=tags["volfile"][0],
             volfile_is_valid=bool(_VOLFILE.fullmatch(volfile)) and "type mgmt/glusterd\n" in volfile,
             disk_is_full=tags["free_blocks"][0] == "0",
-            peers=frozenset(tags.get("peer", ())),
+            peer_uuids=frozenset(tags.get("peer", ())),
             volumes={name: (version, digest) for name, version, digest in map(str.split, tags.get("volume", ()))},
             damaged_files=tuple(tags.get("damaged", ())),
-            unresolved=frozenset(tags.get("unresolved", ())),
+            unresolved_hosts=frozenset(tags.get("unresolved", ())),
             volume_ids={path: value for value, path in (line.split(" ", 1) for line in tags.get("brick", ()))},
             secure_access="secure_access" in tags,
             certificate=tags.get("certificate", [_DEFAULT_CERTIFICATE])[0],
@@ -119,7 +119,7 @@ def store_faults(node: str, stores: Mapping[str, GlusterdStore], state: GlusterS
         if peer.node == node and peer.uuid != store.uuid:
             text = _("{path}/glusterd.info does not contain the UUID known to the pool, {uuid}.")
             yield text.format(path=store.directory, uuid=peer.uuid), restore
-    missing_peers = [peer for peer in state.peers if peer.node != node and peer.uuid not in store.peers]
+    missing_peers = [peer for peer in state.peers if peer.node != node and peer.uuid not in store.peer_uuids]
     if missing_peers:
         names = summarize_names([peer.node or peer.hostnames[0] for peer in missing_peers])
         yield _("{path}/peers has no usable file for {peers}.").format(path=store.directory, peers=names), restore
@@ -133,7 +133,9 @@ def store_faults(node: str, stores: Mapping[str, GlusterdStore], state: GlusterS
     if _is_outvoted(store.secure_access, [other.secure_access for other in stores.values()]):
         text = _("Only some peers have /var/lib/glusterd/secure-access, so they would not accept each other.")
         yield text, _("Use TLS for management on all peers or on none.")
-    if unresolved := sorted({names[0] for names in _needed_names(state, node) if store.unresolved.issuperset(names)}):
+    if unresolved := sorted(
+        {names[0] for names in _needed_names(state, node) if store.unresolved_hosts.issuperset(names)}
+    ):
         yield (
             _("The node cannot resolve {names}.").format(names=summarize_names(unresolved)),
             _("Correct DNS or /etc/hosts."),

@@ -115,14 +115,14 @@ class OnlyCopy:
     Attributes:
         brick: Its name, e.g. "node1:/bricks/d1/data".
         set_number: The number of its set, starting at 1.
-        entries: How many entries are affected; None if unknown.
+        entry_count: How many entries are affected; None if unknown.
         reason: The reason, as a sentence for the user.
     """
 
     volume: str
     brick: str
     set_number: int
-    entries: int | None
+    entry_count: int | None
     reason: str
 
 
@@ -135,7 +135,9 @@ def only_good_copies(volume: Volume, leaving: Sequence[str], pending: Mapping[st
     known = pending if isinstance(pending, PendingHeals) else PendingHeals(dict(pending))
     findings: list[OnlyCopy | None] = []
     for number, group in enumerate(volume.sets, 1):
-        set_check = _SetCheck(volume=volume, number=number, group=group, leaving=frozenset(leaving), pending=known)
+        set_check = _SetCheck(
+            volume=volume, set_number=number, brick_set=group, leaving=frozenset(leaving), pending=known
+        )
         findings += [set_check.check(brick) for brick in group if brick.name in leaving and not brick.arbiter]
     return tuple(finding for finding in findings if finding is not None)
 
@@ -145,8 +147,8 @@ class _SetCheck:
     """Checks whether one set keeps a good copy of everything without the leaving bricks."""
 
     volume: Volume
-    number: int
-    group: Sequence[Brick]
+    set_number: int
+    brick_set: Sequence[Brick]
     leaving: Collection[str]
     pending: PendingHeals
 
@@ -194,7 +196,7 @@ class _SetCheck:
             at_risk = sum(sum(self._lists_entry(other, entry) for other in up) < needed for entry in entries)
         else:
             counts = sorted((self.pending[other.name] or 0 for other in up), reverse=True)
-            max_pending = max(self.pending.get(member.name) or 0 for member in self.group)
+            max_pending = max(self.pending.get(member.name) or 0 for member in self.brick_set)
             at_risk = max_pending - counts[needed - 1]
         if not at_risk:
             return None
@@ -210,7 +212,7 @@ class _SetCheck:
         """The data bricks that are online and not leaving."""
         return [
             brick
-            for brick in self.group
+            for brick in self.brick_set
             if brick.online is True and not brick.arbiter and brick.name not in self.leaving
         ]
 
@@ -222,7 +224,7 @@ class _SetCheck:
             return listed
         if isinstance(own_entries, frozenset) and self._all_entries() is not None:
             return sum(not self._has_source(entry) for entry in own_entries)
-        counts = [self.pending.get(member.name) for member in self.group]
+        counts = [self.pending.get(member.name) for member in self.brick_set]
         # unambiguous: all sources list equally many entries, and one brick is behind
         unambiguous = 0 in counts and set(counts) <= {0, listed}
         return 0 if unambiguous and any(self.pending.get(brick.name) == listed for brick in self._remaining) else listed
@@ -230,7 +232,7 @@ class _SetCheck:
     def _has_source(self, entry: str) -> bool:
         behind = any(
             isinstance(self._pending_on(brick), frozenset) and not self._lists_entry(brick, entry)
-            for brick in self.group
+            for brick in self.brick_set
         )
         return (
             behind
@@ -244,8 +246,8 @@ class _SetCheck:
         Every acknowledged write is on more than half of the bricks. If a remaining brick had missed one, another
         remaining brick would list it and their lists would differ.
         """
-        remaining = [brick for brick in self.group if brick.name not in self.leaving]
-        if not self._has_client_quorum or len(remaining) * 2 <= len(self.group) or len(remaining) < 2:
+        remaining = [brick for brick in self.brick_set if brick.name not in self.leaving]
+        if not self._has_client_quorum or len(remaining) * 2 <= len(self.brick_set) or len(remaining) < 2:
             return False
         if any(brick.online is not True for brick in remaining) or any(brick.split_brain for brick in remaining):
             return False
@@ -269,7 +271,7 @@ class _SetCheck:
 
     def _all_entries(self) -> frozenset[str] | None:
         """Return all pending entries of the set, or None if an online brick reported only a count."""
-        lists = [self._pending_on(brick) for brick in self.group if brick.online]
+        lists = [self._pending_on(brick) for brick in self.brick_set if brick.online]
         if not all(isinstance(entries, frozenset) for entries in lists):
             return None
         return frozenset().union(*(entries for entries in lists if isinstance(entries, frozenset)))
@@ -282,5 +284,5 @@ class _SetCheck:
         """Return the finding for a brick. `text` may contain the placeholders {brick} and {n}."""
         reason = text.replace("{brick}", brick.name).replace("{n}", count(entries))
         return OnlyCopy(
-            volume=self.volume.name, brick=brick.name, set_number=self.number, entries=entries, reason=reason
+            volume=self.volume.name, brick=brick.name, set_number=self.set_number, entry_count=entries, reason=reason
         )

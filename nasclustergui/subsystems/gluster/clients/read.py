@@ -235,40 +235,32 @@ def group_connections(
     )
     for source, connection_group in group_by_key(keyed).items():
         if isinstance(source, ClientProcess):
-            result.append(
-                VolumeClient(
-                    source.node,
-                    connection_group[0].address,
-                    source.kind,
-                    source.name,
-                    source.mount_point,
-                    source.pid,
-                    1,
-                    *_totals(connection_group),
-                )
-            )
-            continue
-        # each process has one connection per brick
-        process_count = max(Counter(connection.brick for connection in connection_group).values())
-        kind = ClientKind.UNKNOWN if source in unqueried_addresses else ClientKind.OUTSIDE
-        result.append(
-            VolumeClient(
-                names.get(source, source), source, kind, "", "", None, process_count, *_totals(connection_group)
-            )
-        )
+            result.append(_client(connection_group, host=source.node, kind=source.kind, process=source))
+        else:
+            kind = ClientKind.UNKNOWN if source in unqueried_addresses else ClientKind.OUTSIDE
+            result.append(_client(connection_group, host=names.get(source, source), kind=kind, process=None))
     return tuple(sorted(result, key=lambda c: (c.kind is ClientKind.DAEMON, c.host, c.mount_point, c.name)))
 
 
-def _totals(connection_group: list[BrickConnection]) -> tuple[tuple[str, ...], int, int, str]:
-    bricks = tuple(dict.fromkeys(connection.brick for connection in connection_group))
-    versions = sorted(
-        {connection.op_version for connection in connection_group if connection.op_version}, key=lambda v: (len(v), v)
-    )
-    return (
-        bricks,
-        sum(connection.bytes_sent for connection in connection_group),
-        sum(connection.bytes_received for connection in connection_group),
-        ", ".join(versions),
+def _client(
+    connections: list[BrickConnection], *, host: str, kind: ClientKind, process: ClientProcess | None
+) -> VolumeClient:
+    """Sum up the connections of one process, or of all processes at one address if `process` is None."""
+    # Each process has one connection per brick.
+    connections_per_brick = Counter(connection.brick for connection in connections)
+    versions = {connection.op_version for connection in connections if connection.op_version}
+    return VolumeClient(
+        host=host,
+        address=connections[0].address,
+        kind=kind,
+        name=process.name if process else "",
+        mount_point=process.mount_point if process else "",
+        pid=process.pid if process else None,
+        processes=1 if process else max(connections_per_brick.values()),
+        bricks=tuple(connections_per_brick),
+        sent=sum(connection.bytes_sent for connection in connections),
+        received=sum(connection.bytes_received for connection in connections),
+        op_version=", ".join(sorted(versions, key=lambda version: (len(version), version))),
     )
 
 

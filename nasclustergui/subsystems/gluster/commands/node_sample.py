@@ -46,7 +46,7 @@ class BrickNodeSample:
     """A sample of one node. `fingerprint` changes whenever a process starts or ends, or a task changes state."""
 
     fingerprint: tuple[str, ...] = ()
-    spaces: Mapping[str, BrickSpace] = field(default_factory=dict)
+    space_by_path: Mapping[str, BrickSpace] = field(default_factory=dict)
 
     def is_brick_running(self, path: str) -> bool:
         return any(item.endswith(f" {path}") for item in self.fingerprint)

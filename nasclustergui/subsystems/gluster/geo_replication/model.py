@@ -121,7 +121,7 @@ class GeoPrerequisites:
 
     Attributes:
         has_gsyncd, has_rsync: Whether the program is installed.
-        login: Whether the node can log in to the secondary without a password.
+        can_log_in: Whether the node can log in to the secondary without a password.
         login_error: The error message from ssh.
         gsyncd_error: The last line that gsyncd printed if it cannot read its configuration, otherwise "".
     """
@@ -129,6 +129,6 @@ class GeoPrerequisites:
     node: str
     has_gsyncd: bool
     has_rsync: bool
-    login: bool
+    can_log_in: bool
     login_error: str = ""
     gsyncd_error: str = ""

@@ -104,7 +104,9 @@ def _refuse_broken_gsyncd(prerequisites: Sequence[GeoPrerequisites]) -> None:
 
 
 def _node_with_login(prerequisites: Sequence[GeoPrerequisites], target: SecondaryVolume) -> str:
-    if usable := [check_result for check_result in prerequisites if check_result.login and check_result.has_gsyncd]:
+    if usable := [
+        check_result for check_result in prerequisites if check_result.can_log_in and check_result.has_gsyncd
+    ]:
         return usable[0].node
     if prerequisites and not any(check_result.has_gsyncd for check_result in prerequisites):
         text = _("Geo-replication is not installed on {nodes}.").format(

@@ -200,7 +200,7 @@ def read_prerequisites(
     results, errors = query_each(nodes, lambda node: pool.query_node(node, command, parse_prerequisites, job))
     return tuple(
         results.get(node)
-        or GeoPrerequisites(node=node, has_gsyncd=False, has_rsync=False, login=False, login_error=errors[node])
+        or GeoPrerequisites(node=node, has_gsyncd=False, has_rsync=False, can_log_in=False, login_error=errors[node])
         for node in nodes
     )
 
@@ -219,7 +219,7 @@ def parse_prerequisites(response: GlusterResponse) -> GeoPrerequisites:
         node=response.node,
         has_gsyncd=gsyncd,
         has_rsync=rsync,
-        login=login,
+        can_log_in=login,
         login_error=login_error,
         gsyncd_error="".join(columns[3:]).strip(),
     )

@@ -65,7 +65,7 @@ def diagnose_heal(
         now=at,
         probe=probe,
         entries=entries,
-        earlier=earlier,
+        previous_probe=earlier,
     )
     if not can_heal(volume):
         title = _("{volume} has nothing to heal").format(volume=volume.name)

@@ -62,13 +62,14 @@ class HealFinding:
 
 @dataclass(frozen=True)
 class HealContext:
-    """Everything that a heal diagnosis is based on. `probe`, `earlier` and `entries` are None if they weren't read.
+    """Everything that a heal diagnosis is based on. `probe`, `previous_probe` and `entries` are None if they weren't
+    read.
 
     Attributes:
         options: The effective volume options, as far as they are known.
         now: Unix time.
-        earlier: The previous probe. It is used to ignore transient conditions, such as a daemon that is restarting or
-            connecting.
+        previous_probe: The previous probe. It is used to ignore transient conditions, such as a daemon that is
+            restarting or connecting.
     """
 
     volume: Volume
@@ -78,7 +79,7 @@ class HealContext:
     now: float
     probe: HealProbe | None = None
     entries: HealEntryList | None = None
-    earlier: HealProbe | None = None
+    previous_probe: HealProbe | None = None
 
     @property
     def pending(self) -> int | None:
@@ -104,7 +105,7 @@ class HealContext:
         return self.nodes.get(name) or HealDaemonFacts()
 
     def previous_daemon_on(self, name: str) -> HealDaemonFacts:
-        return (self.earlier.nodes.get(name) if self.earlier else None) or HealDaemonFacts()
+        return (self.previous_probe.nodes.get(name) if self.previous_probe else None) or HealDaemonFacts()
 
     def is_peer_disconnected(self, brick: Brick) -> bool:
         return brick.host_uuid in self.state.disconnected_uuids

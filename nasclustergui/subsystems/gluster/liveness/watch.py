@@ -33,24 +33,24 @@ class LivenessFindings:
     """The result of one round of liveness probes.
 
     Attributes:
-        hung: The name and process ID of each brick that did not respond.
-        clients: The clients that are missing a brick, by volume name.
-        investigated_counts: The irregular connection counts for which `clients` was determined, by volume name.
+        hung_bricks: The name and process ID of each brick that did not respond.
+        partial_clients: The clients that are missing a brick, by volume name.
+        investigated_counts: The irregular connection counts for which `partial_clients` was determined, by volume name.
     """
 
-    hung: frozenset[tuple[str, int | None]] = frozenset()
-    clients: Mapping[str, tuple[PartialClient, ...]] = field(default_factory=dict)
+    hung_bricks: frozenset[tuple[str, int | None]] = frozenset()
+    partial_clients: Mapping[str, tuple[PartialClient, ...]] = field(default_factory=dict)
     investigated_counts: Mapping[str, ConnectionCounts] = field(default_factory=dict)
 
     @property
     def failing(self) -> bool:
-        return bool(self.hung) or any(self.clients.values())
+        return bool(self.hung_bricks) or any(self.partial_clients.values())
 
     def apply(self, volume: Volume) -> Volume:
         if not self.failing:
             return volume
-        hung = {brick.name for brick in volume.bricks if (brick.name, brick.pid) in self.hung}
-        return with_liveness(volume, hung, self.clients.get(volume.name, ()))
+        hung = {brick.name for brick in volume.bricks if (brick.name, brick.pid) in self.hung_bricks}
+        return with_liveness(volume, hung, self.partial_clients.get(volume.name, ()))
 
 
 def irregular_counts(volumes: Sequence[Volume], survey: BrickSurvey) -> dict[str, ConnectionCounts]:
@@ -75,7 +75,7 @@ def irregular_counts(volumes: Sequence[Volume], survey: BrickSurvey) -> dict[str
 def examine_first(pool: Pool, volumes: Sequence[Volume], job: Job) -> LivenessFindings:
     """Like `examine`, but quicker for a waiting caller: daemons that only use their local brick cause no delay."""
     findings = examine(pool, volumes, LivenessFindings(), job, settle=False)
-    return examine(pool, volumes, LivenessFindings(), job) if any(findings.clients.values()) else findings
+    return examine(pool, volumes, LivenessFindings(), job) if any(findings.partial_clients.values()) else findings
 
 
 def examine(
@@ -93,7 +93,7 @@ def examine(
         irregular = {name: counts for name, counts in irregular_counts(volumes, survey).items() if name in irregular}
 
     explained = {name: counts for name, counts in irregular.items() if previous.investigated_counts.get(name) == counts}
-    clients = {name: previous.clients[name] for name in explained}
+    clients = {name: previous.partial_clients[name] for name in explained}
     suspects = [volume for volume in volumes if volume.name in irregular and volume.name not in explained]
     fallback_node = next(iter(pool.nodes.online_names()), "")
     if not all(survey.all_responded(volume) for volume in suspects):

@@ -19,18 +19,18 @@ class HostObservations:
     Attributes:
         host: The name as entered.
         node: Its name in the profile; "" if it is not in the profile.
-        reach: For each pool member, the addresses it resolves the host to and whether glusterd's port is open (None if
-            unknown).
+        reachability: For each pool member, the addresses it resolves the host to and whether glusterd's port is open
+            (None if unknown).
         config: The host's stored configuration, or why it couldn't be read, or None without a login.
-        names: The address to which the host resolves each member's name; "" if it doesn't resolve.
+        member_addresses: The address to which the host resolves each member's name; "" if it doesn't resolve.
         op_version: The pool's operating version; "" if unknown.
     """
 
     host: str
     node: str
-    reach: Mapping[str, tuple[tuple[str, ...], bool | None]]
+    reachability: Mapping[str, tuple[tuple[str, ...], bool | None]]
     config: NodeConfig | str | None
-    names: Mapping[str, str]
+    member_addresses: Mapping[str, str]
     op_version: str = ""
 
 
@@ -68,15 +68,19 @@ def _find_member(observed: HostObservations, uuid: str, state: GlusterState) -> 
 
 def _reachability_findings(observed: HostObservations) -> Iterator[PreflightFinding]:
     host = observed.host
-    if not observed.reach:
+    if not observed.reachability:
         text = _("The connection to {host} could not be tested from any pool member")
         yield PreflightFinding(Severity.WARN, text.format(host=host))
         return
-    unresolved = [node for node, (addresses, _port) in observed.reach.items() if not addresses]
+    unresolved = [node for node, (addresses, _port) in observed.reachability.items() if not addresses]
     loopback = [
-        n for n, (resolved, _port) in observed.reach.items() if n != observed.node and any(map(_is_loopback, resolved))
+        n
+        for n, (resolved, _port) in observed.reachability.items()
+        if n != observed.node and any(map(_is_loopback, resolved))
     ]
-    closed = [n for n, (resolved, port) in observed.reach.items() if resolved and port is False and n not in loopback]
+    closed = [
+        n for n, (resolved, port) in observed.reachability.items() if resolved and port is False and n not in loopback
+    ]
     if unresolved:
         text = _("{host} cannot be resolved on {nodes}").format(host=host, nodes=", ".join(unresolved))
         yield PreflightFinding(Severity.CRITICAL, text, _("Add it to DNS or to /etc/hosts on every node."))
@@ -92,12 +96,14 @@ def _reachability_findings(observed: HostObservations) -> Iterator[PreflightFind
         )
         yield PreflightFinding(Severity.CRITICAL, text, detail)
     address_sets = {
-        frozenset(resolved) for node, (resolved, _port) in observed.reach.items() if node != observed.node and resolved
+        frozenset(resolved)
+        for node, (resolved, _port) in observed.reachability.items()
+        if node != observed.node and resolved
     }
     if len(address_sets) > 1:
         text = _("The nodes resolve {host} to different addresses").format(host=host)
         yield PreflightFinding(
-            Severity.WARN, text, "; ".join(f"{n}: {', '.join(a)}" for n, (a, _p) in observed.reach.items())
+            Severity.WARN, text, "; ".join(f"{n}: {', '.join(a)}" for n, (a, _p) in observed.reachability.items())
         )
     if not (unresolved or loopback or closed):
         text = _("All pool members can resolve {host} and reach its glusterd").format(host=host)
@@ -171,8 +177,8 @@ def _version_findings(
 
 
 def _name_resolution_findings(observed: HostObservations) -> Iterator[PreflightFinding]:
-    unresolved = [name for name, address in observed.names.items() if not address]
-    loopback = [name for name, address in observed.names.items() if address and _is_loopback(address)]
+    unresolved = [name for name, address in observed.member_addresses.items() if not address]
+    loopback = [name for name, address in observed.member_addresses.items() if address and _is_loopback(address)]
     if unresolved:
         text = _("{host} cannot resolve these members: {names}").format(host=observed.host, names=", ".join(unresolved))
         yield PreflightFinding(Severity.CRITICAL, text, _("Add them to DNS or to /etc/hosts there."))
@@ -181,7 +187,7 @@ def _name_resolution_findings(observed: HostObservations) -> Iterator[PreflightF
             host=observed.host, names=", ".join(loopback)
         )
         yield PreflightFinding(Severity.CRITICAL, text, _("Correct /etc/hosts there."))
-    if observed.names and not unresolved and not loopback:
+    if observed.member_addresses and not unresolved and not loopback:
         yield PreflightFinding(Severity.OK, _("{host} can resolve the names of all members").format(host=observed.host))
 
 

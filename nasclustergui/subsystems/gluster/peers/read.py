@@ -77,9 +77,9 @@ def run_preflight(pool: Pool, host: str, state: GlusterState, job: Job) -> PeerP
         HostObservations(
             host=host,
             node=node,
-            reach=reachability,
+            reachability=reachability,
             config=host_config,
-            names=names,
+            member_addresses=names,
             op_version=pool_config.op_version if pool_config else "",
         ),
         state,

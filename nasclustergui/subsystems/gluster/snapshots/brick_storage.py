@@ -62,7 +62,7 @@ def _classify(brick: Brick, kind: str, device: str, filesystem: str, pool: str) 
             reason = _("{device}: LVM is not installed on this node")
         case _ if pool:
             return BrickStorage(
-                brick=brick.name, supports_snapshots=True, device=device, filesystem=filesystem, pool=pool
+                brick=brick.name, supports_snapshots=True, device=device, filesystem=filesystem, thin_pool=pool
             )
         case _:
             reason = _("{device} is not a thin logical volume")

@@ -76,7 +76,7 @@ class BrickStorage:
         brick: For example "node1:/bricks/d1/data".
         supports_snapshots: Whether gluster can snapshot it, which requires thin LVM or ZFS. None if unknown.
         device: The block device, as reported by the node.
-        pool: The LVM thin pool, or "".
+        thin_pool: The LVM thin pool, or "".
         reason: Why snapshots are not supported, or why that is unknown.
     """
 
@@ -84,7 +84,7 @@ class BrickStorage:
     supports_snapshots: bool | None
     device: str = ""
     filesystem: str = ""
-    pool: str = ""
+    thin_pool: str = ""
     reason: str = ""
 
 

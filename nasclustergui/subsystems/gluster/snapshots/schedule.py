@@ -92,7 +92,7 @@ class NodeSchedule:
     Attributes:
         node: The name in the profile.
         schedule: None if the unit files were edited manually and cannot be parsed.
-        peers: The UUIDs of the peers that the schedule names.
+        peer_uuids: The UUIDs of the peers that the schedule names.
         active: Whether the timer is enabled and running.
         next_run_at, last_run_at: Unix times.
         running: Whether a snapshot is being taken right now.
@@ -103,7 +103,7 @@ class NodeSchedule:
     volume: str
     period: SchedulePeriod
     schedule: SnapshotSchedule | None
-    peers: tuple[str, ...] = ()
+    peer_uuids: tuple[str, ...] = ()
     active: bool = False
     next_run_at: float | None = None
     last_run_at: float | None = None
@@ -136,7 +136,7 @@ class ScheduleStatus:
     @property
     def is_consistent(self) -> bool:
         """Whether all nodes that have the schedule agree on it."""
-        return len({(node.schedule, node.peers) for node in self.installed_on}) == 1 and self.schedule is not None
+        return len({(node.schedule, node.peer_uuids) for node in self.installed_on}) == 1 and self.schedule is not None
 
     @property
     def active(self) -> bool:
@@ -189,7 +189,7 @@ def _parse_node_schedule(node: str, unit: re.Match[str], block: Sequence[str]) -
         volume=volume,
         period=period,
         schedule=_parse_schedule(volume, period, argv, unit_lines.get("calendar", "")),
-        peers=tuple(argv[4:]),
+        peer_uuids=tuple(argv[4:]),
         active=properties.get("timer ActiveState") == "active" and properties.get("timer UnitFileState") == "enabled",
         next_run_at=parse_timestamp(next_at.replace("UTC", "+0000")),
         last_run_at=float(last[0]) if has_result else None,

@@ -99,7 +99,7 @@ def differing_labels(entry: SplitBrainEntry) -> tuple[str, ...]:
     """Return the labels of the significant properties that differ, for a table column."""
     significant = ("type", "size", "mtime", "mode", "owner", "group", "target")
     labels = [row.label for row in comparison_rows(entry) if row.differs and row.key in significant]
-    if entry.names or entry.conflicts:
+    if entry.names or entry.name_conflicts:
         labels.insert(0, _("Entries"))
     return tuple(labels)
 
@@ -158,9 +158,11 @@ def _directory_description(entry: SplitBrainEntry) -> str:
     parts = [
         _("Entries were created, renamed or deleted in each copy of this directory while the others were unreachable.")
     ]
-    if entry.conflicts:
-        text = ngettext("{n} name refers to different files.", "{n} names refer to different files.", entry.conflicts)
-        parts.append(text.format(n=count(entry.conflicts)))
+    if entry.name_conflicts:
+        text = ngettext(
+            "{n} name refers to different files.", "{n} names refer to different files.", entry.name_conflicts
+        )
+        parts.append(text.format(n=count(entry.name_conflicts)))
     if entry.names:
         text = ngettext("{n} name exists only in some copies: {names}.", "{n} names exist only in some copies: {names}.", len(entry.names))  # fmt: skip # noqa: E501
         names = [printable(name) for name in entry.names]

@@ -102,7 +102,7 @@ class SplitBrainEntry:
         copies: One per brick of its set, in volume order.
         names: For a directory, the names that some copies lack, each with the bricks that lack it.
         names_truncated: Whether the directory has too many names to compare them all.
-        conflicts: For a directory, how many of its names refer to different files. Each is a separate entry.
+        name_conflicts: For a directory, how many of its names refer to different files. Each is a separate entry.
     """
 
     heal_id: str
@@ -112,7 +112,7 @@ class SplitBrainEntry:
     copies: tuple[BrickCopy, ...]
     names: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     names_truncated: bool = False
-    conflicts: int = 0
+    name_conflicts: int = 0
 
     @property
     def display_path(self) -> str:

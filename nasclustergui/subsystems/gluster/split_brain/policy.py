@@ -83,7 +83,7 @@ def losers_by_node(decisions: Sequence[Resolution]) -> dict[str, list[BrickCopy]
 
 def _require_conflicts_decided(decision: Resolution, decided: int) -> Resolution:
     """Withdraw a directory's decision while it has undecided name conflicts. GlusterFS would say "not permitted"."""
-    undecided = decision.entry.conflicts - decided
+    undecided = decision.entry.name_conflicts - decided
     if (
         decision.winner is None
         or decision.entry.kind not in (SplitBrainKind.NAMES, SplitBrainKind.NAMES_METADATA)

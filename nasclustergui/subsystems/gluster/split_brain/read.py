@@ -227,7 +227,7 @@ def _with_names(
             )
         elif bricks_without_copy and any(copy.exists for copy in copies[path]):
             names[path.rsplit("/", 1)[1]] = bricks_without_copy
-    return [replace(entry, names=names, names_truncated=truncated, conflicts=len(conflicts)), *conflicts]
+    return [replace(entry, names=names, names_truncated=truncated, name_conflicts=len(conflicts)), *conflicts]
 
 
 def _query_bricks(group: BrickSet, query_brick: Callable[[Brick], T], problems: dict[str, str]) -> dict[str, T]:

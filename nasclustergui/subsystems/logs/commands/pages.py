@@ -44,14 +44,14 @@ class FileBlock(NamedTuple):
     """A byte range of a log file.
 
     Attributes:
-        name: The file's current path.
+        path: The file's current path.
         file_missing: The file in which reading should continue no longer exists.
     """
 
     inode: int = 0
     start: int = 0
     end: int = 0
-    name: str = ""
+    path: str = ""
     data: bytes = b""
     file_missing: bool = False
 
@@ -103,4 +103,4 @@ def parse_block(result: Result) -> FileBlock | None:
         return None
     data = body.encode("utf-8", "surrogateescape")
     start = int(words[2])
-    return FileBlock(inode=int(words[1]), start=start, end=start + len(data), name=words[4], data=data)
+    return FileBlock(inode=int(words[1]), start=start, end=start + len(data), path=words[4], data=data)

@@ -91,7 +91,7 @@ def test_node_without_unchecked_services_shows_its_daemons(window: QWidget) -> N
 
 def test_add_button_fills_the_form_with_discovered_nodes(qtbot: QtBot, jobs: Jobs, window: QWidget) -> None:
     neighbour = DiscoveredMachine(
-        SECOND, candidate=CANDIDATE, hostname="nas2", scan=NodeDaemons((Daemon("haproxy", "haproxy"),))
+        SECOND, found_as=CANDIDATE, hostname="nas2", scan=NodeDaemons((Daemon("haproxy", "haproxy"),))
     )
     dialog = form_after_test(qtbot, jobs, window, DiscoveredMachine(FIRST), neighbour)
     dialog.test_dialog.add_button.click()
@@ -101,7 +101,7 @@ def test_add_button_fills_the_form_with_discovered_nodes(qtbot: QtBot, jobs: Job
 def test_host_keys_of_discovered_nodes_can_be_verified(qtbot: QtBot, jobs: Jobs, window: QWidget) -> None:
     error = HostKeyUnknown("nas2", "10.1.0.2", "ssh-ed25519", "SHA256:abc", "")
     dialog = form_after_test(
-        qtbot, jobs, window, DiscoveredMachine(FIRST), DiscoveredMachine(SECOND, error=error, candidate=CANDIDATE)
+        qtbot, jobs, window, DiscoveredMachine(FIRST), DiscoveredMachine(SECOND, error=error, found_as=CANDIDATE)
     )
     assert dialog.test_dialog.keys_button.isVisible()
 

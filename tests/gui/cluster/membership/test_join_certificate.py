@@ -21,7 +21,9 @@ from tests.recorded.joining import inspection, verdict
 
 def test_join_requires_a_certificate_and_can_issue_one(qtbot: QtBot, qapp: QApplication, tmp_path: Path) -> None:
     style.install_style(qapp)
-    found = verdict(inspection(login=HeartbeatLogin("/pki/ca.crt"), login_error=None, certificate_required=True))
+    found = verdict(
+        inspection(heartbeat_login=HeartbeatLogin("/pki/ca.crt"), login_error=None, certificate_required=True)
+    )
     logins = []
 
     def prepare(_verdict: JoinReport, login: HeartbeatLogin, _job: Job) -> Plan:

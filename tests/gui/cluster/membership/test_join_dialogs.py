@@ -101,7 +101,8 @@ def test_check_is_disabled_until_the_form_is_valid(qtbot: Any, jobs: Jobs) -> No
 def test_check_results_appear_during_the_inspection(qtbot: Any, jobs: Jobs, output: Path) -> None:
     look = FakeInspection(
         inspection(
-            clocks={"node1": ClockOffset(0, 0.01), "node5": ClockOffset(-90, 0.01)}, resolved_by_nodes={"node1": ()}
+            clock_offsets={"node1": ClockOffset(0, 0.01), "node5": ClockOffset(-90, 0.01)},
+            resolved_by_nodes={"node1": ()},
         )
     )
     dialog = open_add_dialog(qtbot, jobs, look)

@@ -70,27 +70,33 @@ def test_suitable_machine_has_no_findings_against_it() -> None:
         ),
         (
             JoinCheck.CLOCK,
-            {"clocks": {"node1": ClockOffset(0, 0.01), "node5": ClockOffset(4, 0.01)}},
+            {"clock_offsets": {"node1": ClockOffset(0, 0.01), "node5": ClockOffset(4, 0.01)}},
             Severity.WARN,
             "4.0 s ahead",
             False,
         ),
         (
             JoinCheck.CLOCK,
-            {"clocks": {"node1": ClockOffset(0, 0.01), "node5": ClockOffset(-90, 0.01)}},
+            {"clock_offsets": {"node1": ClockOffset(0, 0.01), "node5": ClockOffset(-90, 0.01)}},
             Severity.CRITICAL,
             "behind",
             True,
         ),
         (
             JoinCheck.CLOCK,
-            {"clocks": {"node1": ClockOffset(9, 0.01), "node5": ClockOffset(9, 0.01)}},
+            {"clock_offsets": {"node1": ClockOffset(9, 0.01), "node5": ClockOffset(9, 0.01)}},
             Severity.INFO,
             "workstation",
             False,
         ),
-        (JoinCheck.CLOCK, {"machine": machine("node5", ntp=False)}, Severity.INFO, "not synchronized by NTP", False),
-        (JoinCheck.VERSIONS, {"machine": machine("node5", release="11")}, Severity.WARN, "release 12", False),
+        (
+            JoinCheck.CLOCK,
+            {"machine": machine("node5", ntp_synchronised=False)},
+            Severity.INFO,
+            "not synchronized by NTP",
+            False,
+        ),
+        (JoinCheck.VERSIONS, {"machine": machine("node5", os_version="11")}, Severity.WARN, "release 12", False),
         (JoinCheck.VERSIONS, {"machine": machine("node5", versions={})}, Severity.CRITICAL, "not installed", True),
         (
             JoinCheck.VERSIONS,
@@ -152,36 +158,42 @@ def test_suitable_machine_has_no_findings_against_it() -> None:
         (JoinCheck.NAMES, {"address": "192.168.1.5"}, Severity.CRITICAL, "instead of 192.168.1.5", True),
         (
             JoinCheck.PORTS,
-            {"ports_out": {("10.0.0.1", 24007): PortStatus.SILENT}},
+            {"outbound_ports": {("10.0.0.1", 24007): PortStatus.SILENT}},
             Severity.CRITICAL,
             "24007 on node1",
             True,
         ),
         (
             JoinCheck.PORTS,
-            {"ports_in": {"node2": {("x", 49152): PortStatus.SILENT}}},
+            {"inbound_ports": {"node2": {("x", 49152): PortStatus.SILENT}}},
             Severity.CRITICAL,
             "unreachable from node2",
             True,
         ),
-        (JoinCheck.PORTS, {"ports_in": {"node2": {("x", 22): PortStatus.SILENT}}}, Severity.WARN, "Port 22", False),
         (
             JoinCheck.PORTS,
-            {"ports_in": {"node2": {("x", 24007): PortStatus.REFUSED}}},
+            {"inbound_ports": {"node2": {("x", 22): PortStatus.SILENT}}},
+            Severity.WARN,
+            "Port 22",
+            False,
+        ),
+        (
+            JoinCheck.PORTS,
+            {"inbound_ports": {"node2": {("x", 24007): PortStatus.REFUSED}}},
             Severity.CRITICAL,
             "refuses connections from node2",
             True,
         ),
         (
             JoinCheck.PORTS,
-            {"ports_in": {"node2": {("x", 24007): PortStatus.UNTESTED}}, "ports_out": {}},
+            {"inbound_ports": {"node2": {("x", 24007): PortStatus.UNTESTED}}, "outbound_ports": {}},
             Severity.UNKNOWN,
             "not tested",
             False,
         ),
         (
             JoinCheck.GLUSTERD,
-            {"machine": machine("node5", units={"glusterd": "inactive"})},
+            {"machine": machine("node5", unit_states={"glusterd": "inactive"})},
             Severity.WARN,
             "glusterd is not running",
             False,
@@ -215,7 +227,7 @@ def test_suitable_machine_has_no_findings_against_it() -> None:
         (JoinCheck.LEFTOVERS, {"machine": machine("node5", machine_id="id-node2")}, Severity.WARN, "as node2", False),
         (
             JoinCheck.LEFTOVERS,
-            {"machine": machine("node5", bricks={"/bricks/d1/old": "01"})},
+            {"machine": machine("node5", leftover_bricks={"/bricks/d1/old": "01"})},
             Severity.WARN,
             "/bricks/d1/old",
             False,
@@ -279,10 +291,10 @@ def test_member_known_by_another_name_is_not_a_clone() -> None:
         version="3.4.23",
     )
     etcd = EtcdState((member("node1", True), strange))
-    mine = machine("node5", etcd_data_dir="/var/lib/etcd/default", units={"glusterd": "active", "etcd": "active"})
+    mine = machine("node5", etcd_data_dir="/var/lib/etcd/default", unit_states={"glusterd": "active", "etcd": "active"})
     look = inspection(gluster=pool, etcd=etcd, machine=mine)
     assert look.peer is by_address
-    assert look.member is strange
+    assert look.etcd_member is strange
     assert worst(look, JoinCheck.LEFTOVERS).severity is Severity.OK
     assert "not in the pool" not in missing_parts(look)
 
@@ -292,7 +304,9 @@ def test_member_known_by_another_name_is_not_a_clone() -> None:
 )
 def test_old_etcd_data_is_renamed_unless_from_another_cluster(runs: bool, initial: str, planned: bool) -> None:
     units = {"glusterd": "active", "etcd": "active" if runs else "inactive"}
-    mine = machine("node5", etcd_data_dir="/var/lib/etcd/default", units=units, etcd={"ETCD_INITIAL_CLUSTER": initial})
+    mine = machine(
+        "node5", etcd_data_dir="/var/lib/etcd/default", unit_states=units, etcd={"ETCD_INITIAL_CLUSTER": initial}
+    )
     look = inspection(machine=mine)
     assert worst(look, JoinCheck.LEFTOVERS).blocks is not planned
     if planned:
@@ -303,7 +317,7 @@ def test_old_etcd_data_is_renamed_unless_from_another_cluster(runs: bool, initia
 
 
 def test_edge_node_does_not_become_a_peer() -> None:
-    look = inspection(role="edge", config=old(peers=("far",)), connected=("far",), disks=())
+    look = inspection(role="edge", glusterd_config=old(peers=("far",)), connected_peers=("far",), disks=())
     assert missing_parts(look) == ("no heartbeat",)
     assert not verdict(look).obstacles
     assert "Add node5 to the pool" not in titles(join(look))
@@ -377,7 +391,7 @@ def test_manager_registers_as_worker_until_promoted() -> None:
 
 
 def test_ca_certificate_is_installed_where_missing() -> None:
-    plan = join(inspection(send_ca=True, login_error=None), ca="-----BEGIN CERTIFICATE-----\n")
+    plan = join(inspection(needs_ca_certificate=True, login_error=None), ca="-----BEGIN CERTIFICATE-----\n")
     step = next(step for step in plan.steps if "CA certificate" in step.title)
     assert step.command.stdin == b"-----BEGIN CERTIFICATE-----\n"
 
@@ -426,7 +440,7 @@ def test_join_is_undone_in_reverse_order() -> None:
         gluster=replace(look.gluster, peers=(*look.gluster.peers, peer("node5"))),  # type: ignore[type-var, union-attr]
         heartbeat=HeartbeatStatus(1, True, "active", True),
         machine=machine("node5", added_host_names=("node1", "node2")),
-        others={name: machine(name, added_host_names=("node5",)) for name in NODES},
+        other_machines={name: machine(name, added_host_names=("node5",)) for name in NODES},
     )
     plan = plan_undo_join(joined, "lab")
     assert titles(plan) == [
@@ -471,13 +485,13 @@ def test_recorded_machine_facts_are_parsed() -> None:
     found = read.parse_join_facts("node1", Result(0, RECORDED))
     assert found.hostname == "node1"
     assert found.addresses == ("10.77.0.11",)
-    assert found.ntp is False
+    assert found.ntp_synchronised is False
     assert found.versions == VERSIONS
     assert found.is_unit_active("etcd")
     assert found.etcd == {"ETCD_NAME": "node1", "ETCD_CERT_FILE": "/etc/etcd/pki/node.crt"}
     assert found.etcd_data_dir == "/var/lib/etcd/default"
     assert found.existing_files == {"/etc/etcd/pki/ca.crt"}
-    assert found.bricks == {"/bricks/d1/my data": "0123"}
+    assert found.leftover_bricks == {"/bricks/d1/my data": "0123"}
     assert found.added_host_names == ("node5",)
     with pytest.raises(UnexpectedOutput):
         read.parse_join_facts("node1", Result(0, RECORDED.removesuffix("@end\n")))
@@ -509,7 +523,7 @@ def edited(script_of: tuple[str, ...], file: Path) -> None:
 
 
 def test_names_are_added_to_and_removed_from_hosts_file(tmp_path: Path) -> None:
-    file = tmp_path / "hosts"
+    file = tmp_path / "node_addresses"
     before = "127.0.0.1 localhost\n10.0.0.9 node9 # by hand"
     file.write_text(before)
     edited(prepare.add_hosts({"node1": "10.0.0.99", "node2": "10.0.0.2"}).argv, file)

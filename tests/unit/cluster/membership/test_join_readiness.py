@@ -31,7 +31,9 @@ from nasclustergui.subsystems.gluster.peers.model import NodeConfig
 from tests.plans.lifecycle import examples
 from tests.recorded.joining import LOGIN, NODES, inspection, machine, peer, verdict
 
-WITHOUT_CERTIFICATE = inspection(login=HeartbeatLogin("/pki/ca.crt"), login_error=None, certificate_required=True)
+WITHOUT_CERTIFICATE = inspection(
+    heartbeat_login=HeartbeatLogin("/pki/ca.crt"), login_error=None, certificate_required=True
+)
 
 
 def make_authority(folder: Path, name: str) -> CertificateAuthority:
@@ -58,14 +60,14 @@ def test_missing_client_certificate_blocks_until_one_is_given() -> None:
     (obstacle,) = verdict(WITHOUT_CERTIFICATE).obstacles
     assert "--ca-key" in obstacle.hint
     with pytest.raises(InvalidInput, match="requires a client certificate"):
-        join(WITHOUT_CERTIFICATE, WITHOUT_CERTIFICATE.login)
+        join(WITHOUT_CERTIFICATE, WITHOUT_CERTIFICATE.heartbeat_login)
     assert join(WITHOUT_CERTIFICATE, LOGIN).steps
     assert verdict(replace(WITHOUT_CERTIFICATE, certificate_required=False)).obstacles == ()
 
 
 def test_issued_certificate_is_installed_and_its_key_never_shown(tmp_path: Path) -> None:
     authority = make_authority(tmp_path, "ours")
-    login = with_issued_certificate(WITHOUT_CERTIFICATE.login, authority)
+    login = with_issued_certificate(WITHOUT_CERTIFICATE.heartbeat_login, authority)
     issued = issue_certificate_for(login, "node5", EtcdProfile(ca=authority.certificate_path))
     assert issued is not None
     assert is_signed_by(issued.certificate.encode(), Path(authority.certificate_path).read_bytes())
@@ -103,7 +105,7 @@ def test_a_running_glusterd_is_enabled(situation: dict[str, object]) -> None:
 
 
 def test_undoing_glusterd_start_keeps_it_enabled_if_it_was() -> None:
-    facts = inspection(machine=machine("node5", units={"glusterd": "inactive"}), glusterd_enabled=True)
+    facts = inspection(machine=machine("node5", unit_states={"glusterd": "inactive"}), glusterd_enabled=True)
     assert str(join(facts).steps[0].undo) == "systemctl stop glusterd"
 
 

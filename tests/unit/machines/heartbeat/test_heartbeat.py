@@ -193,7 +193,9 @@ def test_file_is_written_atomically_and_can_be_restored(tmp_path: Path) -> None:
     assert place.stat().st_mode & 0o777 == 0o600
     assert "ETCDCTL_PASSWORD='it'\"'\"'s $ecret'\n" in place.read_text()
     first = place.read_text()
-    kept = HeartbeatSettings("node5", "10.0.0.5", "manager", SETTINGS.endpoints, HeartbeatLogin(user="beat", keep=True))
+    kept = HeartbeatSettings(
+        "node5", "10.0.0.5", "manager", SETTINGS.endpoints, HeartbeatLogin(user="beat", keep_password=True)
+    )
     command = commands.write_settings(kept)
     assert run(at(command.argv, place, files.SETTINGS_PATH), command.input()).returncode == 0
     assert "NODE_ROLE=manager" in place.read_text()
@@ -218,7 +220,8 @@ def test_password_is_never_displayed() -> None:
 
 def test_only_outdated_files_are_written() -> None:
     titles = [
-        step.title for step in commands.install_steps("node5", SETTINGS, HeartbeatStatus(version=1, current=True))
+        step.title
+        for step in commands.install_steps("node5", SETTINGS, HeartbeatStatus(version=1, files_up_to_date=True))
     ]
     assert titles[0] == "Write the heartbeat settings (readable by root only)"
     newer = commands.install_steps("node5", SETTINGS, HeartbeatStatus(version=9), ca="PEM")
@@ -246,11 +249,11 @@ STATUS = """@version 1
 def test_status_is_parsed() -> None:
     found = commands.parse_status("node5", Result(0, STATUS.format(digests=" ".join(files.digests()))))
     assert found.running
-    assert found.current
+    assert found.files_up_to_date
     assert not found.is_outdated
     assert (found.since, found.restarts) == (1700000000.0, 2)
     assert found.endpoints == SETTINGS.endpoints
-    assert found.login == HeartbeatLogin(user="b eat", keep=True)
+    assert found.login == HeartbeatLogin(user="b eat", keep_password=True)
     assert found.log_lines == ("registered as node5 with lease 1, 30 s",)
     changed = commands.parse_status("node5", Result(0, STATUS.format(digests="1 2")))
     assert changed.is_outdated

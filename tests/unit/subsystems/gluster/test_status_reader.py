@@ -39,7 +39,7 @@ def test_sample_includes_server_processes_but_not_clients() -> None:
         "512 rb.node1.bricks-d1-rb /bricks/d1/rb",
         "glusterd 41",
     )
-    assert found.spaces == {"/bricks/d1/rb": BrickSpace(4096 * 86016, 4096 * 79947, 204800, 204075)}
+    assert found.space_by_path == {"/bricks/d1/rb": BrickSpace(4096 * 86016, 4096 * 79947, 204800, 204075)}
 
 
 @pytest.mark.parametrize("text", ["", "silent\n", SAMPLE.removesuffix("end\n"), SAMPLE.replace("size 4096", "size x")])

@@ -400,7 +400,7 @@ class HeartbeatLoginForm(QWidget):
         """Fill in the detected login, unless the user has edited the form."""
         self._node = facts.name
         self._login_works = facts.login_error == ""
-        lacks_certificate = facts.certificate_required and not facts.login.cert
+        lacks_certificate = facts.certificate_required and not facts.heartbeat_login.cert
         needed = lacks_certificate or (facts.login_error is not None and not self._login_works)
         self.issue_certificate_box.setVisible(facts.certificate_required)
         self.dedicated_user_box.setVisible(
@@ -408,18 +408,18 @@ class HeartbeatLoginForm(QWidget):
         )
         if self._is_edited:
             return
-        login = self._detected = facts.login
-        self.user.setText("" if self._login_works and not login.keep else login.user)
+        login = self._detected = facts.heartbeat_login
+        self.user.setText("" if self._login_works and not login.keep_password else login.user)
         for edit, text in ((self.ca, login.ca), (self.cert, login.cert), (self.key, login.key)):
             edit.setText(text)
-        self.password.setPlaceholderText(_("unchanged") if login.keep else "")
+        self.password.setPlaceholderText(_("unchanged") if login.keep_password else "")
         if self._login_works:
             self.status_label.set_text(_("etcd accepts the existing credentials."))
         elif lacks_certificate:
             self.status_label.set_text(
                 _("etcd requires a client certificate. Issue one, or specify one that is on the node.")
             )
-        elif facts.send_ca:
+        elif facts.needs_ca_certificate:
             self.status_label.set_text(_("etcd's CA certificate is copied from this workstation."))
         elif facts.login_error is not None:
             self.status_label.set_text(_("etcd reports: {message}").format(message=facts.login_error))
@@ -431,7 +431,7 @@ class HeartbeatLoginForm(QWidget):
         password = self.password.text()
         if self.dedicated_user_box.isChecked():
             password = secrets.token_urlsafe(24)  # random, because only the heartbeat uses it
-        keep_password = user == self._detected.user and self._detected.keep and not password
+        keep_password = user == self._detected.user and self._detected.keep_password and not password
         ca, cert, key = (edit.text().strip() for edit in (self.ca, self.cert, self.key))
         login = HeartbeatLogin(
             ca=ca,
@@ -439,7 +439,7 @@ class HeartbeatLoginForm(QWidget):
             key=key,
             user=user,
             password=Secret(password) if user and password else None,
-            keep=keep_password,
+            keep_password=keep_password,
         )
         if not self.issue_certificate_box.isChecked():
             return login
@@ -453,7 +453,7 @@ class HeartbeatLoginForm(QWidget):
     def validation_error(self) -> str:
         """Return what is missing from the form, or ""."""
         login = self.login()
-        if not self.dedicated_user_box.isChecked() and login.user and not login.password and not login.keep:
+        if not self.dedicated_user_box.isChecked() and login.user and not login.password and not login.keep_password:
             return _("Enter the password of the etcd user {user}.").format(user=login.user)
         if self.issue_certificate_box.isChecked() and not (self.ca_certificate.edit.text() and self.ca_key.edit.text()):
             return _("Select the CA certificate and key.")

@@ -63,7 +63,7 @@ def schedule_status(outcome: str, text: str) -> ScheduleStatus:
             volume=THIN_VOLUME.name,
             period=SchedulePeriod.DAILY,
             schedule=DAILY,
-            peers=("a",),
+            peer_uuids=("a",),
             active=True,
             next_run_at=scenes.AT,
             last_run_at=scenes.AT - n,

@@ -72,9 +72,13 @@ def command_lines(plan: Plan) -> list[str]:
 
 def test_parse_node_settings() -> None:
     assert (SETTINGS.name, SETTINGS.data_dir, quota_of(SETTINGS.variables)) == ("node3", "/srv/etcd data", 8 * MIB)
-    assert (SETTINGS.peer_urls, SETTINGS.user, SETTINGS.active) == (("https://10.0.0.3:2380",), "etcd", "failed")
+    assert (SETTINGS.peer_urls, SETTINGS.service_user, SETTINGS.active_state) == (
+        ("https://10.0.0.3:2380",),
+        "etcd",
+        "failed",
+    )
     bare = parse_settings("node3", "\n==  inactive\n")
-    assert (bare.name, bare.data_dir, quota_of(bare.variables), bare.user) == (
+    assert (bare.name, bare.data_dir, quota_of(bare.variables), bare.service_user) == (
         "",
         "/var/lib/etcd/default",
         DEFAULT_QUOTA_BYTES,

@@ -174,7 +174,7 @@ def test_suitable_node_passes() -> None:
             "node1 cannot reach 10.0.0.4:2380.",
         ),
         (
-            replace(SUITABLE, missing=("/k/jwt.key",)),
+            replace(SUITABLE, missing_files=("/k/jwt.key",)),
             "node4 lacks the file /k/jwt.key, which etcd's settings refer to.",
         ),
         (with_installation(version="3.3.25"), "etcd 3.3.25 is installed, but the members run 3.4."),

@@ -29,7 +29,7 @@ def pending_heals(found: Volume, lists: Lists, split: str = "") -> Mapping[str, 
 
 def entries_at_risk(found: Volume, lists: Lists, *victims: int, split: str = "") -> list[int | None]:
     names = [found.bricks[n - 1].name for n in victims]
-    return [only.entries for only in only_good_copies(found, names, pending_heals(found, lists, split))]
+    return [only.entry_count for only in only_good_copies(found, names, pending_heals(found, lists, split))]
 
 
 REPLICA_2 = volume(VolumeType.REPLICATE, (1, 2))
@@ -105,7 +105,7 @@ def test_sets_are_checked_separately() -> None:
     found = with_status(volume(VolumeType.REPLICATE, (1, 2, 3, 4), size=2), "++++")
     names = [found.bricks[0].name, found.bricks[2].name]
     (only,) = only_good_copies(found, names, pending_heals(found, ["", "", "abc", ""]))
-    assert (only.volume, only.set_number, only.brick, only.entries) == (found.name, 2, names[1], 3)
+    assert (only.volume, only.set_number, only.brick, only.entry_count) == (found.name, 2, names[1], 3)
     assert only.reason == f"3 entries are pending heal and their only good copy is on {names[1]}."
 
 
@@ -114,7 +114,7 @@ def test_plain_counts_are_accepted() -> None:
     names = [b.name for b in found.bricks]
     assert only_good_copies(found, names[1:], {names[0]: 4, names[1]: 0}) == ()
     (only,) = only_good_copies(found, names[:1], {names[0]: 4, names[1]: 0})
-    assert only.entries == 4
+    assert only.entry_count == 4
     (only,) = only_good_copies(found, names[:1], {})
-    assert only.entries is None
+    assert only.entry_count is None
     assert "may hold the only good copy" in only.reason

@@ -273,7 +273,7 @@ def test_daemon_not_running() -> None:
     assert found[0].offers == (HealAction.START_BRICKS,)
     gone = HealProbe(NOW, {}, {"node2": HealDaemonFacts(running=False)})
     assert top_finding(findings_for(volume(9, 0, 9), probe=gone))[0] is HealCause.HEALING  # it may just be restarting
-    assert top_finding(findings_for(volume(9, 0, 9), probe=gone, earlier=gone))[0] is HealCause.DAEMON_DOWN
+    assert top_finding(findings_for(volume(9, 0, 9), probe=gone, previous_probe=gone))[0] is HealCause.DAEMON_DOWN
     back = HealProbe(NOW, {}, {"node1": HealDaemonFacts(running=True)})
     assert top_finding(findings_for(one, probe=back))[0] is HealCause.HEALING
     away = with_brick(one, 1, online=False)
@@ -293,14 +293,14 @@ def test_daemon_not_connected_to_brick() -> None:
     blocked = HealProbe(NOW, {}, {"node1": HealDaemonFacts(running=True, disconnected_bricks=missed)})
     # it may just be connecting
     assert top_finding(findings_for(volume(9, 0, 9), probe=blocked))[0] is HealCause.HEALING
-    found = findings_for(volume(9, 0, 9), probe=blocked, earlier=blocked)
+    found = findings_for(volume(9, 0, 9), probe=blocked, previous_probe=blocked)
     assert top_finding(found)[::2] == (
         HealCause.NO_NETWORK,
         "The self-heal daemon on node1 has no connection to brick node2:/b/data",
     )
     assert "port 49002" in found[0].todo[0].replace("49,002", "49002")
     unknown = HealProbe(NOW, {}, {"node1": HealDaemonFacts(running=True)})
-    assert top_finding(findings_for(volume(9, 0, 9), probe=unknown, earlier=unknown))[0] is HealCause.HEALING
+    assert top_finding(findings_for(volume(9, 0, 9), probe=unknown, previous_probe=unknown))[0] is HealCause.HEALING
 
 
 def test_hung_glusterd_makes_status_stale() -> None:

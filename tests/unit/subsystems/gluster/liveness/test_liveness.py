@@ -142,8 +142,8 @@ def test_brick_waiting_for_disk_is_hung_once_health_checks_are_overdue():
     assert [(effect.title, effect.temporary) for effect in briefly.check_reboot()] == [
         (f"{FIRST} is waiting for its disk", True)
     ]
-    assert not watch.examine(briefly.pool, [DATA], watch.LivenessFindings(), JOB).hung
-    assert watch.examine(FakeBricks(blocked="200 4711:80").pool, [DATA], watch.LivenessFindings(), JOB).hung == {
+    assert not watch.examine(briefly.pool, [DATA], watch.LivenessFindings(), JOB).hung_bricks
+    assert watch.examine(FakeBricks(blocked="200 4711:80").pool, [DATA], watch.LivenessFindings(), JOB).hung_bricks == {
         (FIRST, 101)
     }
 

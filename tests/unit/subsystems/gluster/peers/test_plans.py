@@ -113,9 +113,9 @@ def test_fresh_host_without_configuration_is_parsed() -> None:
 def preflight_of(host: str = "node4", **more: object) -> PeerPreflight:
     values: dict[str, object] = {
         "node": "node4",
-        "reach": REACHED,
+        "reachability": REACHED,
         "config": NodeConfig("node4", "uuid4", version="10.3"),
-        "names": {"node1": "10.77.0.11"},
+        "member_addresses": {"node1": "10.77.0.11"},
         "op_version": "100000",
     }
     return evaluate_host(HostObservations(host, **(values | more)), state())  # type: ignore[arg-type]
@@ -134,9 +134,9 @@ def test_clean_host_has_no_blockers() -> None:
 @pytest.mark.parametrize(
     ("change", "why"),
     [
-        ({"reach": {"node1": ((), False)}}, "node4 cannot be resolved on node1"),
-        ({"reach": {"node1": (("127.0.1.1",), True)}}, "node4 resolves to a loopback address on node1"),
-        ({"reach": {"node1": (("10.0.0.4",), False)}}, "is unreachable from node1"),
+        ({"reachability": {"node1": ((), False)}}, "node4 cannot be resolved on node1"),
+        ({"reachability": {"node1": (("127.0.1.1",), True)}}, "node4 resolves to a loopback address on node1"),
+        ({"reachability": {"node1": (("10.0.0.4",), False)}}, "is unreachable from node1"),
         ({"config": NodeConfig("node4", "uuid2", version="10.3")}, "same GlusterFS UUID as node2: it was cloned"),
         ({"config": NodeConfig("node4", "u", version="10.3", peers=("x",))}, "belongs to another pool, with x"),
         (
@@ -146,8 +146,8 @@ def test_clean_host_has_no_blockers() -> None:
         ({"config": replace(config(4), uuid="u")}, "has its own volumes: data"),
         ({"config": NodeConfig("node4", "u")}, "GlusterFS is not installed"),
         ({"config": NodeConfig("node4", "u", version="9.6")}, "too old for this pool"),
-        ({"names": {"node2": ""}}, "cannot resolve these members: node2"),
-        ({"names": {"node2": "127.0.0.1"}}, "resolves these names to a loopback address: node2"),
+        ({"member_addresses": {"node2": ""}}, "cannot resolve these members: node2"),
+        ({"member_addresses": {"node2": "127.0.0.1"}}, "resolves these names to a loopback address: node2"),
     ],
 )
 def test_unsuitable_host_is_blocked(change: dict[str, object], why: str) -> None:
@@ -158,7 +158,7 @@ def test_unsuitable_host_is_blocked(change: dict[str, object], why: str) -> None
 
 
 def test_warnings_are_reported_but_do_not_block() -> None:
-    found = preflight_of("10.77.0.14", node="", config=None, names={})
+    found = preflight_of("10.77.0.14", node="", config=None, member_addresses={})
     texts = [finding.text for finding in found.findings if finding.severity is Severity.WARN]
     assert len(texts) == 2
     plan = plan_probe(found, state(), "lab")

@@ -318,7 +318,7 @@ def test_schedules_are_parsed() -> None:
     told = listing(schedule, "last 1795437557", "last taken", "last auto-my-data-daily_20261123-0200")
     (found,) = parse_schedules("node1", Result(0, told))
     assert found.schedule == schedule
-    assert found.peers == ("uuid1", "uuid2")
+    assert found.peer_uuids == ("uuid1", "uuid2")
     assert (found.active, found.outcome, found.last_run_at) == (True, "taken", 1_795_437_557.0)
     assert found.next_run_at == 1_795_485_600.0
     with pytest.raises(UnexpectedOutput):

@@ -306,7 +306,7 @@ def test_source_brick_must_have_content() -> None:
 
 
 def test_directory_merges_once_its_name_conflicts_are_decided() -> None:
-    parent = directory(conflicts=2)
+    parent = directory(name_conflicts=2)
     alone = decide_all([parent], ResolutionPolicy.LATEST_MTIME)
     assert "2 names" in alone[0].unresolved_reason
     together = decide_all([conflict("a"), conflict("b"), parent], ResolutionPolicy.LATEST_MTIME)
@@ -352,7 +352,7 @@ def test_metadata_resolution_lists_overwritten_permissions() -> None:
 
 def test_without_self_heal_each_step_resolves_and_verifies_itself() -> None:
     off = replace(VOLUME, options={"cluster.self-heal-daemon": "off"})
-    decisions = decide_all([conflict(), directory(conflicts=1)], ResolutionPolicy.LATEST_MTIME)
+    decisions = decide_all([conflict(), directory(name_conflicts=1)], ResolutionPolicy.LATEST_MTIME)
     with_daemon = plan_resolve(VOLUME, decisions, STATE, "lab")
     without = plan_resolve(off, decisions, STATE, "lab")
     assert [step.follow for step in with_daemon.steps] == ["", "", "split_brain_equal"]

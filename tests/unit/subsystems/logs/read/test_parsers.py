@@ -296,7 +296,7 @@ def test_file_blocks_are_parsed() -> None:
         Result(0, "@page 7 100 103 /var/log/a b.log.1\n" + b"a\xffb".decode("utf-8", "surrogateescape"))
     )
     assert block is not None
-    assert (block.inode, block.start, block.end, block.name, block.data) == (
+    assert (block.inode, block.start, block.end, block.path, block.data) == (
         7,
         100,
         103,
