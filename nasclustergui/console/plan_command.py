@@ -186,7 +186,7 @@ def print_plan(plan: Plan) -> None:
 def plan_lines(plan: Plan, profile: Profile | None = None) -> Iterator[str]:
     risks = {Risk.SAFE: _("safe"), Risk.CAUTION: _("caution"), Risk.DESTRUCTIVE: _("destructive, cannot be undone")}
     cluster_label = f"{plan.cluster} ({profile.environment.value})" if profile else plan.cluster
-    yield _("{title} on {cluster}. Risk: {risk}.").format(
+    yield _("{title} (cluster {cluster}). Risk: {risk}.").format(
         title=plan.title, cluster=cluster_label, risk=risks[plan.risk]
     )
     for consequence in plan.consequences:

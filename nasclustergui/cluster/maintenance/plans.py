@@ -191,7 +191,7 @@ def _node_steps(
         title = _("Record the pending maintenance of {nodes} in etcd").format(nodes=summarize_names(nodes))
         yield as_bookkeeping(etcd_step(title, put))
     temporary_steps = (*_drain_steps(facts, node, work), *map(as_bookkeeping, _silence_steps(facts, node, work)))
-    until = _("Until this node is done")
+    until = _("Reverted when this node's maintenance ends")
     yield from (replace(step, undo_text=until) if step.undo is not None else step for step in temporary_steps)
     yield from _work_steps(node, work, facts.boot_ids[node])
     yield from cleanup_steps(temporary_steps)
@@ -312,12 +312,12 @@ def _consequences(facts: MaintenanceFacts, nodes: tuple[str, ...], pause: bool) 
     yield client_consequence(facts.state, nodes)
     for decision in sorted(decisions, key=lambda decision: -decision.answer):
         noticeable = [reason.effect.title for reason in decision.reasons if reason.effect.harm >= Harm.DEGRADED]
-        title = _("{node} now: {answer}").format(node=decision.nodes[0], answer=decision.answer.label)
+        title = _("Reboot check for {node}: {answer}").format(node=decision.nodes[0], answer=decision.answer.label)
         while_down = (
             _("While it is down: {effects}").format(effects=join_sentences(*noticeable[:3])) if noticeable else ""
         )
         if decision.answer is RebootAnswer.GO and decision.nodes not in checked:
-            title = _("{node} now: no obstacles so far").format(node=decision.nodes[0])
+            title = _("Reboot check for {node}: no obstacles so far").format(node=decision.nodes[0])
             later = _("Liveness and boot readiness are checked when its turn comes.")
             yield Consequence(Severity.INFO, title, join_sentences(while_down, later))
         else:

@@ -136,7 +136,7 @@ def _host_problems(state: BalancerState) -> Iterator[Problem]:
         if host.error:
             title = _("The status of HAProxy on {node} is unknown")
             text = host.error
-            advice = _("Check the node.")
+            advice = _("Check that the node is online and that HAProxy is running: systemctl status haproxy")
         elif host.version:
             title = _("HAProxy is not running on {node}")
             text = _("Clients that connect to this node get no response.")

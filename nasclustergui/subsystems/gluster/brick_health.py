@@ -75,9 +75,9 @@ def brick_problems(volume: Volume, state: GlusterState) -> list[Problem]:
         offline = [brick for brick in brick_set if brick.online is False]
         if offline:
             tolerates_another_failure = tolerated_failures(volume, number - 1, state.peers) > 0
-            advice = _recovery_advice(volume, lost, state)
-            problem = _set_problem(volume, number, lost, tolerates_another_failure, *advice)
-            problems.append(_with_causes(problem, _hosts(lost)))
+            advice = _recovery_advice(volume, offline, state)
+            problem = _set_problem(volume, number, offline, tolerates_another_failure, *advice)
+            problems.append(_with_causes(problem, _hosts(offline)))
     return problems
 
 

@@ -161,7 +161,7 @@ def delivery_problems(state: MonitoringState) -> Iterator[Problem]:
     if node_state.component(ALERTMANAGER).managed and (hooks := delivery.missing_webhooks(state, node_state)):
         title = _("{node} is missing the URLs of these webhooks: {webhooks}")
         title = title.format(node=node_state.node, webhooks=", ".join(hooks))
-        text = _("They are not called until you enter their URLs again.")
+        text = _("These webhooks receive no notifications until you enter their URLs again.")
         edit_receivers = Action("monitoring.receivers", subject="", label=_("Email and webhooks…"))
         yield Problem(
             "monitoring/lost-webhooks", Severity.WARN, title, text, action=edit_receivers, subject="monitoring"

@@ -177,10 +177,10 @@ def plan_install_engine(state: ScalingState, nodes: Sequence[str], cluster: str)
     consequences = [*_start_consequences(state)]
     if sum(engine.is_manager for engine in running_after) < 2:
         text = _("Nothing is scaled while that node is down. Install the scaling engine on all managers.")
-        consequences.insert(0, Consequence(WARN, _("Fewer than two Swarm managers have an scaling engine"), text))
+        consequences.insert(0, Consequence(WARN, _("Fewer than two Swarm managers have a scaling engine"), text))
     if missing := [engine.node for engine in state.engines if engine.in_swarm and engine not in running_after]:
         text = _("The resource usage of tasks on {nodes} is not measured.").format(nodes=", ".join(missing))
-        consequences.append(Consequence(INFO, _("Not all swarm nodes have an scaling engine"), text))
+        consequences.append(Consequence(INFO, _("Not all swarm nodes have a scaling engine"), text))
     title = _("Install the scaling engine")
     undo = _("Use “Remove…” on the Scaling tab.")
     return Plan(

@@ -12,16 +12,24 @@ from itertools import chain
 from nasclustergui.cluster.membership.join.model import JoinCheck, JoinFacts, JoinFinding
 from nasclustergui.cluster.membership.join.network_checks import check_names, check_ports
 from nasclustergui.core.events import Severity
-from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.i18n import N_, _, ngettext
 from nasclustergui.core.profile import NodeRole
 from nasclustergui.core.units import decimal, size
 from nasclustergui.machines.heartbeat.commands import requires_user
 from nasclustergui.machines.joining.model import MachineInspection
+from nasclustergui.subsystems.gluster.model import PeerState
 from nasclustergui.subsystems.gluster.peers.model import NodeConfig
 
 # seconds; etcd warns about a skew of one second or more
 CLOCK_SKEW_WARNING = 1.0
 CLOCK_SKEW_CRITICAL = 30.0
+
+_PEER_STATE_TEXTS = {
+    PeerState.REJECTED: N_("Already in the pool, but rejected by its peers"),
+    PeerState.JOINING: N_("Already added to the pool, but the handshake has not finished"),
+    PeerState.HALF_ACCEPTED: N_("Already in the pool, but the node and the pool have not accepted each other"),
+    PeerState.LEAVING: N_("Still being removed from the pool"),
+}
 
 
 def run_checks(facts: JoinFacts, checks: tuple[JoinCheck, ...] = tuple(JoinCheck)) -> tuple[JoinFinding, ...]:
@@ -187,7 +195,7 @@ def _check_glusterd(facts: JoinFacts, machine: MachineInspection) -> Iterator[Jo
         if facts.peer.connected:
             yield _ok(JoinCheck.GLUSTERD, _("Already a connected peer of the pool"))
         else:
-            text = _("Already in the pool, in the state “{state}”").format(state=facts.peer.state.value)
+            text = _(_PEER_STATE_TEXTS.get(facts.peer.state, N_("Already in the pool, but disconnected")))
             hint = _("Run the diagnosis under GlusterFS, Peers to find the cause.")
             yield JoinFinding(JoinCheck.GLUSTERD, Severity.CRITICAL, text, hint)
     else:

@@ -347,8 +347,8 @@ def _read_machine(session: Session, facts: JoinFacts, target: Node, job: Job) ->
     tasks: dict[str, ReadTask] = {
         "machine": partial(read.read_join_facts, target, sorted({*files, CA_PATH})),
         "clock": partial(read.measure_clock, target),
-        "config": partial(_read_glusterd_config, target),
-        "connected": partial(_connected_peers, target),
+        "glusterd_config": partial(_read_glusterd_config, target),
+        "connected_peers": partial(_connected_peers, target),
         "disks": partial(read_disks, target, facts.node.rack),
         "heartbeat": partial(read_heartbeat, target),
         "glusterd_enabled": partial(_glusterd_enabled, target),

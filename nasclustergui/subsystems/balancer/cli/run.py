@@ -63,7 +63,9 @@ def list_vips(session: Session, options: Namespace) -> Exit:
         states = ", ".join(f"{router.node} ({router.state or _('off')})" for router in vip.routers)
         active_on = ", ".join(holders(vip)) or DASH
         rows.append((vip.name, ", ".join(vip.addresses), str(vip.router_id), active_on, states))
-    empty_text = _("None are known.") if state.vrrp_errors else _("No entries.")
+    empty_text = (
+        _("No virtual IPs were found on the nodes that could be read.") if state.vrrp_errors else _("No entries.")
+    )
     return print_result(options, [status_text.to_json(vip) for vip in vips], rows, empty_text)
 
 

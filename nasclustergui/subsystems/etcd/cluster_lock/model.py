@@ -88,14 +88,19 @@ def plan_break_lock(holder: LockHolder, cluster: str) -> Plan:
     running_text = _("{sentence} Its current step continues, but the plan stops before the next one.").format(
         sentence=holder.description
     )
-    expiry_text = _("If an instance is killed or its computer is turned off, its lock expires within {n} seconds.")
+    expiry_text = _(
+        "If the application that holds the lock is killed or its computer is turned off, the lock expires "
+        "within {n} seconds."
+    )
     consequences = (
         Consequence(Severity.CRITICAL, _("Two changes may then run at the same time"), running_text),
-        Consequence(Severity.WARN, _("The other instance is still running"), expiry_text.format(n=LOCK_TTL)),
+        Consequence(
+            Severity.WARN, _("The other administrator's application is still running"), expiry_text.format(n=LOCK_TTL)
+        ),
         Consequence(Severity.INFO, _("Ask {who} first").format(who=holder.user)),
     )
     title = _("Break the lock of {who}").format(who=holder.user)
-    plan_undo = _("This cannot be undone: the other instance acquires the lock again only with its next change.")
+    plan_undo = _("This cannot be undone: the other administrator acquires the lock again only with their next change.")
     return etcd_plan(
         cluster,
         delete_step,

@@ -95,7 +95,7 @@ def _position_text(queue: ContenderQueue, index: int) -> str:
     if queue.error:
         return DASH
     if index:
-        return _("waiting, no. {n}").format(n=index)
+        return _("waiting, position {n}").format(n=index)
     return _("leader") if queue.is_election else _("holder")
 
 

@@ -276,7 +276,7 @@ def is_worth_defragmenting(member: Member) -> bool:
 def plan_compact(state: EtcdState, cluster: str, keep: int = DEFAULT_KEPT_REVISIONS) -> Plan:
     """Plan compacting the history, keeping the last `keep` revisions."""
     main_step = compact_step(state, keep)
-    retention_title = ngettext("The last {n} revision remains readable", "The last {n} revisions remain readable", keep)
+    retention_title = ngettext("The last revision remains readable", "The last {n} revisions remain readable", keep)
     loss_text = _("Older values can no longer be read or restored. No key is deleted.")
     space_text = _("etcd reuses the freed space. Defragment to return it to the file system.")
     consequences = [

@@ -244,7 +244,7 @@ class LogsPage(ServicePage):
         )
         self.collect_button.setVisible(not session.recorded)
         if session.recorded:
-            status_line = LogStatusLine("info", _("Recording"))
+            status_line = LogStatusLine("info", _("Recorded logs, not live"))
         self._icon.set_state(status_line.state)
         self.state.set_text(status_line.text)
         text = "\n".join(status_line.problems[:3])

@@ -416,7 +416,7 @@ def webhook_warnings(node: str, unavailable: Sequence[str]) -> list[Consequence]
     if not unavailable:
         return []
     title = _("{node} is missing the URLs of these webhooks: {webhooks}")
-    text = _("They are not called until you enter their URLs again.")
+    text = _("These webhooks receive no notifications until you enter their URLs again.")
     return [Consequence(WARN, title.format(node=node, webhooks=", ".join(unavailable)), text)]
 
 

@@ -119,7 +119,7 @@ def preview_text(result: RulePreview, days: int) -> str:
 def _periods_text(periods: Sequence[FiringPeriod], days: int) -> str:
     if not periods:
         return ngettext(
-            "This rule would not have fired in the last {n} day.",
+            "This rule would not have fired in the last day.",
             "This rule would not have fired in the last {n} days.",
             days,
         ).format(n=days)
@@ -132,7 +132,7 @@ def _periods_text(periods: Sequence[FiringPeriod], days: int) -> str:
     )
     ending = " …" if len(periods) > MAX_LISTED_PERIODS else "."
     times = ngettext("{n} time", "{n} times", len(periods)).format(n=len(periods))
-    span = ngettext("the last {n} day", "the last {n} days", days).format(n=days)
+    span = ngettext("the last day", "the last {n} days", days).format(n=days)
     return _("This rule would have fired {times} in {span}: {occurrences}").format(
         times=times, span=span, occurrences=listed + ending
     )

@@ -67,7 +67,7 @@ def test_node_is_drained_rebooted_and_undrained() -> None:
         f"Undo: {drain}",
         "Remove the maintenance record of node2 from etcd",
     ]
-    begun = {step.undo for step in plan.steps if step.undo_text == "Until this node is done"}
+    begun = {step.undo for step in plan.steps if step.undo_text == "Reverted when this node's maintenance ends"}
     assert begun == {step.command for step in plan.steps if step.closing}
     reboot = next(step for step in plan.steps if step.title == "Reboot node2")
     assert (reboot.check, reboot.follow, reboot.args["boot"]) == ("go", "back", "boot2")
@@ -90,7 +90,7 @@ def test_plan_shows_the_current_reboot_decisions() -> None:
     reported = plan_maintenance(replace(bad, live_check_effects={"node3": ()}), ["node1", "node3"], REBOOT).consequences
     assert [(line.severity, line.title) for line in reported[:3]] == [
         (Severity.UNKNOWN, "Taking a node down now would stop a service"),
-        (Severity.WARN, "node1 now: NO"), (Severity.OK, "node3 now: GO"),
+        (Severity.WARN, "Reboot check for node1: NO"), (Severity.OK, "Reboot check for node3: GO"),
     ]  # fmt: skip
 
 
@@ -110,8 +110,8 @@ def test_the_plan_gives_a_go_only_for_nodes_whose_live_checks_passed() -> None:
         replace(FACTS, state=fresh, live_check_effects={"node2": (disabled,)}), ["node2", "node3"], REBOOT
     ).consequences
     assert [(line.severity, line.title) for line in reported[1:3]] == [
-        (Severity.WARN, "node2 now: NO"),
-        (Severity.INFO, "node3 now: no obstacles so far"),
+        (Severity.WARN, "Reboot check for node2: NO"),
+        (Severity.INFO, "Reboot check for node3: no obstacles so far"),
     ]
 
 

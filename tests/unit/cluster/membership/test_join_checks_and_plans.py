@@ -253,12 +253,12 @@ def volume(status: str) -> VolumeConfig:
 @pytest.mark.parametrize(
     ("more", "text", "planned"),
     [
-        ({"config": old(uuid="uuid-node2")}, "same UUID as node2: the machine was cloned", True),
-        ({"config": old(peers=("node1",))}, "still considers itself a member of this pool", True),
-        ({"config": old(peers=("far",))}, "configuration of another pool, with far", True),
-        ({"config": old(peers=("far",)), "connected": ("far",)}, "belongs to another pool", False),
-        ({"config": old(volumes={"own": volume("0")})}, "configuration of old volumes: own", True),
-        ({"config": old(volumes={"own": volume("1")})}, "serves its own volumes: own", False),
+        ({"glusterd_config": old(uuid="uuid-node2")}, "same UUID as node2: the machine was cloned", True),
+        ({"glusterd_config": old(peers=("node1",))}, "still considers itself a member of this pool", True),
+        ({"glusterd_config": old(peers=("far",))}, "configuration of another pool, with far", True),
+        ({"glusterd_config": old(peers=("far",)), "connected_peers": ("far",)}, "belongs to another pool", False),
+        ({"glusterd_config": old(volumes={"own": volume("0")})}, "configuration of old volumes: own", True),
+        ({"glusterd_config": old(volumes={"own": volume("1")})}, "serves its own volumes: own", False),
     ],
 )
 def test_old_glusterd_state_is_moved_aside_unless_in_use(more: dict[str, object], text: str, planned: bool) -> None:

@@ -91,7 +91,7 @@ def test_untrusted_ca_is_rejected(tmp_path: Path) -> None:
     "situation",
     [
         {},
-        {"config": NodeConfig("node5", uuid="uuid-node1")},
+        {"glusterd_config": NodeConfig("node5", uuid="uuid-node1")},
         {"gluster": GlusterState((), tuple(map(peer, (*NODES, "node5"))), queried_node="node1")},
     ],
     ids=["new", "clone", "in the pool already"],
