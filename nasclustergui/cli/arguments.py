@@ -186,7 +186,7 @@ def _add_incident_arguments(parser: argparse.ArgumentParser) -> None:
 
 
 def _add_audit_commands(parser: argparse.ArgumentParser) -> None:
-    subcommands = parser.add_subparsers(dest="what", required=True, metavar="verify|show")
+    subcommands = parser.add_subparsers(dest="operation", required=True, metavar="verify|show")
     verify = subcommands.add_parser("verify", help=_("check that no line has been altered"))
     show = subcommands.add_parser("show", help=_("show the newest entries"))
     show.add_argument("-n", "--number", type=int, default=20, metavar="N", help=_("number of entries (default: 20)"))
@@ -197,7 +197,7 @@ def _add_audit_commands(parser: argparse.ArgumentParser) -> None:
 
 def _add_profile_commands(parser: argparse.ArgumentParser) -> None:
     metavar = "check|list|discover|route|trust|endpoint|role|node"
-    subcommands = parser.add_subparsers(dest="what", required=True, metavar=metavar)
+    subcommands = parser.add_subparsers(dest="operation", required=True, metavar=metavar)
     _add_discover_arguments(
         subcommands.add_parser("discover", help=_("discover a cluster's nodes and services from one address"))
     )

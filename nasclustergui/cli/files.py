@@ -21,7 +21,7 @@ from nasclustergui.session.profile_driver import parse_profile_edit
 
 def audit(options: Namespace) -> Exit:
     path = Path(options.file) if options.file else audit_file()
-    if options.what == "show":
+    if options.operation == "show":
         return _show_audit_entries(path, options)
     verification = verify_log(path)
     if options.json:
@@ -74,12 +74,12 @@ def _format_entry(entry: dict[str, Any]) -> str:
 
 
 def profile(options: Namespace) -> Exit:
-    if options.what in ("endpoint", "role", "node"):
+    if options.operation in ("endpoint", "role", "node"):
         profile_edit.edit_profile_file(
-            selected_profile_file(options.cluster), parse_profile_edit((options.what, *options.words))
+            selected_profile_file(options.cluster), parse_profile_edit((options.operation, *options.words))
         )
         return Exit.OK
-    return _list_profiles(options) if options.what == "list" else _check_profile(Path(options.file), options)
+    return _list_profiles(options) if options.operation == "list" else _check_profile(Path(options.file), options)
 
 
 def _check_profile(path: Path, options: Namespace) -> Exit:

@@ -99,8 +99,8 @@ def _handler_name(options: Namespace) -> str:
         return "cli.files:audit"
     if options.command != "profile":
         return "cli.session:run_handler"
-    if options.what == "discover":
+    if options.operation == "discover":
         return "cluster.discovery.cli.profile:discover"
-    if options.what in ("route", "trust"):
-        return f"cli.ssh:{options.what}"
+    if options.operation in ("route", "trust"):
+        return f"cli.ssh:{options.operation}"
     return "cli.files:profile"

@@ -210,7 +210,7 @@ def compute_verdict(state: ClusterState, problems: tuple[Problem, ...]) -> Verdi
 
 def _waiting_for(state: ClusterState) -> str:
     """Name what has not been read yet. The cluster is not healthy until everything has been read once."""
-    offline = ", ".join(n.name for n in state.nodes.nodes if not n.online)
+    offline = ", ".join(node.name for node in state.nodes.nodes if not node.online)
     known = (subsystem for subsystem in configured_subsystems(state.profile) if subsystem.has_state)
     return offline or next(filter(None, (subsystem.awaited_data(state.of(subsystem)) for subsystem in known)), "")
 
@@ -242,7 +242,7 @@ def problem_state(problem: Problem) -> str:
 def _online_summary(state: ClusterState) -> str:
     nodes = state.nodes.nodes
     text = ngettext("{online}/{total} node online", "{online}/{total} nodes online", len(nodes))
-    return text.format(online=sum(n.online for n in nodes), total=len(nodes))
+    return text.format(online=sum(node.online for node in nodes), total=len(nodes))
 
 
 # A standalone number, as in "15 files" or "93 %" but not "node3". A changed count is not a new headline.

@@ -54,7 +54,7 @@ class CommandParser(argparse.ArgumentParser):
         if args is None or self.commands is not None:
             return super().parse_known_args(args, namespace)
         positionals, options, trailing = self._split_arguments(args)
-        command = next((a for a in self._actions if a.metavar == COMMAND_METAVAR), None)
+        command = next((action for action in self._actions if action.metavar == COMMAND_METAVAR), None)
         if command is None:
             positionals += trailing
         parsed, rest = super().parse_known_args(

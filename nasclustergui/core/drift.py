@@ -18,8 +18,8 @@ DriftPlanner = Callable[[str], Plan]  # Takes the cluster's name. Raises NasErro
 class Ignored(NamedTuple):
     """A decision to ignore a drift. The drift is reported again if its `values` change."""
 
-    by: str
-    at: float
+    by: str  # The administrator who ignored it.
+    at: float  # Unix time.
     reason: str
     values: tuple[str, ...] = ()
 

@@ -210,8 +210,8 @@ class Plan:
     seconds: float | None = None
     cancel_effect: str = ""
     icon: str = "list-checks"
-    created: float = field(default_factory=time.time)
-    by: str = ""
+    created: float = field(default_factory=time.time)  # Unix time.
+    by: str = ""  # The administrator who runs it.
     rollback: bool = False
     takes_cluster_lock: bool = True
     recipe: Recipe | None = field(default=None, compare=False, repr=False)

@@ -167,7 +167,7 @@ def _has_control_characters(text: str) -> bool:
 
     Other whitespace is allowed.
     """
-    return any(unicodedata.category(c) in ("Cc", "Cs", "Zl", "Zp") for c in text)
+    return any(unicodedata.category(char) in ("Cc", "Cs", "Zl", "Zp") for char in text)
 
 
 def _check_duplicates(nodes: tuple[NodeProfile, ...]) -> Iterator[InvalidInput]:

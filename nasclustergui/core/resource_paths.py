@@ -15,4 +15,6 @@ def resource_path(*names: str) -> str:
 
 def overlap(paths: Iterable[str], others: Iterable[str]) -> bool:
     """Return whether any of the paths equals, contains or lies within one of the others."""
-    return any(f"{a}/".startswith(f"{b}/") or f"{b}/".startswith(f"{a}/") for a in paths for b in others)
+    return any(
+        f"{path}/".startswith(f"{other}/") or f"{other}/".startswith(f"{path}/") for path in paths for other in others
+    )

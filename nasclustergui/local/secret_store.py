@@ -140,7 +140,7 @@ class StoredCredentials(Credentials):
         """Prompt for the answer to a server's challenge. It is never stored."""
         if self._ask is None:
             return None
-        printable = "".join(c for c in prompt if c.isprintable())
+        printable = "".join(char for char in prompt if char.isprintable())
         text = _("{host} asks {user}: {prompt}").format(host=host, user=user, prompt=printable)
         answer = self._ask(LoginPrompt(PromptKind.ANSWER, text, f"{user}@{host}"))
         return answer.secret if answer else None

@@ -31,5 +31,9 @@ def update_settings(**values: Any) -> None:
 
 def save_settings(settings: Settings, path: Path | None = None) -> None:
     """Write the settings that differ from the defaults. Raises InvalidInput if the file cannot be written."""
-    changed = {f.name: getattr(settings, f.name) for f in fields(settings) if getattr(settings, f.name) != f.default}
+    changed = {
+        item.name: getattr(settings, item.name)
+        for item in fields(settings)
+        if getattr(settings, item.name) != item.default
+    }
     write_text(path or settings_file(), format_toml(changed))

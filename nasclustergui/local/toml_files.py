@@ -107,7 +107,7 @@ def _check_nesting(text: str) -> None:
 
 def display_path(path: Path | str) -> str:
     """Return the path for use in a message, without line breaks or undecodable bytes."""
-    return "".join(c if c.isprintable() else "\N{REPLACEMENT CHARACTER}" for c in str(path))
+    return "".join(char if char.isprintable() else "\N{REPLACEMENT CHARACTER}" for char in str(path))
 
 
 def format_toml(data: Mapping[str, Any]) -> str:

@@ -72,7 +72,7 @@ class NodesManager:
             return self.read()
         self._nodes.connect_all()
         return self._build_state(
-            gather({n: partial(_sample_when_connected, self._nodes[n], gap, wait) for n in self._nodes}, job)
+            gather({node: partial(_sample_when_connected, self._nodes[node], gap, wait) for node in self._nodes}, job)
         )
 
     def _build_state(self, results: Mapping[str, Sample | NasError | None], sampled: bool = False) -> NodesState:

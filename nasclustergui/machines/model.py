@@ -8,7 +8,7 @@ from dataclasses import dataclass, field
 from nasclustergui.core.metrics import FileSystem, Sample
 from nasclustergui.remote.ssh.link import LinkState
 
-Link = LinkState
+Link = LinkState  # The state of the SSH connection to a node.
 
 
 @dataclass(frozen=True)
@@ -61,4 +61,4 @@ class NodesState:
     by_name: Mapping[str, NodeState] = field(default_factory=dict, repr=False, compare=False)
 
     def node(self, name: str) -> NodeState | None:
-        return self.by_name.get(name) or next((n for n in self.nodes if n.name == name), None)
+        return self.by_name.get(name) or next((node for node in self.nodes if node.name == name), None)

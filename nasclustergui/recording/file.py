@@ -91,7 +91,7 @@ class RecordedAnswer(NamedTuple):
 class StreamEntry(NamedTuple):
     """An entry of a stream, with its Unix time."""
 
-    at: float
+    at: float  # Unix time.
     data: bytes
 
 

@@ -29,7 +29,7 @@ DISMISSED_PREFIX = "/cluster/discovery/dismissed/"  # Followed by the gap's key.
 class Dismissal:
     """A user's decision to accept that a service is not checked. `at` is Unix time."""
 
-    by: str
+    by: str  # The administrator who dismissed it.
     at: float
     reason: str
 

@@ -213,7 +213,9 @@ def parse_updates(node: str, result: Result) -> AvailableUpdates:
             services_to_restart=restart,
         )
     matches = [match for line in text.splitlines() if (match := _APT_INSTALL_LINE.match(line))]
-    updates = tuple(PackageUpdate(m[1], m[2] or "", m[3], bool(_SECURITY.search(m[4]))) for m in matches)
+    updates = tuple(
+        PackageUpdate(match[1], match[2] or "", match[3], bool(_SECURITY.search(match[4]))) for match in matches
+    )
     if len(updates) != int(summary[1]) + int(summary[2]):
         return AvailableUpdates(
             updates=None, held_back=0, lists_at=lists_at, queried_at=now, error="", services_to_restart=restart

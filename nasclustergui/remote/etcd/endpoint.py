@@ -49,7 +49,7 @@ def _parse(text: str, tls: bool) -> Endpoint:
     """Parse an endpoint. Raises ValueError with the reason."""
     if not text:
         raise ValueError(_("it is empty"))
-    if any(ord(c) < 33 or ord(c) == 127 for c in text):
+    if any(ord(char) < 33 or ord(char) == 127 for char in text):
         raise ValueError(_("it contains spaces or control characters"))
     rest = text
     if match := _SCHEME.match(text):

@@ -211,7 +211,9 @@ class ConfigFiles:
             except OSError:
                 continue
             yield path, depth > 0 or (is_user_file and self.is_default)
-            pending += [(p, is_user_file, depth + 1) for line in lines for p in included_files(line, is_user_file)]
+            pending += [
+                (included, is_user_file, depth + 1) for line in lines for included in included_files(line, is_user_file)
+            ]
 
     def lines(self, path: Path) -> tuple[ConfigLine, ...]:
         """Return the settings of one file. Raises OSError."""

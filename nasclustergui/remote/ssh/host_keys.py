@@ -68,8 +68,8 @@ class KnownHostsEntry:
 def matches_patterns(text: str, patterns: Iterable[str]) -> bool:
     """Return whether the text matches one of the ssh patterns and none of the negated ("!") ones."""
     # Brackets are literal in ssh, but character sets in fnmatch.
-    matching = [p for p in patterns if fnmatchcase(text, p.removeprefix("!").replace("[", "[[]"))]
-    return bool(matching) and not any(p.startswith("!") for p in matching)
+    matching = [pattern for pattern in patterns if fnmatchcase(text, pattern.removeprefix("!").replace("[", "[[]"))]
+    return bool(matching) and not any(pattern.startswith("!") for pattern in matching)
 
 
 def _hash_matches(hashed: str, token: str) -> bool:
@@ -165,7 +165,9 @@ class HostKeys:
         plain = host_token(host, SSH_PORT)
         same_key = [entry for entry in self.entries() if entry.key == key]
         for candidate in dict.fromkeys((host_token(host, port), plain)):
-            revoked = next((e for e in same_key if e.marker == "@revoked" and e.matches(candidate)), None)
+            revoked = next(
+                (entry for entry in same_key if entry.marker == "@revoked" and entry.matches(candidate)), None
+            )
             if revoked is not None:
                 raise _revoked_error(node, candidate, revoked)
         name, known = self._entries_for(host, port, aliased)

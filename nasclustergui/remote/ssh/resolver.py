@@ -144,6 +144,8 @@ def _parse(text: str) -> dict[str, tuple[str, ...]]:
         keyword, _blank, value = line.partition(" ")
         values = split_paths(value) if keyword in _PATHS else (value,)
         if account != home:
-            values = tuple(home + v.removeprefix(account) if v.startswith(account + os.sep) else v for v in values)
+            values = tuple(
+                home + item.removeprefix(account) if item.startswith(account + os.sep) else item for item in values
+            )
         options[keyword.lower()] = options.get(keyword.lower(), ()) + values
     return options

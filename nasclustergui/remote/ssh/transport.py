@@ -267,7 +267,7 @@ class SshTransport(paramiko.Transport):
     _active_check_timeout = 60.0
     _preferred_kex = (
         "curve25519-sha256@libssh.org",
-        *(k for k in paramiko.Transport._preferred_kex if k != "curve25519-sha256@libssh.org"),  # type: ignore[attr-defined]
+        *(algorithm for algorithm in paramiko.Transport._preferred_kex if algorithm != "curve25519-sha256@libssh.org"),  # type: ignore[attr-defined]
     )
     # No CBC, 3DES or MD5. The CTR modes are for servers older than OpenSSH 6.2.
     _preferred_ciphers = ("aes128-gcm@openssh.com", "aes256-gcm@openssh.com", "aes128-ctr", "aes192-ctr", "aes256-ctr")
@@ -305,7 +305,10 @@ class SshTransport(paramiko.Transport):
         for name in types:
             preferred += ["rsa-sha2-512", "rsa-sha2-256"] if name == "ssh-rsa" else [name]
         defaults = paramiko.Transport._preferred_keys  # type: ignore[attr-defined]
-        self._preferred_keys = (*(t for t in preferred if t in defaults), *(t for t in defaults if t not in preferred))
+        self._preferred_keys = (
+            *(key_type for key_type in preferred if key_type in defaults),
+            *(key_type for key_type in defaults if key_type not in preferred),
+        )
 
     @property
     def last_received_at(self) -> float:

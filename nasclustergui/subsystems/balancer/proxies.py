@@ -26,7 +26,7 @@ class ConfiguredServer(NamedTuple):
     name: str
     address: str
     line: ConfigLine
-    check: bool = False
+    check: bool = False  # Whether it has a health check.
     backup: bool = False
     weight: int | None = None
 

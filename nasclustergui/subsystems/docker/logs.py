@@ -42,7 +42,7 @@ class ContainerLogLine(NamedTuple):
     `source` is a task such as "web.2" or a container name. `error` means that it was written to stderr.
     """
 
-    at: float
+    at: float  # Unix time.
     node: str
     source: str
     text: str

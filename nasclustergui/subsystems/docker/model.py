@@ -243,7 +243,7 @@ class SwarmService:
     update_status: UpdateStatus = UpdateStatus()
     desired_tasks: int = 0
     tasks: tuple[SwarmTask, ...] = ()
-    updated: float = 0.0
+    updated: float = 0.0  # Unix time of the last change.
     ports: tuple[str, ...] = ()
     spec_hash: int = 0
     job_iteration: int = 0

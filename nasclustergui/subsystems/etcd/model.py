@@ -178,7 +178,7 @@ class EtcdState:
         """The profile's nodes that send no heartbeat. Empty if that is unknown or no node is registered at all."""
         if self.registrations_error or not self.registrations:
             return ()
-        registered = {r.name for r in self.registrations}
+        registered = {registration.name for registration in self.registrations}
         return tuple(name for name in self.expected_nodes if name not in registered)
 
 

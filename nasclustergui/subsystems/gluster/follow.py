@@ -236,10 +236,10 @@ def _rebalance_vanished_error(volume: str) -> NasError:
 
 
 def _report_rebalance(volume: str, task: Task, estimate: ProgressEstimate, job: Job) -> None:
-    files = sum(n.files for n in task.nodes)
-    moved = sum(n.bytes for n in task.nodes)
-    lookups = sum(n.lookups for n in task.nodes)
-    skipped = sum(n.skipped for n in task.nodes)
+    files = sum(node.files for node in task.nodes)
+    moved = sum(node.bytes for node in task.nodes)
+    lookups = sum(node.lookups for node in task.nodes)
+    skipped = sum(node.skipped for node in task.nodes)
     text = _("{files} files moved ({size}), {scanned} scanned").format(
         files=count(files), size=size(moved), scanned=count(lookups)
     )

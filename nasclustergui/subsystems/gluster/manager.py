@@ -64,7 +64,9 @@ class GlusterManager(Manager[GlusterState]):
         """`node_names` maps additional host names and addresses to node names in the profile."""
         self.cluster = cluster
         self._profile_nodes = tuple(nodes)
-        self._node_by_host = {name: name for name in nodes} | {nodes[n].host: n for n in nodes} | dict(node_names)
+        self._node_by_host = (
+            {name: name for name in nodes} | {nodes[node].host: node for node in nodes} | dict(node_names)
+        )
         self._client = GlusterClient(nodes)
         self._peer_resolver = PeerResolver(self._client, nodes, self._node_by_host)
         self._reader = StatusReader(self._client, self._profile_nodes)

@@ -113,7 +113,7 @@ class PeerResolver:
 
     def _query_peer_lists(self, nodes: set[str], job: Job) -> dict[str, tuple[Peer, ...]]:
         pool = commands.pool_list()
-        answers = gather({n: partial(self._client.query_node, n, pool, parse_peers, job) for n in nodes})
+        answers = gather({node: partial(self._client.query_node, node, pool, parse_peers, job) for node in nodes})
         return {node: answer for node, answer in answers.items() if not isinstance(answer, NasError)}
 
     def _names_of(self, local_peer: Peer, peers: Sequence[Peer], job: Job) -> tuple[str, ...]:
@@ -137,10 +137,14 @@ class PeerResolver:
             if peer is not local_peer and peer.node and peer.state is not PeerState.DISCONNECTED
         ]
         sources = {
-            node for node in [n for n in available if n not in faults][:MAX_NAME_SOURCES] if node != local_peer.node
+            node
+            for node in [node for node in available if node not in faults][:MAX_NAME_SOURCES]
+            if node != local_peer.node
         }
         peer_lists = self._query_peer_lists(sources, job).values()
-        names = (name for view in peer_lists for p in view if p.uuid == local_peer.uuid for name in p.hostnames)
+        names = (
+            name for view in peer_lists for peer in view if peer.uuid == local_peer.uuid for name in peer.hostnames
+        )
         return tuple(dict.fromkeys(name for name in names if name != LOCALHOST))
 
     def _own_names(self, node: str, job: Job) -> tuple[str, ...]:

@@ -73,14 +73,17 @@ def plan_input_readers(pool: Pool, read: Callable[[Job], GlusterState]) -> Mappi
         return _require(matching, _("Snapshot {snapshot} no longer exists.").format(snapshot=old.name))
 
     def schedule(old: ScheduleStatus, replanner: Replanner) -> ScheduleStatus:
-        current = read_schedules(pool, [p.node for p in schedule_peers(state(replanner))], replanner.job)
+        current = read_schedules(pool, [peer.node for peer in schedule_peers(state(replanner))], replanner.job)
         matching = (
             candidate for candidate in current if (candidate.volume, candidate.period) == (old.volume, old.period)
         )
         return next(matching, ScheduleStatus(old.volume, old.period, ()))
 
     def session(old: GeoSession, replanner: Replanner) -> GeoSession:
-        current = next((s for s in read_sessions(pool, old.volume, replanner.job) if s.target == old.target), None)
+        current = next(
+            (session for session in read_sessions(pool, old.volume, replanner.job) if session.target == old.target),
+            None,
+        )
         return _require(current, _("The session to {target} no longer exists.").format(target=old.target))
 
     return {

@@ -65,7 +65,7 @@ class VolumeImpact:
     @property
     def unhealed_lost(self) -> bool:
         """Whether files pending heal would be inaccessible even though their set is accessible."""
-        return any(s.access > s.unhealed_access for s in self.sets)
+        return any(brick_set.access > brick_set.unhealed_access for brick_set in self.sets)
 
 
 @dataclass(frozen=True)
@@ -196,11 +196,13 @@ def _volume_impact(volume: Volume, failed_ids: frozenset[str], peer_count: int, 
         _set_impact(volume, number=n, group=group, failed_ids=failed_ids, lost_quorum=lost_quorum)
         for n, group in enumerate(volume.sets, 1)
     )
-    unavailable = sum(s.access is Access.NONE for s in sets)
+    unavailable = sum(brick_set.access is Access.NONE for brick_set in sets)
     if unavailable:
         availability = Availability.NONE if unavailable == len(sets) else Availability.PARTIAL
     else:
-        availability = Availability.READ if any(s.access is Access.READ for s in sets) else Availability.FULL
+        availability = (
+            Availability.READ if any(brick_set.access is Access.READ for brick_set in sets) else Availability.FULL
+        )
     return VolumeImpact(
         volume=volume.name,
         availability=availability,

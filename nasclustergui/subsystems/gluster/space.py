@@ -56,7 +56,11 @@ def combined_space(volumes: Iterable[Volume]) -> tuple[int, int] | None:
         volume if shared.isdisjoint(brick_file_systems) else _with_divided_space(volume, volume_counts)
         for volume, brick_file_systems in zip(known, file_systems, strict=True)
     ]
-    return (sum(v.usable or 0 for v in adjusted), sum(v.available or 0 for v in adjusted)) if adjusted else None
+    return (
+        (sum(volume.usable or 0 for volume in adjusted), sum(volume.available or 0 for volume in adjusted))
+        if adjusted
+        else None
+    )
 
 
 def _with_divided_space(volume: Volume, volume_counts: Mapping[tuple[str, str], int]) -> Volume:

@@ -17,8 +17,8 @@ from nasclustergui.subsystems.monitoring.metrics import FILESYSTEM_FILTER, NODE_
 RATE_INTERVAL = "$__rate_interval"  # Grafana substitutes an interval that is long enough at any zoom level
 _DATASOURCE = {"type": "prometheus", "uid": "${source}"}  # A dashboard variable, so that the file works in any Grafana
 _SELECTED_NODES = f'{NODE_LABEL}=~"$node"'
-_WIDTH = 12
-_HEIGHT = 8
+_PANEL_WIDTH = 12
+_PANEL_HEIGHT = 8
 _COLUMNS = 2
 
 
@@ -34,14 +34,15 @@ class GrafanaPanel(NamedTuple):
 class GrafanaDashboard(NamedTuple):
     """A dashboard.
 
-    `requirement` names any metrics source other than the node exporter; `nodes` adds a node selector.
+    `requirement` names any metrics source other than the node exporter; `has_node_selector` adds a list of nodes to
+    choose from.
     """
 
     name: str
     title: str
     panels: Iterable[GrafanaPanel]
     requirement: str = ""
-    nodes: bool = False
+    has_node_selector: bool = False
 
 
 def all_dashboards() -> tuple[GrafanaDashboard, ...]:
@@ -52,7 +53,7 @@ def all_dashboards() -> tuple[GrafanaDashboard, ...]:
             "node",
             _("Node"),
             (*_metric_panels(f" and on ({NODE_LABEL}) up{{{_SELECTED_NODES}}}"), *_node_panels()),
-            nodes=True,
+            has_node_selector=True,
         ),
         GrafanaDashboard(
             "glusterfs",
@@ -155,7 +156,7 @@ def dashboard_json(dashboard: GrafanaDashboard) -> dict[str, Any]:
     variables: list[dict[str, Any]] = [
         {"name": "source", "type": "datasource", "query": "prometheus", "label": "Prometheus"}
     ]
-    if dashboard.nodes:
+    if dashboard.has_node_selector:
         names = f"label_values(up, {NODE_LABEL})"
         multi_select = {"multi": True, "includeAll": True, "refresh": 2, "sort": 1}
         variables.append(
@@ -192,7 +193,7 @@ def _panel_json(number: int, panel: GrafanaPanel) -> dict[str, Any]:
         "type": "timeseries",
         "title": panel.title,
         "datasource": _DATASOURCE,
-        "gridPos": {"x": column * _WIDTH, "y": row * _HEIGHT, "w": _WIDTH, "h": _HEIGHT},
+        "gridPos": {"x": column * _PANEL_WIDTH, "y": row * _PANEL_HEIGHT, "w": _PANEL_WIDTH, "h": _PANEL_HEIGHT},
         "fieldConfig": {"defaults": {"unit": panel.unit, "min": 0}, "overrides": []},
         "targets": [{"refId": "A", "datasource": _DATASOURCE, "expr": panel.query, "legendFormat": legend}],
     }

@@ -68,8 +68,8 @@ class ScalingDecision(NamedTuple):
     number: int
     at: float
     service: str
-    before: int
-    after: int
+    before: int  # The number of replicas before the change.
+    after: int  # The number of replicas after it.
     value: float
     state: str
     reason: str = ""

@@ -63,7 +63,9 @@ def find_matches(first_line: int, lines: Sequence[TerminalLine], needle: str) ->
 def _fold_case(text: str) -> str:
     """Convert to lower case without changing the length, so that offsets stay valid."""
     lower = text.lower()
-    return lower if len(lower) == len(text) else "".join(c if len(c.lower()) > 1 else c.lower() for c in text)
+    return (
+        lower if len(lower) == len(text) else "".join(char if len(char.lower()) > 1 else char.lower() for char in text)
+    )
 
 
 def _character_positions(number: int, group: Sequence[TerminalLine]) -> list[CellPosition]:

@@ -11,27 +11,38 @@ SHIFT = 1
 ALT = 2
 CONTROL = 4
 
-_LETTERS = {"up": "A", "down": "B", "right": "C", "left": "D", "end": "F", "home": "H"}
-_FUNCTION_LETTERS = {"f1": "P", "f2": "Q", "f3": "R", "f4": "S"}
-_NUMBERS = {
+# The letter or number that identifies a key in its escape sequence, as in "ESC [ A" and "ESC [ 2 ~".
+_CURSOR_KEY_LETTERS = {"up": "A", "down": "B", "right": "C", "left": "D", "end": "F", "home": "H"}
+_FUNCTION_KEY_LETTERS = {"f1": "P", "f2": "Q", "f3": "R", "f4": "S"}
+_TILDE_KEY_NUMBERS = {
     "insert": 2, "delete": 3, "pageup": 5, "pagedown": 6, "f5": 15, "f6": 17, "f7": 18, "f8": 19, "f9": 20, "f10": 21,
     "f11": 23, "f12": 24,
 }  # fmt: skip
-_CONTROLS = {"[": 27, "\\": 28, "]": 29, "^": 30, "_": 31, "?": 127, " ": 0, "@": 0, "2": 0, "3": 27, "4": 28,
+# The byte that Ctrl produces with a key that is not a letter.
+_CONTROL_CODES = {"[": 27, "\\": 28, "]": 29, "^": 30, "_": 31, "?": 127, " ": 0, "@": 0, "2": 0, "3": 27, "4": 28,
              "5": 29, "6": 30, "7": 31, "8": 127, "/": 31, "-": 31}  # fmt: skip
 NAMED_KEYS = frozenset(
-    (*_LETTERS, *_FUNCTION_LETTERS, *_NUMBERS, "enter", "keypad-enter", "tab", "backspace", "escape")
+    (
+        *_CURSOR_KEY_LETTERS,
+        *_FUNCTION_KEY_LETTERS,
+        *_TILDE_KEY_NUMBERS,
+        "enter",
+        "keypad-enter",
+        "tab",
+        "backspace",
+        "escape",
+    )
 )
 _CONTROL_CHARACTERS = re.compile("[\x00-\x08\x0b\x0c\x0e-\x1f\x7f-\x9f]")
 
 
 def encode_named_key(name: str, modifiers: int, modes: Set[int]) -> bytes:
     """Encode a key from `NAMED_KEYS`. `modifiers` is a combination of SHIFT, ALT and CONTROL."""
-    if name in _LETTERS or name in _FUNCTION_LETTERS:
+    if name in _CURSOR_KEY_LETTERS or name in _FUNCTION_KEY_LETTERS:
         return _encode_letter_key(name, modifiers, modes)
-    if name in _NUMBERS:
+    if name in _TILDE_KEY_NUMBERS:
         extra = f";{modifiers + 1}" if modifiers else ""
-        return f"\x1b[{_NUMBERS[name]}{extra}~".encode()
+        return f"\x1b[{_TILDE_KEY_NUMBERS[name]}{extra}~".encode()
     if name == "tab" and modifiers & SHIFT:
         return b"\x1b[Z"
     if name == "keypad-enter" and screen.KEYPAD in modes:
@@ -43,11 +54,11 @@ def encode_named_key(name: str, modifiers: int, modes: Set[int]) -> bytes:
 
 
 def _encode_letter_key(name: str, modifiers: int, modes: Set[int]) -> bytes:
-    letter = _LETTERS.get(name) or _FUNCTION_LETTERS[name]
+    letter = _CURSOR_KEY_LETTERS.get(name) or _FUNCTION_KEY_LETTERS[name]
     if modifiers:
         return f"\x1b[1;{modifiers + 1}{letter}".encode()
-    application = name in _FUNCTION_LETTERS or screen.CURSOR_KEYS in modes
-    return f"\x1b{'O' if application else '['}{letter}".encode()
+    application_mode = name in _FUNCTION_KEY_LETTERS or screen.CURSOR_KEYS in modes
+    return f"\x1b{'O' if application_mode else '['}{letter}".encode()
 
 
 def encode_text(text: str, modifiers: int) -> bytes:
@@ -56,8 +67,8 @@ def encode_text(text: str, modifiers: int) -> bytes:
         upper = text.upper()
         if "A" <= upper <= "Z":
             data = bytes([ord(upper) - 64])
-        elif text in _CONTROLS:
-            data = bytes([_CONTROLS[text]])
+        elif text in _CONTROL_CODES:
+            data = bytes([_CONTROL_CODES[text]])
         else:
             data = text.encode()
     else:
@@ -79,6 +90,7 @@ def encode_paste(text: str, modes: Set[int]) -> bytes:
     return b"\x1b[200~" + data + b"\x1b[201~" if screen.BRACKETED_PASTE in modes else data
 
 
+# xterm's mouse button codes
 LEFT = 0
 MIDDLE = 1
 RIGHT = 2

@@ -86,7 +86,7 @@ def test_plan_commands_are_printed_verbatim(capsys: pytest.CaptureFixture[str]) 
     step = Step("Move 3\u00a0GiB", "node1", Command(("mv", "a\u00a0b", "c")), "gluster")
     print_plan(Plan("Move 3\u00a0GiB", "lab", (step,)))
     output = capsys.readouterr().out
-    assert "Move 3 GiB on lab" in output
+    assert "Move 3 GiB (cluster lab)" in output
     assert "$ mv 'a\u00a0b' c" in output
 
 

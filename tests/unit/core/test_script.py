@@ -55,8 +55,8 @@ PROFILE = Profile(
 )
 
 
-def _plan(*steps: Step, confirm: str = "scratch") -> Plan:
-    return Plan("Delete volume scratch", "lab", steps, confirmation_name=confirm, created=1.0)
+def _plan(*steps: Step, confirmation_name: str = "scratch") -> Plan:
+    return Plan("Delete volume scratch", "lab", steps, confirmation_name=confirmation_name, created=1.0)
 
 
 def _step(*words: str, node: str = "node1", **more: object) -> Step:

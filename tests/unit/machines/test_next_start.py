@@ -79,8 +79,8 @@ def causes(asked: str, **changes_on_a) -> list[str]:
     [
         ({"secure_access": True}, "secure-access"),
         ({"volumes": {"data": ("4", "edited")}}, "would reject this peer"),
-        ({"peers": frozenset({"b"})}, "no usable file for c"),
-        ({"unresolved": frozenset({"b.lan", "b.san"})}, "cannot resolve b.lan"),
+        ({"peer_uuids": frozenset({"b"})}, "no usable file for c"),
+        ({"unresolved_hosts": frozenset({"b.lan", "b.san"})}, "cannot resolve b.lan"),
         ({"disk_is_full": True}, "is full"),
     ],
 )
@@ -90,6 +90,6 @@ def test_damage_on_one_peer_counts_against_that_peer_only(change, expected):
     assert causes("b", **change) == []
 
 
-@pytest.mark.parametrize("change", [{"volumes": {"data": ("3", "older")}}, {"unresolved": frozenset({"b.lan"})}])
+@pytest.mark.parametrize("change", [{"volumes": {"data": ("3", "older")}}, {"unresolved_hosts": frozenset({"b.lan"})}])
 def test_damage_that_glusterd_repairs_itself_is_not_a_fault(change):
     assert causes("a", **change) == []

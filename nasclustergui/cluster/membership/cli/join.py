@@ -52,7 +52,7 @@ Registrations = Mapping[str, Registration] | None  # None if they could not be r
 
 def run_preflight(session: Session, options: Namespace) -> Exit:
     """Print the result of every preflight check. Return FAILED if anything blocks the join."""
-    known = next((n for n in session.profile.nodes if options.host in (n.name, n.host)), None)
+    known = next((node for node in session.profile.nodes if options.host in (node.name, node.host)), None)
     if known is not None:
         inspect = partial(preflight.inspect_node, session, known.name)
         report = _with_host_keys(session, known, options, lambda: run_job(Job("preflight", quiet=True), inspect))

@@ -162,7 +162,9 @@ def _check_gluster_version(facts: JoinFacts, version: str) -> Iterator[JoinFindi
 
 
 def _check_etcd_version(facts: JoinFacts, version: str) -> Iterator[JoinFinding]:
-    cluster_version = _most_common({m.label: m.version for m in (facts.etcd.members if facts.etcd else ())})
+    cluster_version = _most_common(
+        {other_member.label: other_member.version for other_member in (facts.etcd.members if facts.etcd else ())}
+    )
     if not version and facts.role == NodeRole.MANAGER:
         hint = _("Install the etcd-server package in the same version as on the etcd members.")
         yield JoinFinding(

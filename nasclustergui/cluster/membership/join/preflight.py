@@ -318,8 +318,12 @@ def _read_cluster(session: Session, facts: JoinFacts, job: Job) -> JoinFacts:
         facts,
         node_errors={name: str(result) for name, result in machines.items() if isinstance(result, NasError)},
         other_machines={name: result for name, result in machines.items() if isinstance(result, MachineInspection)},
-        clock_offsets={n: c for n in facts.other_nodes if isinstance(c := results[f"clock {n}"], ClockOffset)},
-        other_glusterd_configs={n: c for n in facts.other_nodes if isinstance(c := results[f"config {n}"], NodeConfig)},
+        clock_offsets={
+            other: c for other in facts.other_nodes if isinstance(c := results[f"clock {other}"], ClockOffset)
+        },
+        other_glusterd_configs={
+            other: c for other in facts.other_nodes if isinstance(c := results[f"config {other}"], NodeConfig)
+        },
         gluster=gluster if isinstance(gluster, GlusterState) else None,
         gluster_error=str(gluster) if isinstance(gluster, NasError) else "",
         etcd=etcd if isinstance(etcd, EtcdState) else None,
@@ -456,10 +460,13 @@ def _node_address(
 ) -> str:
     """Return the address that most nodes resolve `name` to, else the one in the profile, else the node's first."""
     address_counts = Counter(
-        a for result in resolved_by_node.values() for a in result.get(name, ()) if not is_loopback(a) and ":" not in a
+        address
+        for result in resolved_by_node.values()
+        for address in result.get(name, ())
+        if not is_loopback(address) and ":" not in address
     )
     address_counts = address_counts or Counter(
-        a for result in resolved_by_node.values() for a in result.get(name, ()) if not is_loopback(a)
+        address for result in resolved_by_node.values() for address in result.get(name, ()) if not is_loopback(address)
     )
     if address_counts:
         return address_counts.most_common(1)[0][0]
@@ -477,7 +484,9 @@ def _machine_address(facts: JoinFacts) -> str:
     if is_address(facts.node.host):
         return facts.node.host
     own_addresses = [a for a in (facts.machine.addresses if facts.machine else ()) if ":" not in a]
-    address_counts = Counter(a for result in facts.resolved_by_nodes.values() for a in result if a in own_addresses)
+    address_counts = Counter(
+        address for result in facts.resolved_by_nodes.values() for address in result if address in own_addresses
+    )
     if address_counts:
         return address_counts.most_common(1)[0][0]
     subnets = {address.rpartition(".")[0] for address in facts.node_addresses.values()}

@@ -130,7 +130,7 @@ def _replacement_part(
 def _replica_problem(facts: NodeRemovalFacts, hosted: HostedBrick) -> PreflightFinding | None:
     name = hosted.brick.name
     volume = hosted.volume
-    group = next(g for g in volume.sets if hosted.brick in g)
+    group = next(group for group in volume.sets if hosted.brick in group)
     split = max((brick.split_brain or 0 for brick in group), default=0)
     if split:
         text = ngettext("{n} file of {volume} is in split-brain.", "{n} files of {volume} are in split-brain.", split)
@@ -149,7 +149,7 @@ def _replica_problem(facts: NodeRemovalFacts, hosted: HostedBrick) -> PreflightF
 
 
 def _only_copy_hint(facts: NodeRemovalFacts, hosted: HostedBrick) -> str:
-    group = next(g for g in hosted.volume.sets if hosted.brick in g)
+    group = next(group for group in hosted.volume.sets if hosted.brick in group)
     if len(group) > 1 and all(brick.online for brick in group):
         text = _("Heal {volume} first (under GlusterFS), then check again.")
     elif hosted.brick.online:
@@ -225,8 +225,13 @@ def _add_bricks(
         return (), volume, state
     specs = [destination.spec for destination in destinations]
     plan = plans.plan_add_brick(volume, specs, state, cluster, rebalance=False)
-    steps = (*(prepare_step(p.spec.node, p.storage, backup_path="") for p in destinations), *plan.steps)
-    new = tuple(Brick(s.host, s.path, node=s.node, online=True, size=s.size, free=s.free) for s in specs)
+    steps = (
+        *(prepare_step(destination.spec.node, destination.storage, backup_path="") for destination in destinations),
+        *plan.steps,
+    )
+    new = tuple(
+        Brick(spec.host, spec.path, node=spec.node, online=True, size=spec.size, free=spec.free) for spec in specs
+    )
     extended = replace(volume, bricks=(*volume.bricks, *new))
     volumes = tuple(extended if item.name == volume.name else item for item in state.volumes)
     return steps, extended, replace(state, volumes=volumes)
@@ -257,7 +262,7 @@ def destinations_for(
     A destination needs enough space and a node without another brick of the set. Other racks and unused disks are
     preferred.
     """
-    group = next(g for g in volume.sets if brick in g)
+    group = next(group for group in volume.sets if brick in group)
     others = {b.node or b.host for b in group if b is not brick}
     racks = {disk.rack for disk in disks if disk.node in others and disk.rack}
     ranked = []
@@ -310,8 +315,12 @@ def suggest_destinations(facts: NodeRemovalFacts) -> dict[str, BrickDestination 
             hosted.destinations,
             key=lambda destination: disks.count((destination.spec.node_or_host, destination.spec.mount)),
         )
-        unused = [p for p in ranked if not any(p.key == other.key for other in already_selected)]
-        on_separate_nodes = [p for p in unused if not _shares_node_with_sibling(hosted, p, facts, selected)]
+        unused = [
+            candidate for candidate in ranked if not any(candidate.key == other.key for other in already_selected)
+        ]
+        on_separate_nodes = [
+            candidate for candidate in unused if not _shares_node_with_sibling(hosted, candidate, facts, selected)
+        ]
         if on_separate_nodes:
             selected[hosted.brick.name] = on_separate_nodes[0]
     return selected
@@ -332,7 +341,7 @@ def _shares_node_with_sibling(
     hosted: HostedBrick, destination: BrickDestination, facts: NodeRemovalFacts, selected: BrickDestinations
 ) -> bool:
     """Return whether another brick of the same set is already moving to the destination's node."""
-    group = next(g for g in hosted.volume.sets if hosted.brick in g)
+    group = next(group for group in hosted.volume.sets if hosted.brick in group)
     names = {brick.name for brick in group}
     others = (other for name, other in selected.items() if name in names and other is not None)
     return any(other.spec.node_or_host == destination.spec.node_or_host for other in others)

@@ -339,7 +339,11 @@ def _etcd_consequences(facts: DrainFacts) -> Iterator[Consequence]:
         text = _("No other member can take over. While the node is down, etcd accepts no writes.")
         yield Consequence(Severity.WARN, _("{node} remains the etcd leader").format(node=facts.node), text)
     if not member.learner:
-        remaining = sum(m.healthy and not m.learner for m in facts.etcd.members if m is not member)
+        remaining = sum(
+            other_member.healthy and not other_member.learner
+            for other_member in facts.etcd.members
+            if other_member is not member
+        )
         keeps_quorum = remaining >= facts.etcd.quorum.majority
         text = (
             _("etcd keeps its quorum while the node is down.")
@@ -368,7 +372,7 @@ def _brick_consequences(facts: DrainFacts) -> Iterator[Consequence]:
     impacts = [
         volume for volume in node_loss_impact(facts.gluster, {facts.node}).volumes if volume.volume in volume_names
     ]
-    impaired = [v for v in impacts if v.availability is not Availability.FULL]
+    impaired = [impact for impact in impacts if impact.availability is not Availability.FULL]
     for item in impaired:
         yield Consequence(
             Severity.WARN, _("While {node} is down: {effects}").format(node=facts.node, effects=_access_text(item))

@@ -87,4 +87,7 @@ def _can_leave(state: ClusterState, node: str) -> bool:
         item.lifecycle_steps(subsystem_state, node, LifecycleEvent.LEAVE)
         for item, subsystem_state in state.subsystem_states
     ]
-    return not any(s.blockers or any(line.severity >= Severity.WARN for line in s.consequences) for s in lifecycles)
+    return not any(
+        lifecycle.blockers or any(line.severity >= Severity.WARN for line in lifecycle.consequences)
+        for lifecycle in lifecycles
+    )

@@ -44,7 +44,9 @@ def components_on_disk(
     disk = next((item for item in (facts.devices or () if facts else ()) if item.path == device), None)
     if facts is None or disk is None:
         return ()
-    known = {item.mount for item in facts.mounted or ()} | {mount for d in facts.devices or () for mount in d.mounts}
+    known = {item.mount for item in facts.mounted or ()} | {
+        mount for device in facts.devices or () for mount in device.mounts
+    }
     return tuple(
         component
         for component in state.components_on(node)

@@ -82,8 +82,13 @@ def role_list(session: Session, options: Namespace) -> Exit:
 
 def _role_data(role: EtcdRole, access: AccessState) -> dict[str, Any]:
     permissions = [
-        {"permission": p.kind, "key": printable(p.key), "range_end": printable(p.end), "text": model.permission_text(p)}
-        for p in role.permissions
+        {
+            "permission": permission.kind,
+            "key": printable(permission.key),
+            "range_end": printable(permission.end),
+            "text": model.permission_text(permission),
+        }
+        for permission in role.permissions
     ]
     return {"role": role.name, "users": list(access.users_of(role.name)), "permissions": permissions}
 
@@ -161,19 +166,27 @@ def certs(session: Session, options: Namespace) -> Exit:
         return {"fault": source.fault or None, "certificate": data(source.certificate)}
 
     endpoints = [
-        pick_fields(e, "url encrypted") | {"client_certificate": e.requires_client_cert} | source_data(e)
-        for e in tls.endpoints
+        pick_fields(endpoint, "url encrypted")
+        | {"client_certificate": endpoint.requires_client_cert}
+        | source_data(endpoint)
+        for endpoint in tls.endpoints
     ]
     files = [pick_fields(file, "kind path") | source_data(file) for file in tls.files]
     yes_no = {True: _("yes"), False: _("no"), None: DASH}
     rows = [(_("Location"), _("Encrypted"), _("Subject"), _("Days left"), _("Client certificate"), _("Problem"))]
     rows += [
-        (e.url, yes_no[e.encrypted], *subject_and_days(e.certificate), yes_no[e.requires_client_cert], e.fault or DASH)
-        for e in tls.endpoints
+        (
+            endpoint.url,
+            yes_no[endpoint.encrypted],
+            *subject_and_days(endpoint.certificate),
+            yes_no[endpoint.requires_client_cert],
+            endpoint.fault or DASH,
+        )
+        for endpoint in tls.endpoints
     ]
     rows += [(file.path, DASH, *subject_and_days(file.certificate), DASH, file.fault or DASH) for file in tls.files]
     print_result(options, {"endpoints": endpoints, "files": files}, rows)
-    certificates = [(e.certificate, e.fault) for e in tls.endpoints] + [
+    certificates = [(endpoint.certificate, endpoint.fault) for endpoint in tls.endpoints] + [
         (file.certificate, file.fault) for file in tls.files
     ]
     needs_attention = any(

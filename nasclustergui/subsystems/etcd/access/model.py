@@ -110,15 +110,21 @@ def permission_text(permission: Permission) -> str:
 
 def effective_permissions(roles: Iterable[EtcdRole | None]) -> tuple[Permission, ...]:
     """Return the combined permissions of the roles, omitting those that another one includes."""
-    permissions = list(dict.fromkeys(p for role in roles if role is not None for p in role.permissions))
-    return tuple(p for p in permissions if not any(other != p and _includes(other, p) for other in permissions))
+    permissions = list(
+        dict.fromkeys(permission for role in roles if role is not None for permission in role.permissions)
+    )
+    return tuple(
+        permission
+        for permission in permissions
+        if not any(other != permission and _includes(other, permission) for other in permissions)
+    )
 
 
 def effective_permissions_text(user: EtcdUser, access: AccessState) -> str:
     if ROOT in user.roles:
         return _("do everything, including etcd administration")
     permissions = effective_permissions(access.role(name) for name in user.roles)
-    return "; ".join(permission_text(p) for p in permissions) or _("nothing")
+    return "; ".join(permission_text(permission) for permission in permissions) or _("nothing")
 
 
 def _includes(outer: Permission, inner: Permission) -> bool:
@@ -136,7 +142,7 @@ def _range_end(permission: Permission) -> bytes:
 def password_strength(password: str) -> PasswordStrength:
     """Estimate the password strength from its length and variety. Only a hint."""
     kinds = sum((any(map(str.islower, password)), any(map(str.isupper, password)), any(map(str.isdigit, password))))
-    kinds += any(not c.isalnum() for c in password)
+    kinds += any(not char.isalnum() for char in password)
     if len(password) < 8 or len(set(password)) < 5:
         return PasswordStrength.WEAK
     is_strong = len(password) >= 16 or (len(password) >= 12 and kinds >= 3)

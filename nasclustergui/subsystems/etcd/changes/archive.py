@@ -210,7 +210,7 @@ def _parse_entry(entry: Any, number: int) -> KeyValue:
 
 
 def _with_revisions(entry: Mapping[str, Any], key: bytes, value: bytes, version_field: str, lease: int) -> KeyValue:
-    """Build a KeyValue with the entry's revision fields. `version` is the name of its version field."""
+    """Build a KeyValue with the entry's revision fields. `version_field` names the one that holds its version."""
     created = _int_field(entry, "create_revision")
     changed = _int_field(entry, "mod_revision")
     return KeyValue(

@@ -205,7 +205,7 @@ _WRITE_TIMEOUT = 1.0  # seconds; for best-effort updates
 class LockOwner:
     """This application instance: "user@host" and an ID that is new at each start."""
 
-    who: str
+    who: str  # The administrator, such as "anna@desk-3".
     instance: str
 
 

@@ -30,13 +30,13 @@ class RunningPlan:
     """
 
     title: str
-    lane: str
+    lane: str  # The first resource path that the plan touches.
     plan: str
     started: float
 
 
 def serialize_holder(user: str, instance: str, running: Sequence[RunningPlan]) -> str:
-    """Serialize the holder and its longest-running plan. `more` is the number of its other plans."""
+    """Serialize the holder and its longest-running plan. The key "more" holds the number of its other plans."""
     oldest = running[0]
     plan_fields = asdict(replace(oldest, started=round(oldest.started, 3)))
     data = {"who": user, "instance": instance, **plan_fields, "more": len(running) - 1}

@@ -47,7 +47,7 @@ def validate_ttl(ttl: int) -> int:
 
 def validate_name(name: str) -> str:
     """Return the lock or election name if it is also valid for etcdctl. Raises InvalidInput."""
-    if not name.strip() or name.endswith("/") or any(not c.isprintable() for c in name):
+    if not name.strip() or name.endswith("/") or any(not char.isprintable() for char in name):
         text = _("“{name}” is not a valid name for a lock or an election.").format(name=printable(name))
         hint = _("Use a name such as /cluster/locks/backup, without a trailing “/”.")
         raise InvalidInput(text, field="name", hint=hint)

@@ -97,7 +97,7 @@ def _read_live_leases(store: Store, keys_by_lease: Mapping[int, tuple[bytes, ...
     """Read the leases that are still alive. Where etcd lists no keys, use the known ones."""
     with ThreadPoolExecutor(_PARALLEL_REQUESTS, "etcd-leases") as pool:
         results = list(
-            pool.map(lambda n: _try_read(partial(read_lease, store, n, job), default=None)[0], keys_by_lease)
+            pool.map(lambda lease: _try_read(partial(read_lease, store, lease, job), default=None)[0], keys_by_lease)
         )
     leases = (info for info in results if info is not None and info.remaining_ttl >= 0)
     return tuple(replace(info, keys=info.keys or keys_by_lease[info.id]) for info in leases)
@@ -112,7 +112,7 @@ def _read_queues(store: Store, leases: tuple[LeaseInfo, ...], job: Job) -> tuple
         no_items: tuple[KeyValue, ...] = ()
         items, error = _try_read(partial(_read_prefix, store, name + b"/", job), no_items)
         if error is not None:
-            items = tuple(KeyValue(key, lease=lease) for n, key, lease in sorted(entries) if n == name)
+            items = tuple(KeyValue(key, lease=lease) for queue, key, lease in sorted(entries) if queue == name)
         queues.append(replace(_build_queue(name, items, by_id), error=str(error) if error else ""))
     return tuple(queue for queue in queues if queue.contenders)
 
@@ -126,13 +126,13 @@ def _build_queue(name: bytes, items: Iterable[KeyValue], leases: Mapping[int, Le
 
 
 def _build_contender(kv: KeyValue, info: LeaseInfo | None) -> Contender:
-    left, granted = (info.remaining_ttl, info.granted_ttl) if info else (None, None)
+    remaining, granted = (info.remaining_ttl, info.granted_ttl) if info else (None, None)
     return Contender(
         key=kv.key,
         lease=kv.lease,
         create_revision=kv.create_revision,
         value=kv.value,
-        remaining_ttl=left,
+        remaining_ttl=remaining,
         granted_ttl=granted,
     )
 

@@ -192,7 +192,7 @@ def find_member(state: EtcdState, name: str) -> Member:
 
 
 def _validate_new_member(state: EtcdState, name: str, peer_urls: Sequence[str]) -> tuple[str, ...]:
-    if not name or not all(c.isalnum() or c in "-_." for c in name):
+    if not name or not all(char.isalnum() or char in "-_." for char in name):
         text = _("“{name}” is not a valid member name: use only letters, digits, “-”, “_” and “.”.").format(name=name)
         raise InvalidInput(text, field="name")
     if (existing := next((member for member in state.members if member.name == name), None)) is not None:

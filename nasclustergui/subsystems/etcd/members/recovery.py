@@ -117,7 +117,7 @@ def plan_recover_member(
                 "Bring members back online, or restore etcd from a snapshot as described under “Members” in the manual."
             ),
         )
-    others = [m for m in state.members if member is None or m.id != member.id]
+    others = [other_member for other_member in state.members if member is None or other_member.id != member.id]
     if member is not None and (assessment := assess_remove(state.members, member)).refused:
         raise InvalidInput(assessment.reason, field="member")
     if (learner := next((member for member in others if member.learner or not member.name), None)) is not None:
@@ -240,9 +240,17 @@ def plan_force_new_cluster(
         raise InvalidInput(text, hint=_("Recover the failed member instead."))
     node = settings.node
     reached = {other.node for other in others}
-    unreachable = [m.label for m in state.members if m.id != member.id and m.node not in reached]
+    unreachable = [
+        other_member.label
+        for other_member in state.members
+        if other_member.id != member.id and other_member.node not in reached
+    ]
     steps = (*map(_stop_step, others), *_force_new_cluster_steps(settings, f".before-{_timestamp(now)}"))
-    candidates = [m for m in state.members if m.healthy and not m.learner and m.id != member.id]
+    candidates = [
+        other_member
+        for other_member in state.members
+        if other_member.healthy and not other_member.learner and other_member.id != member.id
+    ]
     newer = [m.label for m in candidates if _log_position(m) > _log_position(member)]
     consequences = _force_new_consequences(node, unreachable, newer)
     plan_undo = _("Use the copy of the data directory: stop etcd, move the copy back into place, and start etcd.")
@@ -352,7 +360,11 @@ def prepare_force_new_cluster(store: Store, cluster: str, name: str, job: Job) -
     member = next((member for member in state.members if name in (member.label, member.node, member.name)), None)
     if member is None or not member.healthy:
         raise InvalidInput(_("{member} is not an online member.").format(member=name))
-    others = [_try_read_settings(store, m.node, job) for m in state.members if m.id != member.id]
+    others = [
+        _try_read_settings(store, other_member.node, job)
+        for other_member in state.members
+        if other_member.id != member.id
+    ]
     reachable = [settings for settings in others if settings is not None]
     return plan_force_new_cluster(
         state, cluster, settings=read_settings(store, member.node, job), member=member, others=reachable

@@ -102,7 +102,9 @@ def paths_needing_access(
     unreadable = {path for path in node_files.unreadable if path not in uploads}
     parents = {folder for path in (*unreadable, *uploads) for folder in map(str, PurePosixPath(path).parents)}
     inaccessible = sorted(
-        p for p in unreadable | parents if p in node_files.owners and not node_files.owners[p].is_accessible_to(user)
+        path
+        for path in unreadable | parents
+        if path in node_files.owners and not node_files.owners[path].is_accessible_to(user)
     )
     fixable = tuple(path for path in inaccessible if node_files.owners[path].group in ("root", user))
     details = _("Add etcd's user to that group, or copy the files elsewhere.")

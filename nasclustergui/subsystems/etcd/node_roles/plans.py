@@ -272,11 +272,20 @@ def _demotion_plan(
 
 
 def _demotion_steps(candidate: DemotionCandidate, member: Member, profile: Profile, risk: Risk) -> Iterator[Step]:
-    voters = [m for m in candidate.state.members if m.healthy and not m.learner and m.id != member.id]
+    voters = [
+        other_member
+        for other_member in candidate.state.members
+        if other_member.healthy and not other_member.learner and other_member.id != member.id
+    ]
     successor = max(voters, key=lambda m: m.raft_index or 0, default=None)
     if member.leader and successor is not None:
         yield steps.transfer_leadership(member, successor)
-    others = tuple(url for m in candidate.state.members if m is not member and not m.learner for url in m.client_urls)
+    others = tuple(
+        url
+        for other_member in candidate.state.members
+        if other_member is not member and not other_member.learner
+        for url in other_member.client_urls
+    )
     for node in candidate.dependent_nodes:
         yield steps.set_heartbeat_endpoints(node, others)
     yield steps.remove_member(member, candidate.state, risk)

@@ -133,7 +133,7 @@ def _derive_settings(
 ) -> dict[str, str]:
     settings = derive_settings(template, node, host, ())
     urls = settings["ETCD_INITIAL_ADVERTISE_PEER_URLS"].split(",")
-    others = [m for m in state.members if m is not member]
+    others = [other_member for other_member in state.members if other_member is not member]
     try:
         settings["ETCD_INITIAL_CLUSTER"] = initial_cluster(others, node, urls)
     except PlanOutdated:  # the preflight checks report the member that never started
@@ -164,7 +164,7 @@ def _check_network_and_certificates(
     tasks = _port_tasks(store, draft)
     tasks["node_files"] = _command_task(store, draft.node, _node_files_command(draft))
     paths = (
-        *(p.certificate for p in etcd_settings.key_pairs(template_installation.settings)),
+        *(pair.certificate for pair in etcd_settings.key_pairs(template_installation.settings)),
         *etcd_settings.ca_files(template_installation.settings),
     )
     tasks["template_files"] = _command_task(
@@ -220,7 +220,7 @@ def assess_promotion(state: EtcdState, node: str, member: Member | None) -> Quor
     """Assess the effect of the node becoming a running voting member. Return None if it is one already."""
     if member is not None and not member.learner:
         return None
-    others = tuple(m for m in state.members if m is not member)
+    others = tuple(other_member for other_member in state.members if other_member is not member)
     new = replace(member, healthy=True) if member else Member(0, node, node, healthy=True, learner=True)
     return assess_promote((*others, new), new)
 
@@ -241,7 +241,7 @@ def _node_files_command(draft: PromotionCandidate) -> Command:
     certificates = [pair.certificate for pair in draft.key_pairs]
     texts = (*certificates, *etcd_settings.ca_files(draft.settings), *etcd_settings.other_files(draft.settings))
     user = draft.installation.user if draft.installation is not None else probe.ETCD_USER
-    return probe.files_command(texts or (_PLACEHOLDER_PATH,), (p.key for p in draft.key_pairs), user)
+    return probe.files_command(texts or (_PLACEHOLDER_PATH,), (pair.key for pair in draft.key_pairs), user)
 
 
 def _port_tasks(store: Store, draft: PromotionCandidate) -> dict[str, Callable[[Job], Result]]:
@@ -264,7 +264,9 @@ def _port_tasks(store: Store, draft: PromotionCandidate) -> dict[str, Callable[[
     if free and draft.host:
         tasks["listen"] = _command_task(store, draft.node, probe.listen_command(draft.host, ports, len(testers)))
         node_targets = [Endpoint(draft.host, port, tls=False).target for port in ports]
-        tasks |= {f"from {n}": _command_task(store, n, probe.connect_command(node_targets)) for n in testers}
+        tasks |= {
+            f"from {tester}": _command_task(store, tester, probe.connect_command(node_targets)) for tester in testers
+        }
     if targets := [
         parse_endpoint(url).target for member in others for url in (*member.peer_urls[:1], *member.client_urls[:1])
     ]:

@@ -83,7 +83,8 @@ def _print_status(scrub: ScrubStatus | None, volume: Volume, options: Namespace)
     )
     headers = (_("Node"), _("Scrubbed"), _("Skipped"), _("Corrupted"), _("Last run ended"))
     rows = [
-        (n.node, count(n.scrubbed), count(n.skipped), count(n.errors), short_time(n.last_run_at)) for n in scrub.nodes
+        (node.node, count(node.scrubbed), count(node.skipped), count(node.errors), short_time(node.last_run_at))
+        for node in scrub.nodes
     ]
     print_table([headers, *rows])
     for file in scrub.corrupted:

@@ -22,11 +22,13 @@ STALL_TIMEOUT = 900.0  # seconds without any further copy being rebuilt
 
 
 def bitrot_on(pool: Pool, step: Step, job: Job) -> str:
+    """Check that bitrot detection is still enabled."""
     text = _("Bitrot detection on {volume} has been disabled in the meantime.").format(volume=step.args["volume"])
     return "" if is_enabled(pool.volume(step.args["volume"], job)) else text
 
 
 def bitrot_off(pool: Pool, step: Step, job: Job) -> str:
+    """Check that bitrot detection is still disabled."""
     text = _("Bitrot detection on {volume} has been enabled in the meantime.").format(volume=step.args["volume"])
     return text if is_enabled(pool.volume(step.args["volume"], job)) else ""
 
@@ -102,6 +104,7 @@ def _is_rebuilt(pool: Pool, volume: Volume, brick: str, gfid: str, job: Job) -> 
     return brick in good_copies and len({copy.checksum for copy in good_copies.values()}) == 1
 
 
+# The names of the functions in these tables are stored in plans and must not change.
 # The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS: tuple[Check, ...] = (bitrot_on, bitrot_off, bitrot_scrubbers_run, bitrot_good_copies)
 # The functions that wait for the work that a step has started, selected by `Step.follow`.

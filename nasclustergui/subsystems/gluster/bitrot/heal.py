@@ -63,7 +63,7 @@ def read_copies(pool: Pool, volume: Volume, brick: str, gfid: str, job: Job) -> 
 
     Arbiters hold no content and are skipped.
     """
-    data_bricks = [b for b in volume.set_of(brick) if not b.arbiter]
+    data_bricks = [other for other in volume.set_of(brick) if not other.arbiter]
 
     def inspect_copy(b: Brick) -> FileCopy:
         command = shell_command(INSPECT_SCRIPT, b.path, gfid, timeout=READ_TIMEOUT)

@@ -260,7 +260,7 @@ class RemovalFollower:
             self._last_logged[key] = status
 
     def _report_progress(self, task: Task, estimate: ProgressEstimate) -> None:
-        moved = sum(n.bytes for n in task.nodes)
+        moved = sum(node.bytes for node in task.nodes)
         text = _("{done} ({size})").format(done=removal.migration_summary(*task.nodes), size=size(moved))
         if estimate.rate:
             rate = decimal(estimate.rate, 0 if estimate.rate >= 10 else 1)
@@ -379,6 +379,7 @@ def _node_status_text(node: NodeProgress) -> str:
     return _("{node}: {state}, {done}").format(node=node.node, state=node.state.label, done=done)
 
 
+# The names of the functions in these tables are stored in plans and must not change.
 # The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS: tuple[Check, ...] = (not_only_copy, no_removal, same_removal, same_shape, bricks_emptied, dirs_empty)
 # The functions that wait for the work that a step has started, selected by `Step.follow`.

@@ -161,7 +161,7 @@ class RemovalMeter:
     def _estimate(self, timestamp: float, task: Task) -> ProgressEstimate:
         if task.state is TaskState.COMPLETED:
             return ProgressEstimate(1.0, (0.0, 0.0, 0.0))
-        done = float(sum(n.files for n in task.nodes))
+        done = float(sum(node.files for node in task.nodes))
         self._rates.add(timestamp, done)
         if not self._files_left:
             return ProgressEstimate(None, seconds_left=None, rate=self._rates.rate)
@@ -176,7 +176,9 @@ def count_not_migrated(task: Task) -> int:
 
 def migration_summary(*nodes: NodeProgress, format_count: Callable[[int], str] = str) -> str:
     """Return a summary such as "242 files migrated, 3 failed, 1 skipped". Zero failures and skips are omitted."""
-    files, failed, skipped = (sum(getattr(n, counter) for n in nodes) for counter in ("files", "failures", "skipped"))
+    files, failed, skipped = (
+        sum(getattr(node, counter) for node in nodes) for counter in ("files", "failures", "skipped")
+    )
     parts = [ngettext("{n} file migrated", "{n} files migrated", files).format(n=format_count(files))]
     if failed:
         parts.append(_("{n} failed").format(n=format_count(failed)))

@@ -167,12 +167,12 @@ def _add_feature_commands(group: CommandGroup) -> None:
         group, "profile", _("measure the latency of file operations on the bricks"), "performance.cli:profile"
     )
     profile.add_argument(
-        "what", choices=["start", "stop", "info"], help=_("start or stop profiling, or show the results")
+        "operation", choices=["start", "stop", "info"], help=_("start or stop profiling, or show the results")
     )
     profile.add_argument("--brick", default="", metavar="NODE:/PATH", help=_("show only this brick"))
     top = _add_volume_command(group, "top", _("list the most frequently used files"), "performance.cli:top")
     metrics = ("open", "read", "write", "opendir", "readdir", "read-perf", "write-perf", "clear")
-    top.add_argument("what", choices=metrics, help=_("the metric to sort by; clear resets the counters"))
+    top.add_argument("operation", choices=metrics, help=_("the metric to sort by; clear resets the counters"))
     top.add_argument("--list", type=int, default=10, metavar="N", help=_("number of files per brick"))
     text = _("with read-perf and write-perf: block size for the brick benchmark")
     top.add_argument("--bs", type=int, default=0, metavar="BYTES", help=text)
@@ -192,7 +192,7 @@ def _add_feature_commands(group: CommandGroup) -> None:
     quota.add_argument("words", nargs="+", metavar="ARGUMENT", help=text)
     split = _add_volume_command(group, "split-brain", _("list and resolve files in split-brain"), "split_brain.cli:run")
     split.add_argument(
-        "what", choices=["list", "show", "resolve"], help=_("list all entries, show details or resolve them")
+        "operation", choices=["list", "show", "resolve"], help=_("list all entries, show details or resolve them")
     )
     split.add_argument("paths", nargs="*", metavar="PATH", help=_("path within the volume (/dir/file), or gfid:…"))
     split.add_argument("--all", action="store_true", help=_("resolve all entries that this policy can resolve"))
@@ -264,7 +264,7 @@ def _add_snapshot_commands(group: CommandGroup) -> None:
     schedule = change("schedule", _("create snapshots on a schedule"))
     schedule.add_argument("volume", metavar="VOLUME", help=_("volume name"))
     schedule.add_argument("period", choices=("hourly", "daily", "weekly"), help=_("how often to create a snapshot"))
-    schedule.add_argument("what", nargs="?", choices=["remove"], help=_("remove the schedule"))
+    schedule.add_argument("operation", nargs="?", choices=["remove"], help=_("remove the schedule"))
     schedule.add_argument("--keep", type=int, metavar="N", help=_("number of snapshots to keep"))
     schedule.add_argument("--at", default="", metavar="HH:MM", help=_("time of day on the nodes; hourly uses only MM"))
     schedule.add_argument("--day", default="", metavar="MON", help=_("with weekly: day of the week"))

@@ -67,7 +67,11 @@ def parse_clients(answer: GlusterResponse) -> tuple[tuple[BrickConnection, ...],
     """
     root = read_xml(answer)
     with parsing(answer):
-        nodes = [n for n in find_all(root, "volStatus/volumes/volume/node") if required_text(n, "path").startswith("/")]
+        nodes = [
+            element
+            for element in find_all(root, "volStatus/volumes/volume/node")
+            if required_text(element, "path").startswith("/")
+        ]
         connections = tuple(connection for node in nodes for connection in _parse_connections(node))
         reporting = tuple(_brick_name(node) for node in nodes if node.find("clientsStatus") is not None)
         for node in nodes:

@@ -177,7 +177,7 @@ def _parse_plain_volume(block: str) -> Volume:
         disperse=disperse,
         redundancy=redundancy,
         transport=values.get("Transport-type", "tcp"),
-        options={key: value for key, colon, value in (o.partition(": ") for o in options.splitlines()) if colon},
+        options={key: value for key, colon, value in (line.partition(": ") for line in options.splitlines()) if colon},
     )
 
 

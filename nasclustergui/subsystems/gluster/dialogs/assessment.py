@@ -63,7 +63,7 @@ def worst_outcome(draft: LayoutDraft, losses: int, domain: str = "node") -> Fail
 
 def critical_pairs(draft: LayoutDraft) -> str:
     """Name the critical node pairs, such as "node1 + node3", if there are only one or two. Otherwise return ""."""
-    slots = [(slot, disk) for n in draft.complete_sets() for slot, disk in enumerate(draft.members(n))]
+    slots = [(slot, disk) for number in draft.complete_sets() for slot, disk in enumerate(draft.members(number))]
     volume = draft.shape.as_volume(
         tuple(Brick(d.node, path="", arbiter=draft.shape.is_arbiter(slot)) for slot, d in slots)
     )

@@ -212,7 +212,7 @@ class LayoutDraft:
         used only if the others cannot form any set. Return the number of disks assigned.
         """
         eligible = [disk for disk in disks if disk.usable and not disk.warning and self.position_of(disk) is None]
-        empty = [d for d in eligible if not d.used_by]
+        empty = [disk for disk in eligible if not disk.used_by]
         for free, max_ratio in ((empty, 2.0), (empty, math.inf), (eligible, math.inf)):
             placed = self._arrange(list(free), max_ratio)
             if placed or self.complete_sets():
@@ -239,7 +239,7 @@ class LayoutDraft:
         chosen = []
         for slot, occupant in enumerate(group):
             if occupant is None:
-                remaining = [d for d in free if d not in chosen]
+                remaining = [disk for disk in free if disk not in chosen]
                 best = self._best_disk(group, remaining, math.inf if self.shape.is_arbiter(slot) else max_ratio)
                 if best is None:
                     break
@@ -248,7 +248,7 @@ class LayoutDraft:
         if None in group:
             return 0
         self.sets[number] = group
-        free[:] = [d for d in free if d not in chosen]
+        free[:] = [disk for disk in free if disk not in chosen]
         return len(chosen)
 
     def _best_disk(self, group: list[Disk | None], free: list[Disk], max_ratio: float) -> Disk | None:
@@ -261,20 +261,22 @@ class LayoutDraft:
         members = [disk for disk in group if disk is not None]
         nodes = {member.node for member in members}
         racks = {member.rack for member in members if member.rack}
-        free_per_node = Counter(d.node for d in free)
-        target_size = min((member.free for member in members), default=max((d.free for d in free), default=0))
+        free_per_node = Counter(disk.node for disk in free)
+        target_size = min((member.free for member in members), default=max((disk.free for disk in free), default=0))
 
         def rank(disk: Disk) -> tuple[int, int, int]:
             difference = disk.free if arbiter else abs(disk.free - target_size)
             steps = round(difference / max(target_size, 1) / SIZE_TOLERANCE)
             return (disk.rack in racks, steps, -free_per_node[disk.node])
 
-        candidates = (d for d in free if d.node not in nodes and d.free * max_ratio >= target_size)
+        candidates = (disk for disk in free if disk.node not in nodes and disk.free * max_ratio >= target_size)
         return min(candidates, key=rank, default=None)
 
     def usable_bytes(self, numbers: list[int] | None = None) -> int:
         """Return the usable bytes of these sets; by default of all complete ones. A set's smallest disk limits it."""
-        return sum(self.usable_bytes_of_set(n) for n in (self.complete_sets() if numbers is None else numbers))
+        return sum(
+            self.usable_bytes_of_set(number) for number in (self.complete_sets() if numbers is None else numbers)
+        )
 
     def usable_bytes_of_set(self, number: int) -> int:
         """Return the bytes that the set will provide once it is complete."""
@@ -284,7 +286,7 @@ class LayoutDraft:
 
     def raw_bytes(self) -> int:
         """Return the raw disk space that the complete sets occupy."""
-        return sum(disk.free for n in self.complete_sets() for disk in self.members(n))
+        return sum(disk.free for number in self.complete_sets() for disk in self.members(number))
 
 
 class ReplicaDraft(LayoutDraft):

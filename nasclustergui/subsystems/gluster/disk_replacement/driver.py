@@ -322,6 +322,7 @@ def disk_not_only_copy(pool: Pool, step: Step, job: Job) -> str:
     return not_only_copy(pool, replace(step, args={**step.args, "bricks": step.args["old"]}), job)
 
 
+# The names of the functions in these tables are stored in plans and must not change.
 # The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS: tuple[Check, ...] = (disk_as_seen, disk_ready, disk_not_only_copy)
 # The functions that wait for the work that a step has started, selected by `Step.follow`.

@@ -27,7 +27,7 @@ class MountEntry:
     """A mounted file system. `options` are as in /proc/self/mounts, where "ro" means read-only."""
 
     device: str
-    point: str
+    point: str  # The mount point.
     filesystem: str
     options: frozenset[str] = frozenset()
 

@@ -56,7 +56,7 @@ def check_storage(storage: BrickStorage) -> None:
 
 def required_bytes(volume: Volume, brick: Brick) -> int | None:
     """Return the most bytes that the brick must hold: the usage of the fullest other brick in its set, or None."""
-    others = (b for b in volume.set_of(brick.name) if b.name != brick.name and not b.arbiter)
+    others = (other for other in volume.set_of(brick.name) if other.name != brick.name and not other.arbiter)
     return None if brick.arbiter else max((brick.used for brick in others if brick.used is not None), default=None)
 
 

@@ -28,11 +28,13 @@ def _read_session(pool: Pool, step: Step, job: Job) -> GeoSession | None:
 
 
 def georep_exists(pool: Pool, step: Step, job: Job) -> str:
+    """Check that the geo-replication session still exists."""
     text = _("{volume} is no longer replicated to {target}.").format(**step.args)
     return "" if _read_session(pool, step, job) is not None else text
 
 
 def georep_absent(pool: Pool, step: Step, job: Job) -> str:
+    """Check that there is no geo-replication session to the secondary volume yet."""
     return (
         _("A session from {volume} to {target} has been created in the meantime.").format(**step.args)
         if _read_session(pool, step, job)
@@ -56,7 +58,8 @@ def _wait_for_workers(pool: Pool, step: Step, job: Job, expected: frozenset[Work
             return
         job.sleep(POLL_INTERVAL)
     states = ", ".join(
-        f"{w.node} {w.status.value or w.raw_status}" for w in (session.workers if session is not None else ())
+        f"{worker.node} {worker.status.value or worker.raw_status}"
+        for worker in (session.workers if session is not None else ())
     )
     text = _("The session is not in the requested state: {states}.")
     hint = _("Its log is in /var/log/glusterfs/geo-replication on the nodes of the volume.")
@@ -64,16 +67,19 @@ def _wait_for_workers(pool: Pool, step: Step, job: Job, expected: frozenset[Work
 
 
 def follow_georep_started(pool: Pool, step: Step, job: Job) -> None:
+    """Wait until the session's workers have started."""
     _wait_for_workers(pool, step, job, expected=WORKER_STATES["running"], progress_text=_("Waiting for the workers"))
 
 
 def follow_georep_stopped(pool: Pool, step: Step, job: Job) -> None:
+    """Wait until the session's workers have stopped."""
     _wait_for_workers(
         pool, step, job, expected=WORKER_STATES["stopped"], progress_text=_("Waiting for the workers to stop")
     )
 
 
 def follow_georep_paused(pool: Pool, step: Step, job: Job) -> None:
+    """Wait until the session's workers have paused."""
     _wait_for_workers(
         pool, step, job, expected=WORKER_STATES["paused"], progress_text=_("Waiting for the workers to pause")
     )
@@ -91,6 +97,7 @@ def georep_session_is(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
 
 
 def georep_setting_is(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
+    """Verify that an option of the session has the expected value."""
     session = GeoSession(step.args["volume"], parse_target(step.args["target"]), workers=())
     actual = read_config(pool, session, job).get(args["option"].replace("-", "_"), "")
     if same_value(actual, args["value"]):
@@ -98,6 +105,7 @@ def georep_setting_is(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
     return _("{option} is {value}.").format(option=args["option"], value=actual or DASH)
 
 
+# The names of the functions in these tables are stored in plans and must not change.
 # The functions that read back a step's effect, selected by `Postcondition.verifier`.
 VERIFIERS: tuple[Verifier, ...] = (georep_session_is, georep_setting_is)
 # The preconditions that are checked just before a step runs, selected by `Step.check`.

@@ -124,7 +124,7 @@ def _run_diagnosis(session: Session, volume: Volume, state: GlusterState, option
         volume = require_volume(state, options.name)
         earlier = probe
         probe = run_query(session, read_probe, volume)
-        findings = diagnose_heal(volume, state, history.for_volume(volume), probe=probe, earlier=earlier)
+        findings = diagnose_heal(volume, state, history.for_volume(volume), probe=probe, previous_probe=earlier)
     if options.json:
         print_json(_diagnosis_json(volume, findings, probe))
     else:

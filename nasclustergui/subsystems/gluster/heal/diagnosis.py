@@ -40,7 +40,7 @@ def diagnose_heal(
     options: Mapping[str, str] | None = None,
     *,
     probe: HealProbe | None = None,
-    earlier: HealProbe | None = None,
+    previous_probe: HealProbe | None = None,
     entries: HealEntryList | None = None,
     now: float | None = None,
 ) -> tuple[HealFinding, ...]:
@@ -51,7 +51,7 @@ def diagnose_heal(
     Args:
         options: The effective options. Defaults to those that were set explicitly.
         probe: The data collected on the nodes.
-        earlier: The previous probe, from a few seconds before.
+        previous_probe: The previous probe, from a few seconds before.
         entries: The pending entries, if they were read.
         now: Unix time.
     """
@@ -65,7 +65,7 @@ def diagnose_heal(
         now=at,
         probe=probe,
         entries=entries,
-        previous_probe=earlier,
+        previous_probe=previous_probe,
     )
     if not can_heal(volume):
         title = _("{volume} has nothing to heal").format(volume=volume.name)

@@ -140,7 +140,7 @@ def _parse_crawl(brick: str, block: str) -> CrawlStatistics:
     numbers = (
         fields[f"No. of {counter}"] for counter in ("entries healed", "entries in split-brain", "heal failed entries")
     )
-    healed, split_brain, failed = (int(n) if n.isascii() and n.isdigit() else 0 for n in numbers)
+    healed, split_brain, failed = (int(number) if number.isascii() and number.isdigit() else 0 for number in numbers)
     started = fields["Starting time of crawl"]
     ended = fields["Ending time of crawl"]
     return CrawlStatistics(

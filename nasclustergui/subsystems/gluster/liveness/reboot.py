@@ -84,7 +84,11 @@ def clients_not_reconnected(
 
 def _volumes_on(state: GlusterState, nodes: frozenset[str]) -> list[Volume]:
     started = (volume for volume in state.volumes if volume.status is VolumeStatus.STARTED)
-    return [v for v in started if v.thin_arbiter_node in nodes or any(brick.node in nodes for brick in v.bricks)]
+    return [
+        volume
+        for volume in started
+        if volume.thin_arbiter_node in nodes or any(brick.node in nodes for brick in volume.bricks)
+    ]
 
 
 def _with_pinged_thin_arbiter(pool: Pool, volume: Volume, node: str, job: Job) -> Volume:

@@ -46,9 +46,17 @@ def listing(session: Session, options: Namespace) -> Exit:
     shown = (option for option in scope.options if option.is_set or not options.changed)
     selected = sorted((option for option in shown if option.matches(options.search)), key=lambda option: option.name)
     if options.json:
-        print_json([pick_fields(o, "name value default") | {"set": o.is_set, "help": o.description} for o in selected])
+        print_json(
+            [
+                pick_fields(option, "name value default") | {"set": option.is_set, "help": option.description}
+                for option in selected
+            ]
+        )
         return Exit.OK
-    rows = [(o.name, o.value or DASH, o.default or DASH, _("set") if o.is_set else "") for o in selected]
+    rows = [
+        (option.name, option.value or DASH, option.default or DASH, _("set") if option.is_set else "")
+        for option in selected
+    ]
     print_table([(_("Option"), _("Value"), _("Default"), pgettext("option", "Set")), *rows])
     if len(selected) == 1 and selected[0].description:
         print_line(selected[0].description)

@@ -282,7 +282,11 @@ def _consequences(changes: list[OptionChange], pending: OptionValues, options: O
             title = _("Gluster may reject {option} = {value}").format(option=change.name, value=value)
             yield Consequence(Severity.WARN, title, problem)
     listed = options.by_name
-    unknown = [c.name for c in changes if listed and c.name not in listed and not c.name.startswith("user.")]
+    unknown = [
+        change.name
+        for change in changes
+        if listed and change.name not in listed and not change.name.startswith("user.")
+    ]
     if unknown:
         title = _("Not in gluster's list of options: {names}").format(names=", ".join(unknown[:MAX_LISTED_NAMES]))
         yield Consequence(Severity.WARN, title, _("Gluster reports an error if it does not recognize them."))

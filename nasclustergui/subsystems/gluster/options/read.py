@@ -54,8 +54,8 @@ def parse_values(response: GlusterResponse) -> Mapping[str, ReportedValue]:
     root = read_xml(response)
     with parsing(response):
         reported = [
-            (required_text(o, "Option"), _parse_value(optional_text(o, "Value")))
-            for o in find_all(root, "volGetopts/Opt")
+            (required_text(element, "Option"), _parse_value(optional_text(element, "Value")))
+            for element in find_all(root, "volGetopts/Opt")
         ]
         if not reported or required_integer(root, "volGetopts/count") != len(reported):
             raise ValueError(_("the option count does not match the list"))

@@ -39,7 +39,7 @@ class VolumeProgress:
         tracked = self._tasks.running_task(volume)
         if brick is None:
             return _estimate_bar(tracked.estimate if tracked is not None else ProgressEstimate())
-        node = next((n for n in task.nodes if _is_on_node(n, brick)), None)
+        node = next((node for node in task.nodes if _is_on_node(node, brick)), None)
         if node is None:
             return None
         return node_bar(

@@ -167,7 +167,7 @@ def _find_unseen_peers(
     names = {peer.uuid: peer.node or peer.hostnames[0] for peer in connected}
     unseen = {}
     for node, view in ((node, survey.peer_lists[node]) for node in members if node in survey.peer_lists):
-        visible = {p.uuid for p in view if p.state is PeerState.CONNECTED or LOCALHOST in p.hostnames}
+        visible = {peer.uuid for peer in view if peer.state is PeerState.CONNECTED or LOCALHOST in peer.hostnames}
         if missing := tuple(name for uuid, name in names.items() if uuid not in visible):
             unseen[node] = missing
     return unseen

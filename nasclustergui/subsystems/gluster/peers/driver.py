@@ -24,17 +24,20 @@ POLL_INTERVAL = 0.7
 
 
 def peer_absent(pool: Pool, step: Step, job: Job) -> str:
+    """Check that the host has not joined the pool yet."""
     host = step.args["host"]
     is_member = any(host in peer.hostnames for peer in pool.read_info(job).peers)
     return _("{host} has already joined the pool.").format(host=host) if is_member else ""
 
 
 def peer_present(pool: Pool, step: Step, job: Job) -> str:
+    """Check that the peer is still in the pool."""
     is_member = any(peer.uuid == step.args["id"] for peer in pool.read_info(job).peers)
     return "" if is_member else _("{peer} is no longer in the pool.").format(peer=step.args["peer"])
 
 
 def peer_without_bricks(pool: Pool, step: Step, job: Job) -> str:
+    """Check that the peer still hosts no bricks."""
     state = pool.read_info(job)
     peer = next((peer for peer in state.peers if peer.uuid == step.args["id"]), None)
     bricks = bricks_on(peer, state) if peer else ()
@@ -43,6 +46,7 @@ def peer_without_bricks(pool: Pool, step: Step, job: Job) -> str:
 
 
 def peer_rejected(pool: Pool, step: Step, job: Job) -> str:
+    """Check that the peer is still rejected."""
     diagnosis = diagnose_peers(survey_pool(pool, job), pool.read_info(job))
     node = step.args["node"]
     if node not in diagnosis.rejected:
@@ -72,17 +76,21 @@ def follow_peer_joined(pool: Pool, step: Step, job: Job) -> None:
 
 
 def follow_peer_named(pool: Pool, step: Step, job: Job) -> None:
+    """Wait until the pool knows the peer's additional host name."""
     host = step.args["host"]
     uuid = step.args["id"]
 
     def missing(pool_survey: PoolSurvey) -> list[str]:
         others = {node: view for node, view in pool_survey.peer_lists.items() if own_uuid(view) != uuid}
-        return [n for n, view in others.items() if not any(p.uuid == uuid and host in p.hostnames for p in view)]
+        return [
+            n for n, view in others.items() if not any(peer.uuid == uuid and host in peer.hostnames for peer in view)
+        ]
 
     _wait_for_pool(pool, job, missing, _("Waiting until the pool knows {peer}").format(peer=host))
 
 
 def follow_peer_left(pool: Pool, step: Step, job: Job) -> None:
+    """Wait until the peer has left the pool."""
     uuid = step.args["id"]
 
     def missing(pool_survey: PoolSurvey) -> list[str]:
@@ -178,13 +186,13 @@ def _nodes_not_connected(pool_survey: PoolSurvey, uuid: str) -> list[str]:
     nodes = []
     for node, view in pool_survey.peer_lists.items():
         node_uuid = own_uuid(view)
-        others = (p.uuid for n, other in pool_survey.peer_lists.items() if n != node for p in other)
+        others = (peer.uuid for n, other in pool_survey.peer_lists.items() if n != node for peer in other)
         if node_uuid != uuid and node_uuid not in others:
             continue  # ignore a node of the profile that is in no pool or in another one
         if not (
             all(map(_is_connected, view))
             if node_uuid == uuid
-            else any(p.uuid == uuid and _is_connected(p) for p in view)
+            else any(peer.uuid == uuid and _is_connected(peer) for peer in view)
         ):
             nodes.append(node)
     return nodes
@@ -194,6 +202,7 @@ def _is_connected(peer: Peer) -> bool:
     return peer.state is PeerState.CONNECTED or LOCALHOST in peer.hostnames
 
 
+# The names of the functions in these tables are stored in plans and must not change.
 # The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS: tuple[Check, ...] = (peer_absent, peer_present, peer_without_bricks, peer_rejected, glusterd_hangs)
 # The functions that wait for the work that a step has started, selected by `Step.follow`.

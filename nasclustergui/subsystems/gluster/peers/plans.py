@@ -324,7 +324,11 @@ def _require_member(node: str, state: GlusterState, hint: str = "") -> Peer:
 
 def _another_node(peer: Peer, state: GlusterState) -> str:
     """Return another member to run the command on, since a peer can't detach or probe itself."""
-    others = [p.node for p in state.peers if p.node and p.uuid != peer.uuid and p.state is PeerState.CONNECTED]
+    others = [
+        known_peer.node
+        for known_peer in state.peers
+        if known_peer.node and known_peer.uuid != peer.uuid and known_peer.state is PeerState.CONNECTED
+    ]
     if not others:
         text = _("{peer} is the only reachable member, and it cannot run this command on itself.")
         raise InvalidInput(text.format(peer=peer_name(peer)), hint=_("Connect to another node of the pool."))
@@ -351,7 +355,11 @@ def detach_blocker(peer: Peer, state: GlusterState, force: bool = False) -> tupl
     if not force and peer.state is PeerState.DISCONNECTED:
         text = _("{peer} is not connected.").format(peer=name)
         return text, _("Bring it back online first. If it is permanently lost, force its removal.")
-    disconnected = [peer_name(p) for p in state.peers if p.state is PeerState.DISCONNECTED and p.uuid != peer.uuid]
+    disconnected = [
+        peer_name(known_peer)
+        for known_peer in state.peers
+        if known_peer.state is PeerState.DISCONNECTED and known_peer.uuid != peer.uuid
+    ]
     if disconnected and not force:
         text = _("A peer can only be removed while all others are connected. Disconnected: {nodes}.")
         return text.format(nodes=", ".join(disconnected)), _("Bring them back online first.")

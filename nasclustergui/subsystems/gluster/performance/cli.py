@@ -26,8 +26,8 @@ MAX_MEASUREMENT_BYTES = 256 << 20  # the most that a measurement may write to ea
 
 def profile(session: Session, options: Namespace) -> Exit:
     state, volume = read_volume(session, options)
-    if options.what != "info":
-        plan = plan_profile(volume, options.what == "start", state, session.profile.name)
+    if options.operation != "info":
+        plan = plan_profile(volume, options.operation == "start", state, session.profile.name)
         return run_plan_command(session, plan, options)
     bricks = run_query(session, read.read_profile, volume.name)
     shown = [brick for brick in bricks if options.brick in ("", brick.brick)]
@@ -50,9 +50,9 @@ def profile(session: Session, options: Namespace) -> Exit:
 
 def top(session: Session, options: Namespace) -> Exit:
     state, volume = read_volume(session, options)
-    if options.what == "clear":
+    if options.operation == "clear":
         return run_plan_command(session, plan_top_clear(volume, state, session.profile.name), options)
-    metric = TopMetric(options.what)
+    metric = TopMetric(options.operation)
     _check_measurement(metric, options)
     reader = partial(read.read_top, block_size=options.bs, block_count=options.count)
     bricks = run_query(session, reader, volume.name, metric, options.list)

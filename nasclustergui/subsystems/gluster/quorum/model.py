@@ -67,11 +67,11 @@ class ServerQuorum:
     `ratio` is the configured percentage, or "" for the default of 51.
     """
 
-    enforced: bool
+    enforced: bool  # Whether server quorum is enabled for the volume.
     ratio: str
     peers: int
     connected: int
-    needed: int
+    needed: int  # The number of connected peers that quorum requires.
 
     @property
     def spare_peers(self) -> int:

@@ -136,7 +136,9 @@ def plan_ratio(percent: str, state: GlusterState, cluster: str) -> Plan:
         option_is("all", QUORUM_RATIO_OPTION, value), undo=[option_is("all", QUORUM_RATIO_OPTION, before)]
     )
     consequences = [
-        m for v in affected for m in _failure_consequences(v, _with_options(v, {QUORUM_RATIO_OPTION: value}), state)
+        consequence
+        for volume in affected
+        for consequence in _failure_consequences(volume, _with_options(volume, {QUORUM_RATIO_OPTION: value}), state)
     ] or [Consequence(Severity.INFO, _("No volume uses server quorum, so nothing changes for now"))]
     undo_text = _("Restore the previous ratio.")
     cancel = _("The previous ratio is restored.")

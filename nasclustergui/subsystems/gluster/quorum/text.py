@@ -36,7 +36,7 @@ def availability_text(impact: VolumeImpact) -> str:
     if impact.availability is Availability.NONE:
         return _("Nothing can be read or written.")
     if impact.availability is Availability.PARTIAL:
-        unavailable = [s.number for s in impact.sets if s.access is Access.NONE]
+        unavailable = [brick_set.number for brick_set in impact.sets if brick_set.access is Access.NONE]
         text = ngettext(
             "Set {sets} becomes unavailable: its files are missing from directory listings, without any error.",
             "Sets {sets} become unavailable: their files are missing from directory listings, without any error.",
@@ -46,16 +46,16 @@ def availability_text(impact: VolumeImpact) -> str:
     if impact.availability is Availability.READ:
         return _("Files can be read but not written.")
     if impact.unhealed_lost:
-        n = sum(s.pending or 0 for s in impact.sets if s.access > s.unhealed_access)
+        n = sum(brick_set.pending or 0 for brick_set in impact.sets if brick_set.access > brick_set.unhealed_access)
         text = ngettext(
             "The volume stays available, but {n} entry pending heal is unavailable or stale.",
             "The volume stays available, but {n} entries pending heal are unavailable or stale.",
             n,
         )
         return text.format(n=count(n))
-    if all(s.up == s.bricks for s in impact.sets):
+    if all(brick_set.up == brick_set.bricks for brick_set in impact.sets):
         return _("Clients are unaffected.")
-    redundant = any(s.bricks > 1 for s in impact.sets)
+    redundant = any(brick_set.bricks > 1 for brick_set in impact.sets)
     return (
         _("Stays readable and writable. Files written in the meantime must be healed afterwards.") if redundant else ""
     )

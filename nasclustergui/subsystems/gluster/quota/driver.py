@@ -15,11 +15,13 @@ from nasclustergui.subsystems.gluster.quota.read import NoSuchDirectory, read_li
 
 
 def quota_on(pool: Pool, step: Step, job: Job) -> str:
+    """Check that quotas are still enabled."""
     text = _("Quotas have been disabled on {volume} in the meantime.").format(volume=step.args["volume"])
     return "" if is_enabled(pool.volume(step.args["volume"], job).options) else text
 
 
 def quota_off(pool: Pool, step: Step, job: Job) -> str:
+    """Check that quotas are still disabled."""
     text = _("Quotas have been enabled on {volume} in the meantime.").format(volume=step.args["volume"])
     return text if is_enabled(pool.volume(step.args["volume"], job).options) else ""
 
@@ -51,6 +53,7 @@ def quota_limit_is(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
     return _("Gluster reports a hard limit of {hard} for {path}.").format(hard=limit.hard or DASH, path=printable(path))
 
 
+# The names of the functions in these tables are stored in plans and must not change.
 # The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS: tuple[Check, ...] = (quota_on, quota_off, limit_unchanged)
 # The functions that read back a step's effect, selected by `Postcondition.verifier`.

@@ -83,7 +83,7 @@ class QuotaDaemons:
     """The quota processes on one node. None means that the node could not be queried."""
 
     quotad_running: bool | None = None
-    crawling: bool | None = None
+    crawling: bool | None = None  # Whether the existing files are still being counted.
 
 
 @dataclass(frozen=True)

@@ -235,7 +235,7 @@ def _limit_consequences(
     if not objects and path != "/" and volume.usable is not None and hard > volume.usable:
         title = _("The limit is larger than the entire volume ({size})").format(size=size(volume.usable))
         consequences.append(Consequence(Severity.WARN, title))
-    if any(0xDC80 <= ord(c) <= 0xDCFF for c in path):
+    if any(0xDC80 <= ord(char) <= 0xDCFF for char in path):
         title = _("The path is not valid UTF-8, so gluster will list all limits with rounded numbers")
         consequences.append(Consequence(Severity.WARN, title))
     text = _("Below the soft limit, gluster only checks usage every {time}, so fast writers can exceed the limit.")

@@ -150,7 +150,8 @@ def _status_json(
     data: dict[str, Any] = {"volume": volume.name, "task": None, "last": None}
     if task is not None:
         nodes = [
-            _node_json(n, state) | _estimate_json(by_node.get(node_key(n), ProgressEstimate())) for n in task.nodes
+            _node_json(node, state) | _estimate_json(by_node.get(node_key(node), ProgressEstimate()))
+            for node in task.nodes
         ]
         data["task"] = pick_fields(task, "kind state id") | _estimate_json(estimate) | {"nodes": nodes}
     elif (last := model.last_run_state(survey)) is not None:

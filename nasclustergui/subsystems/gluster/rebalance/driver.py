@@ -36,6 +36,7 @@ def no_rebalance_left_over(pool: Pool, step: Step, job: Job) -> str:
 
 
 def follow_rebalance_left_over(pool: Pool, step: Step, job: Job) -> None:
+    """Wait until the orphaned rebalance on the step's node has finished."""
     node = step.args["node"]
     volume = step.args["volume"]
     unreachable_since: float | None = None
@@ -59,6 +60,7 @@ def follow_rebalance_left_over(pool: Pool, step: Step, job: Job) -> None:
 
 
 def rebalance_process_ended(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
+    """Verify that the rebalance process on the node has exited."""
     run = _read_node_rebalance(pool, step, job)
     return _("The process is still running on {node}.").format(node=step.args["node"]) if run and run.pid else ""
 
@@ -67,6 +69,7 @@ def _read_node_rebalance(pool: Pool, step: Step, job: Job) -> NodeRebalance | No
     return pool.query_node(step.args["node"], node_state_command(step.args["volume"]), parse_node_rebalance, job)
 
 
+# The names of the functions in these tables are stored in plans and must not change.
 # The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS: tuple[Check, ...] = (rebalance_left_over, no_rebalance_left_over)
 # The functions that wait for the work that a step has started, selected by `Step.follow`.

@@ -110,7 +110,7 @@ def _offline_brick_findings(volume: Volume, state: GlusterState, running: bool) 
 def _running_findings(
     task: Task, state: GlusterState, progress: TaskProgress | None, now: float
 ) -> Iterator[RebalanceFinding]:
-    if failed := [node_name(n, state) for n in task.nodes if n.state is TaskState.FAILED]:
+    if failed := [node_name(node, state) for node in task.nodes if node.state is TaskState.FAILED]:
         title = _("Failed on {nodes}, still running on the other nodes").format(nodes=", ".join(failed))
         text = _(
             "A brick or node went offline during the rebalance. No files are lost: those not migrated remain in place."
@@ -118,7 +118,9 @@ def _running_findings(
         todo = _("Let the other nodes finish, or stop the rebalance."), _("Rebalance again once all bricks are online.")
         yield RebalanceFinding(Severity.WARN, title, text, todo)
     if stalled := [
-        node_name(n, state) for n in task.nodes if progress is not None and node_key(n) in progress.stalled_nodes
+        node_name(node, state)
+        for node in task.nodes
+        if progress is not None and node_key(node) in progress.stalled_nodes
     ]:
         title = _("The rebalance has stalled on {nodes}").format(nodes=", ".join(stalled))
         text = _(
@@ -234,10 +236,10 @@ def _last_run_findings(volume: Volume, survey: RebalanceSurvey) -> Iterator[Reba
 
 
 def _not_moved_findings(volume: Volume, nodes: Sequence[NodeProgress]) -> Iterator[RebalanceFinding]:
-    failures = sum(n.failures for n in nodes)
-    skipped = sum(n.skipped for n in nodes)
+    failures = sum(node.failures for node in nodes)
+    skipped = sum(node.skipped for node in nodes)
     if failures:
-        by_node = ", ".join(f"{n.node} {count(n.failures)}" for n in nodes if n.failures)
+        by_node = ", ".join(f"{node.node} {count(node.failures)}" for node in nodes if node.failures)
         text = _("By node: {nodes}. The files remain in place and accessible to clients. See {log} for the reasons.")
         text = text.format(nodes=by_node, log=f"/var/log/glusterfs/{volume.name}-rebalance.log")
         title = ngettext("{n} file could not be migrated", "{n} files could not be migrated", failures)

@@ -112,7 +112,7 @@ class RebalanceMeter:
         self._progress = 0.0
 
     def add(self, timestamp: float, task: Task) -> ProgressEstimate:
-        """Add a reading and return the new estimate. `at` is in seconds, on any clock."""
+        """Add a reading and return the new estimate. `timestamp` is in seconds, on any clock."""
         if task.state is TaskState.COMPLETED:
             self.by_node = {node_key(node): ProgressEstimate(1.0, (0.0, 0.0, 0.0)) for node in task.nodes}
             return ProgressEstimate(1.0, (0.0, 0.0, 0.0))
@@ -259,7 +259,7 @@ def _sum_progress(task: Task) -> NodeProgress:
     kinds = ("files", "bytes", "lookups", "failures", "skipped")
     counts = {kind: sum(getattr(node, kind) for node in task.nodes) for kind in kinds}
     return NodeProgress(
-        "", host_uuid="", state=task.state, seconds=max((n.seconds for n in task.nodes), default=0.0), **counts
+        "", host_uuid="", state=task.state, seconds=max((node.seconds for node in task.nodes), default=0.0), **counts
     )
 
 

@@ -141,7 +141,7 @@ def _plan_schedule(session: Session, options: Namespace, state: GlusterState, in
     statuses = run_query(session, read_schedules, nodes)
     period = SchedulePeriod(options.period)
     status = next((status for status in statuses if (status.volume, status.period) == (options.volume, period)), None)
-    if options.what == "remove":
+    if options.operation == "remove":
         if status is None:
             text = _("{volume} has no {period} schedule.")
             raise AlreadyInEffect(text.format(volume=options.volume, period=period.value))

@@ -15,11 +15,13 @@ def _read_snapshot(pool: Pool, step: Step, job: Job) -> Snapshot | None:
 
 
 def snapshot_absent(pool: Pool, step: Step, job: Job) -> str:
+    """Check that no snapshot with this name exists yet."""
     snapshot = _read_snapshot(pool, step, job)
     return _("Snapshot {snapshot} has been created in the meantime.").format(**step.args) if snapshot else ""
 
 
 def snapshot_room(pool: Pool, step: Step, job: Job) -> str:
+    """Check that the volume is still below its snapshot limit."""
     inventory = read_inventory(pool, job)
     volume = step.args["volume"]
     if len(inventory.of_volume(volume)) < inventory.config.limit(volume):
@@ -28,6 +30,7 @@ def snapshot_room(pool: Pool, step: Step, job: Job) -> str:
 
 
 def same_snapshot(pool: Pool, step: Step, job: Job) -> str:
+    """Check that the name still refers to the snapshot that the plan was made for."""
     snapshot = _read_snapshot(pool, step, job)
     unchanged = snapshot is not None and snapshot.uuid == step.args["snapshot_id"]
     return (
@@ -38,6 +41,7 @@ def same_snapshot(pool: Pool, step: Step, job: Job) -> str:
 
 
 def snapshot_active(pool: Pool, step: Step, job: Job) -> str:
+    """Check that the snapshot is activated."""
     snapshot = _read_snapshot(pool, step, job)
     return (
         "" if snapshot is not None and snapshot.active else _("Snapshot {snapshot} is not active.").format(**step.args)
@@ -45,6 +49,7 @@ def snapshot_active(pool: Pool, step: Step, job: Job) -> str:
 
 
 def snapshot_inactive(pool: Pool, step: Step, job: Job) -> str:
+    """Check that the snapshot is still deactivated."""
     snapshot = _read_snapshot(pool, step, job)
     return (
         _("Snapshot {snapshot} has been activated in the meantime.").format(**step.args)
@@ -86,12 +91,14 @@ def snapshot_is(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
 
 
 def snapshots_gone(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
+    """Verify that the deleted snapshots are no longer listed."""
     inventory = read_inventory(pool, job)
     remaining = [name for name in args["snapshots"].splitlines() if inventory.by_name(name)]
     return _("Gluster still lists {snapshots}.").format(snapshots=summarize_names(remaining)) if remaining else ""
 
 
 def snapshot_setting_is(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
+    """Verify that a snapshot option has the expected value."""
     config = read_inventory(pool, job).config
     own_limits = config.volumes.get(args["volume"])
     values = {
@@ -104,6 +111,7 @@ def snapshot_setting_is(pool: Pool, args: Arguments, step: Step, job: Job) -> st
     return "" if actual == args["value"] else _("{option} is {value}.").format(option=args["option"], value=actual)
 
 
+# The names of the functions in these tables are stored in plans and must not change.
 # The functions that read back a step's effect, selected by `Postcondition.verifier`.
 VERIFIERS: tuple[Verifier, ...] = (snapshot_is, snapshots_gone, snapshot_setting_is)
 # The preconditions that are checked just before a step runs, selected by `Step.check`.

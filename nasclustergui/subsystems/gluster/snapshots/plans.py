@@ -324,7 +324,7 @@ def plan_delete_all(volume: str, inventory: SnapshotInventory, state: GlusterSta
         prompt=prompt,
     )
     step = step.verified_by(snapshots_are_gone(volume, [snapshot.name for snapshot in snapshots]))
-    names = ", ".join(s.name for s in snapshots[:8]) + (", …" if n > 8 else "")
+    names = ", ".join(snapshot.name for snapshot in snapshots[:8]) + (", …" if n > 8 else "")
     deleted = Consequence(
         Severity.CRITICAL, _("All snapshots of {volume} are permanently deleted").format(volume=volume), names
     )

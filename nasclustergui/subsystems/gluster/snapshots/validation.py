@@ -45,7 +45,7 @@ def check_description(description: str) -> None:
     if len(description.encode()) > MAX_DESCRIPTION_BYTES:
         text = _("The description is longer than {n} bytes.").format(n=MAX_DESCRIPTION_BYTES)
         raise InvalidInput(text, field="description")
-    if any(ord(c) < 32 or ord(c) == 127 for c in description):
+    if any(ord(char) < 32 or ord(char) == 127 for char in description):
         raise InvalidInput(_("The description must be a single line."), field="description")
 
 

@@ -24,7 +24,7 @@ from nasclustergui.subsystems.gluster.split_brain.read import REPLICATED_TYPES, 
 
 
 def run(session: Session, options: Namespace) -> Exit:
-    if options.what == "list" and options.paths:
+    if options.operation == "list" and options.paths:
         raise InvalidInput(
             _("“list” takes no paths: it lists all entries."), hint=_("Use “show” for individual entries.")
         )
@@ -38,9 +38,9 @@ def run(session: Session, options: Namespace) -> Exit:
         print_note(_("Could not read {brick}: {reason}").format(brick=brick, reason=reason))
     if split_brains.total > len(split_brains.entries):
         print_note(_("Details are read only for the first {n} entries.").format(n=len(split_brains.entries)))
-    if options.what == "list":
+    if options.operation == "list":
         return _print_list(split_brains, options)
-    if options.what == "show":
+    if options.operation == "show":
         return _print_details(session, volume, split_brains, options)
     decisions = decisions_from_options(volume, split_brains, options)
     back_up = not options.no_keep

@@ -197,6 +197,7 @@ def _offline_bricks(pool: Pool, volume: Volume, job: Job) -> list[Brick]:
     ]
 
 
+# The names of the functions in these tables are stored in plans and must not change.
 # The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS: tuple[Check, ...] = (split_brain_unchanged,)
 # The functions that wait for the work that a step has started, selected by `Step.follow`.

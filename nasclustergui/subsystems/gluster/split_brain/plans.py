@@ -35,18 +35,24 @@ def plan_resolve(
 
     Raises InvalidInput if there is nothing to resolve, or too much for one plan.
     """
-    resolvable = tuple(d for d in decisions if d.winner is not None)
+    resolvable = tuple(decision for decision in decisions if decision.winner is not None)
     _validate(volume, decisions, resolvable)
     name = volume.name
     node = command_node(state)
-    overwritten = tuple((d, copy) for d in resolvable if d.loses_content for copy in d.losers if not copy.arbiter)
+    overwritten = tuple(
+        (decision, copy)
+        for decision in resolvable
+        if decision.loses_content
+        for copy in decision.losers
+        if not copy.arbiter
+    )
     stamp = time.strftime("%Y-%m-%d_%H-%M-%S", time.localtime(plan_time()))
     backup_dir = f"{backup.BACKUP_DIR}/{name}/{stamp}" if keep else ""
     steps = list(_backup_steps(volume, overwritten, backup_dir)) if keep else []
     self_heal_enabled = not is_daemon_disabled(volume)
     # with the self-heal daemon enabled, directories merge automatically once their name conflicts are resolved
-    needs_command = [d for d in resolvable if not (d.merges_entries and self_heal_enabled)]
-    steps += [_resolve_step(volume, d, node, follow=not self_heal_enabled) for d in needs_command]
+    needs_command = [decision for decision in resolvable if not (decision.merges_entries and self_heal_enabled)]
+    steps += [_resolve_step(volume, decision, node, follow=not self_heal_enabled) for decision in needs_command]
     if self_heal_enabled:
         steps.append(_heal_step(volume, resolvable, node))
     title = ngettext(
@@ -85,7 +91,9 @@ def fingerprint(copy: BrickCopy) -> str:
 def _validate(volume: Volume, decisions: Sequence[Resolution], resolvable: Sequence[Resolution]) -> None:
     require_started(volume)
     if not resolvable:
-        reasons = dict.fromkeys(f"{d.entry.display_path}: {d.unresolved_reason}" for d in decisions)
+        reasons = dict.fromkeys(
+            f"{decision.entry.display_path}: {decision.unresolved_reason}" for decision in decisions
+        )
         text = _("None of the selected entries can be resolved this way.") if decisions else _("No entry is selected.")
         raise InvalidInput(text, hint=" ".join(list(reasons)[:3]), details="\n".join(reasons))
     if len(resolvable) > MAX_ENTRIES_PER_PLAN:
@@ -140,7 +148,7 @@ def _heal_step(volume: Volume, resolvable: Sequence[Resolution], node: str) -> S
     command = volume_heal(volume.name)
     check = "same_volume volume_started"
     follow = "split_brain_equal"
-    args = _step_args(volume, [d.entry for d in resolvable])
+    args = _step_args(volume, [decision.entry for decision in resolvable])
     text = _("Nothing to undo")
     return gluster_step(title, node, command, check, args=args, undo_text=text, follow=follow, expect="successful")
 
@@ -174,9 +182,10 @@ def _consequences(
     if overwritten:
         yield _overwrite_consequence(overwritten, backup_dir)
     if metadata := [
-        d
-        for d in resolvable
-        if d.entry.kind in (SplitBrainKind.METADATA, SplitBrainKind.NAMES_METADATA, SplitBrainKind.DATA_AND_METADATA)
+        decision
+        for decision in resolvable
+        if decision.entry.kind
+        in (SplitBrainKind.METADATA, SplitBrainKind.NAMES_METADATA, SplitBrainKind.DATA_AND_METADATA)
     ]:
         title = ngettext(
             "{n} entry gets the owner and permissions of the winning copy",
@@ -184,20 +193,20 @@ def _consequences(
             len(metadata),
         )
         yield Consequence(Severity.WARN, title.format(n=count(len(metadata))), _metadata_changes(metadata))
-    if any(d.merges_entries for d in resolvable):
+    if any(decision.merges_entries for decision in resolvable):
         text = _(
             "An entry that is missing from one copy is restored to all, so a file that was deleted there reappears."
         )
         yield Consequence(Severity.WARN, _("Directories keep the entries of all copies"), text)
-    if unresolved := [d for d in decisions if d.winner is None]:
+    if unresolved := [decision for decision in decisions if decision.winner is None]:
         title = ngettext(
             "{n} selected entry remains in split-brain", "{n} selected entries remain in split-brain", len(unresolved)
         )
-        reasons = "\n".join(f"{d.entry.display_path}: {d.unresolved_reason}" for d in unresolved[:5]) + (
-            "\n…" if len(unresolved) > 5 else ""
-        )
+        reasons = "\n".join(
+            f"{decision.entry.display_path}: {decision.unresolved_reason}" for decision in unresolved[:5]
+        ) + ("\n…" if len(unresolved) > 5 else "")
         yield Consequence(Severity.WARN, title.format(n=count(len(unresolved))), reasons)
-    if not self_heal_enabled and any(d.entry.kind is SplitBrainKind.GFID for d in resolvable):
+    if not self_heal_enabled and any(decision.entry.kind is SplitBrainKind.GFID for decision in resolvable):
         text = _("After a GFID mismatch, the losing copies remain empty until they are healed.")
         yield Consequence(Severity.WARN, _("The volume's self-heal daemon is disabled"), text)
     text = _("Before each step, the copies are compared with what is displayed now. The plan stops if one has changed.")
@@ -222,14 +231,14 @@ def _metadata_changes(decisions: Sequence[Resolution]) -> str:
     """List the owners and permissions that will be overwritten, so that they can be restored."""
     lines = [
         _("{path}: {old} on {node} becomes {new}").format(
-            path=d.entry.display_path,
+            path=decision.entry.display_path,
             node=copy.node or copy.brick,
             old=format_permissions(copy),
-            new=format_permissions(d.winner),
+            new=format_permissions(decision.winner),
         )
-        for d in decisions
-        for copy in d.losers
-        if d.winner and format_permissions(copy) != format_permissions(d.winner)
+        for decision in decisions
+        for copy in decision.losers
+        if decision.winner and format_permissions(copy) != format_permissions(decision.winner)
     ]
     return "\n".join(lines[:8]) + ("\n…" if len(lines) > 8 else "")
 

@@ -70,9 +70,11 @@ def decide(entry: SplitBrainEntry, policy: ResolutionPolicy, brick: str = "") ->
 def decide_all(entries: Sequence[SplitBrainEntry], policy: ResolutionPolicy, brick: str = "") -> tuple[Resolution, ...]:
     """Decide for entries that are resolved together. A directory can be merged once its name conflicts are decided."""
     decisions = [decide(entry, policy, brick) for entry in entries]
-    names = (d.entry.path for d in decisions if d.winner and d.entry.kind is SplitBrainKind.GFID)
+    names = (
+        decision.entry.path for decision in decisions if decision.winner and decision.entry.kind is SplitBrainKind.GFID
+    )
     decided = Counter(path.rsplit("/", 1)[0] or "/" for path in names)
-    return tuple(_require_conflicts_decided(d, decided[d.entry.path]) for d in decisions)
+    return tuple(_require_conflicts_decided(decision, decided[decision.entry.path]) for decision in decisions)
 
 
 def losers_by_node(decisions: Sequence[Resolution]) -> dict[str, list[BrickCopy]]:

@@ -160,7 +160,7 @@ def _read_set(
     if not items:
         return []
     copies = read_set_copies(pool, group, items, brick_ids, job=job)
-    unread.update({c.brick: c.read_error for c in copies[items[0]] if c.read_error})
+    unread.update({copy.brick: copy.read_error for copy in copies[items[0]] if copy.read_error})
     paths = {item: next((copy.path for copy in copies[item] if copy.path), "") for item in items}
     entries = [
         SplitBrainEntry(
@@ -208,7 +208,10 @@ def _compare_names(
     copies = read_set_copies(
         pool, group, items=[path for paths in paths_by_item.values() for path in paths], brick_ids=brick_ids, job=job
     )
-    return {e.heal_id: _with_names(e, paths_by_item[e.heal_id], copies, e.heal_id in truncated) for e in directories}
+    return {
+        entry.heal_id: _with_names(entry, paths_by_item[entry.heal_id], copies, entry.heal_id in truncated)
+        for entry in directories
+    }
 
 
 def _with_names(
@@ -218,7 +221,7 @@ def _with_names(
     names: dict[str, tuple[str, ...]] = {}
     for path in paths:
         kind = decode.classify_name_conflict(copies[path])
-        bricks_without_copy = tuple(c.brick for c in copies[path] if not c.exists and not c.read_error)
+        bricks_without_copy = tuple(copy.brick for copy in copies[path] if not copy.exists and not copy.read_error)
         if kind is not None:
             conflicts.append(
                 SplitBrainEntry(

@@ -36,11 +36,13 @@ def volume_status_is(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
 
 
 def volume_gone(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
+    """Verify that the volume no longer exists."""
     exists = pool.read_info(job).volume(args["volume"]) is not None
     return _("Volume {volume} still exists.").format(volume=args["volume"]) if exists else ""
 
 
 def bricks_are(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
+    """Verify that the volume contains the added bricks, or no longer contains the removed ones."""
     state = pool.read_info(job)
     volume = state.volume(args["volume"])
     if volume is None:
@@ -76,6 +78,7 @@ def bricks_respond(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
 
 
 def brick_stopped(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
+    """Verify that the brick is no longer running."""
     state = pool.read_info(job)
     volume = state.volume(args["volume"])
     if volume is None:
@@ -119,6 +122,7 @@ def option_is(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
 
 
 def peer_membership(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
+    """Verify that the host is in the pool, or that it is not, as the postcondition expects."""
     member = any(args["host"] in peer.hostnames for peer in pool.read_info(job).peers)
     if member == bool(args["member"]):
         return ""
@@ -150,6 +154,7 @@ def _missing_volume_message(args: Arguments) -> str:
     return _("Volume {volume} does not exist.").format(volume=args["volume"])
 
 
+# The names of the functions in these tables are stored in plans and must not change.
 # The functions that read back a step's effect, selected by `Postcondition.verifier`.
 VERIFIERS: tuple[Verifier, ...] = (
     volume_status_is,

@@ -11,7 +11,7 @@ from nasclustergui.core.units import count, short_time
 from nasclustergui.subsystems.logs.manager import LogPhase, NodeLogStatus
 from nasclustergui.subsystems.logs.model import describe_clock_skew
 
-FOLLOWER_TIMEOUT = 6.0  # seconds; a follower responds every second
+FOLLOWER_TIMEOUT = 6.0  # seconds; the script that streams a node's logs sends a sign of life every second
 
 
 class LogStatusLine(NamedTuple):

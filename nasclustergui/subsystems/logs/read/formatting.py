@@ -25,7 +25,9 @@ def _escape_controls(text: str) -> str:
     """Escape terminal control characters. Anyone who can reach a service can get text written to its log."""
     if text.isprintable():
         return text
-    return "".join(c if c.isprintable() or c == "\t" else c.encode("unicode_escape").decode() for c in text)
+    return "".join(
+        char if char.isprintable() or char == "\t" else char.encode("unicode_escape").decode() for char in text
+    )
 
 
 def entry_data(entry: LogEntry) -> dict[str, Any]:

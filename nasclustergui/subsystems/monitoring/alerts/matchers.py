@@ -21,9 +21,9 @@ def alert_labels(key: str) -> dict[str, str]:
             subject = "/".join(rest[:-1] if labels else rest).rstrip("/")
             series = {name: value for name, value in labels if name != "__name__"}
             return {"alertname": rule, "instance" if ":" in subject else NODE_LABEL: subject, **series}
-        case ["nodes", node, what, *_more] if what in _RULE_OF_NODE_PROBLEM:
-            return {"alertname": _RULE_OF_NODE_PROBLEM[what], NODE_LABEL: node}
-        case ["gluster", volume, what, *number] if what in _BRICK_PROBLEMS:
+        case ["nodes", node, kind, *_rest] if kind in _RULE_OF_NODE_PROBLEM:
+            return {"alertname": _RULE_OF_NODE_PROBLEM[kind], NODE_LABEL: node}
+        case ["gluster", volume, kind, *number] if kind in _BRICK_PROBLEMS:
             return {"alertname": "brick-down", "volume": volume, "set": "".join(number)}
         case ["gluster", ""]:
             return {"alertname": "brick-down"}

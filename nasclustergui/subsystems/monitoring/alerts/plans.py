@@ -167,7 +167,7 @@ def validate_rule(rule: AlertRule) -> None:
 def plan_silence(state: MonitoringState, silence: Silence, cluster: str, problem_title: str = "") -> Plan:
     """Plan adding a silence, generating an ID if it has none.
 
-    `problem` is the title of the problem being silenced. Raises InvalidInput with the field.
+    `problem_title` is the title of the problem being silenced. Raises InvalidInput with the field.
     """
     silence = silence._replace(id=silence.id or f"{plan_time():.3f}", starts_at=silence.starts_at or plan_time())
     silence = silence._replace(title=problem_title or silence.title)

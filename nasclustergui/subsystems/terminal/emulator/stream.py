@@ -151,7 +151,7 @@ class TerminalStream(pyte.ByteStream):
             for character in parameters:
                 if (handler := self._basic.get(character)) is not None:
                     handler()
-            parameters = "".join(c for c in parameters if "0" <= c <= "?")
+            parameters = "".join(char for char in parameters if "0" <= char <= "?")
         self._dispatch_csi(parameters, match[2], match[3])
         return match.end()
 

@@ -122,7 +122,7 @@ class TerminalEmulator:
             end = history.end + len(rows) if end is None else end
             stored = history.between(first, end)
             live = range(max(first - history.end, 0), max(min(end - history.end, len(rows)), 0))
-            return first, stored + [rows[n].line() for n in live]
+            return first, stored + [rows[index].line() for index in live]
 
     @property
     def directory(self) -> str:

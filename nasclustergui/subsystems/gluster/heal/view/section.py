@@ -121,7 +121,7 @@ class HealSection(TaskSection):
             self._probe = self._previous_probe = None
         listed = self.entries.loaded_data
         findings = diagnose_heal(
-            volume, view.state, history, probe=self._probe, earlier=self._previous_probe, entries=listed, now=now
+            volume, view.state, history, probe=self._probe, previous_probe=self._previous_probe, entries=listed, now=now
         )
         blockers = disabled_reasons(volume, view.state, view.unreadable)
         refused = {

@@ -52,7 +52,7 @@ def test_feed_classifies_changes() -> None:
 
 
 def test_heartbeats_are_counted_and_do_not_evict_changes() -> None:
-    live = feed(kept=3)
+    live = feed(capacity=3)
     key = "/cluster/nodes/node1/last_heartbeat"
     live.on_events((put(key, 5, version=1, prev=None),))
     live.on_events(tuple(put(key, n) for n in range(6, 1006)))
@@ -64,7 +64,7 @@ def test_heartbeats_are_counted_and_do_not_evict_changes() -> None:
 
 
 def test_feed_is_bounded_and_counts_dropped_changes() -> None:
-    live = feed(kept=10)
+    live = feed(capacity=10)
     live.on_events(tuple(put("/a", n) for n in range(5, 30)))
     assert [c.revision for c in live.changes()] == list(range(20, 30))
     assert (live.last_number - live.gap_count, live.dropped_count) == (25, 15)
