@@ -29,9 +29,8 @@ def test_every_page_has_one_row_of_tabs_and_one_filter(qapp: object, monkeypatch
             page.page_layout.tabs.show_tab(tab_id)
             settle(opener.jobs)
             faults += [f"{page_id} › {tab_id}: {name}" for name in _stray_controls(page)]
-    opener.close()
-    window.deleteLater()
-    assert faults == []
+    window.close()
+    assert not faults, "\n".join(faults)
 
 
 def _stray_controls(page: Page) -> list[str]:
