@@ -69,7 +69,7 @@ class SwarmApp(App):
     def button(self, tab: str, key: str, verb: str) -> Button:
         """Select the row and return its button."""
         part = self.docker.tables[tab]
-        self.docker.tabs.show_tab(tab)
+        assert self.docker.run_action(f"docker.tab:{tab}")
         self.wait(lambda: part.tree.select_key(key), f"a row of {key}")
         return next(button for button in part.applicable_buttons() if part.row_actions[button].id == verb)
 

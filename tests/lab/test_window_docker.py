@@ -185,15 +185,17 @@ def test_stack_is_deployed_from_file_and_updated(app: SwarmApp, cluster: Lab, tm
 
 def test_logs_show_all_tasks_with_their_nodes(app: SwarmApp, cluster: Lab, output: Path) -> None:
     assert app.docker.run_action("docker.logs:web")
-    said = app.docker.logs.console.toPlainText
+    detail = app.docker.detail
+    assert detail is not None
+    said = detail.logs.panel.console.toPlainText
     app.wait(lambda: all(f"{node} web." in said() for node in ("node2", "node3")), "lines of both nodes")
     assert "web 1 serves port 80" in said()
-    app.docker.logs.filter.setText("hello")
+    detail.tabs.filter.setText("hello")
     cluster.exec(
         2, "docker", "exec", container_id_of(app, "node2", "web"), "sh", "-c", "echo Hello there >/proc/1/fd/1"
     )
     app.wait(lambda: said().endswith("Hello there") and "web 1" not in said(), "the new line alone")
-    app.docker.logs.filter.clear()
+    detail.tabs.filter.clear()
     app.frame.grab().save(str(output / "docker-lab-logs.png"))
     there = [each for engine in app.state.engines for each in engine.containers if each.service == "web"]
     assert all(None not in (each.memory, each.cpu) for each in there if each.state == "running"), there

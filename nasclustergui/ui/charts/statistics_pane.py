@@ -16,6 +16,7 @@ from nasclustergui.ui.charts.strip_chart import ChartLine, StripChart, refresh_t
 from nasclustergui.ui.theme import manager as theme
 
 _MIN_COLUMN_WIDTH = 240
+_MAX_COLUMNS = 4
 _GAP = 12
 
 
@@ -66,7 +67,7 @@ class StatisticsPane(QWidget):
     def resizeEvent(self, _event: QResizeEvent) -> None:
         chart_count = len(self.charts)
         fitting = max(1, (self.width() + _GAP) // (theme.px(_MIN_COLUMN_WIDTH) + _GAP))
-        row_count = ceil(chart_count / fitting)
+        row_count = ceil(chart_count / min(fitting, _MAX_COLUMNS))
         is_tall = self.height() > self.width()
         self._arrange(1 if is_tall else ceil(chart_count / row_count))
 

@@ -24,7 +24,7 @@ from nasclustergui.subsystems.docker.dialogs.service import ServiceDialog
 from nasclustergui.subsystems.docker.dialogs.stack import StackDialog, StackSourceFlow
 from nasclustergui.subsystems.docker.logs import ContainerLogQuery
 from nasclustergui.subsystems.docker.manager import DockerManager
-from nasclustergui.subsystems.docker.model import DockerState, SwarmTask
+from nasclustergui.subsystems.docker.model import DockerState, SwarmService, SwarmTask
 from nasclustergui.subsystems.docker.page import actions, rows
 from nasclustergui.subsystems.docker.page.detail import ServiceDetail
 from nasclustergui.subsystems.docker.page.summary import ServiceDetails
@@ -63,7 +63,7 @@ class DockerPage(ServicePage):
     Attributes:
         tables: The page's own tabs by ID.
         body: The table of services.
-        logs: The log panel of the Services tab.
+        logs: The log panel of the Services tab, for the logs of a stack.
         detail: The detail page of a service, once one has been opened.
     """
 
@@ -208,7 +208,7 @@ class DockerPage(ServicePage):
             return self._run_row_action(_STACK_ACTIONS[action_id], rows.stack_key(subject))
         return self._run_row_action(action_id, subject)
 
-    def open_service(self, name: str) -> None:
+    def open_service(self, name: str) -> ServiceDetail:
         """Show the detail page of a service of the Services tab."""
         if self.detail is None:
             self.detail = ServiceDetail(self._profile, self.body, self.open_shell)
@@ -220,6 +220,7 @@ class DockerPage(ServicePage):
         self.detail.show_service(name)
         self.page_layout.open_detail(self.detail)
         self._update_details()
+        return self.detail
 
     # ---- Display
 
@@ -320,8 +321,10 @@ class DockerPage(ServicePage):
             self.open_service(self._selected_service())
         elif action_id == "shell" and isinstance(source_row.data, rows.NodeContainer | SwarmTask):
             self.open_shell(source_row.data)
+        elif isinstance(source_row.data, SwarmService | SwarmTask):
+            self.open_service(self._selected_service()).show_logs(source_row)
         else:
-            self.show_logs(source_row)
+            self._show_log_panel(source_row)
 
     def open_shell(self, target: rows.NodeContainer | SwarmTask) -> None:
         """Open a terminal with a shell in the container, or in the task's container."""
@@ -339,19 +342,16 @@ class DockerPage(ServicePage):
             name = target.container.service or target.container.name
         self.command.emit(f"terminal.run:{shlex.join((node, name, *container_shell(container_id[:12])))}")
 
-    def show_logs(self, source_row: Row) -> None:
-        """Show the logs of the containers that the row represents."""
+    def _show_log_panel(self, source_row: Row) -> None:
+        """Show the logs of a container or a stack next to its table."""
         item = source_row.data
-        node = ""
         if isinstance(item, rows.NodeContainer):
-            paths = [f"containers/{item.container.name}"]
-            node = item.node
-        elif isinstance(item, SwarmTask):
-            paths = [f"tasks/{item.id}"]
+            panel = self.container_logs
+            query = ContainerLogQuery((f"containers/{item.container.name}",), item.node, follow=True)
         else:
-            paths = [f"services/{service.name}" for service in (item if isinstance(item, tuple) else (item,))]
-        query = ContainerLogQuery((*paths,), node, follow=True)
-        panel = self.container_logs if node else self.logs
+            assert isinstance(item, tuple)
+            panel = self.logs
+            query = ContainerLogQuery(tuple(f"services/{service.name}" for service in item), follow=True)
         panel.follow(source_row.cells[0].text, lambda manager, deliver, job: manager.logs(query, deliver, job))
         tree = self.tables[self.tabs.current_id].tree
         # the table has just become smaller

@@ -134,6 +134,12 @@ class ServiceDetail(DetailPage):
             reason = self._disabled_reason(action, service)
             action_button.set_enabled(not reason, reason)
 
+    def show_logs(self, source_row: Row) -> None:
+        """Switch to the log of the row's task, or else of the whole service."""
+        if isinstance(source_row.data, SwarmTask):
+            self.logs.show_log(source_row.cells[0].text, f"tasks/{source_row.data.id}")
+        self.tabs.show_tab("logs")
+
     def _disabled_reason(self, action: RowAction, service: SwarmService) -> str:
         if not action.applies_to(service):
             return _("A global service runs one task on every node.")  # only scaling depends on the service
@@ -166,13 +172,11 @@ class ServiceDetail(DetailPage):
             self._select_service_log()
 
     def _on_task_action(self, action_id: str, task_row: Row) -> None:
-        task = task_row.data
-        assert isinstance(task, SwarmTask)
         if action_id == "shell":
-            self._open_shell(task)
+            assert isinstance(task_row.data, SwarmTask)
+            self._open_shell(task_row.data)
         else:
-            self.logs.show_log(task_row.cells[0].text, f"tasks/{task.id}")
-            self.tabs.show_tab("logs")
+            self.show_logs(task_row)
 
 
 def _setting_columns() -> tuple[Column[tuple[str, str]], ...]:

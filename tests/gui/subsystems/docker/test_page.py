@@ -300,6 +300,9 @@ def test_logs_tab_follows_only_while_visible(qtbot: QtBot) -> None:
     qtbot.waitUntil(lambda: writer.ended)
     detail.tabs.show_tab("logs")
     qtbot.waitUntil(lambda: writer.wanted[-1].paths == ("services/media",))
+    assert page.run_action("docker.logs:agent")
+    qtbot.waitUntil(lambda: writer.wanted[-1].paths == ("services/agent",))
+    assert detail.logs.isVisible()
     page.shut_down()
 
 
@@ -421,7 +424,8 @@ def test_problem_and_menu_actions_are_dispatched(page: DockerPage, proposed: lis
 def open_logs(qtbot: QtBot, writer: FakeLogManager) -> DockerPage:
     page = open_page(qtbot, BackgroundReader(Jobs(), lambda: writer))
     page.set_state(states.busy())
-    page.run_action("docker.logs:media")
+    page.body.tree.select_key(" shop")
+    page.body.press("logs")
     return page
 
 
@@ -432,7 +436,7 @@ def test_logs_are_followed_filtered_copied_and_saved(
     page = open_logs(qtbot, writer)
     logs = page.logs
     qtbot.waitUntil(lambda: "GET /2" in logs.console.toPlainText())
-    assert writer.wanted[-1] == ContainerLogQuery(("services/media",), follow=True)
+    assert writer.wanted[-1] == ContainerLogQuery(("services/shop_web", "services/shop_worker"), follow=True)
     assert logs.console.toPlainText().splitlines()[0].endswith(" node1 web.2  GET /0")
     logs.filter.setText("get /1")
     assert len(logs.console.toPlainText().splitlines()) == 1
@@ -451,6 +455,7 @@ def test_log_pane_keeps_its_height_beside_empty_table(qtbot: QtBot) -> None:
     page = open_page(qtbot)
     page.set_state(states.busy())
     page.resize(1200, 460)
+    page.body.tree.select_key(" shop")
     page.body.press("logs")
     page.set_state(replace(states.busy(), services=()))
     qtbot.waitUntil(lambda: page.logs.stack.height() > 130)

@@ -62,16 +62,18 @@ def test_logs(qtbot: QtBot, output: Path) -> None:
     page.set_state(states.busy())
     window = show_with_header(page, TITLE, qtbot, LARGE)
     page.run_action("docker.logs:shop_web")
-    page.logs.stack.show_content()
+    assert page.detail is not None
+    logs = page.detail.logs.panel
+    logs.stack.show_content()
     texts = ("GET /cart 200 12 ms", "GET /favicon.ico 404 1 ms", "worker took order 4711 from the queue")
     lines = (
         ContainerLogLine(1_797_900_000.0 + n, f"node{1 + n % 3}", f"shop_web.{1 + n % 3}", texts[n % 3], False)
         for n in range(60)
     )
-    page.logs._pending.extend(zip(lines, range(60), strict=False))
-    page.logs._tick()
+    logs._pending.extend(zip(lines, range(60), strict=False))
+    logs._tick()
     save_screenshot(window, output / "docker-logs.png")
-    assert page.logs.isVisible()
+    assert logs.isVisible()
 
 
 def test_large_text_and_german(qtbot: QtBot, output: Path) -> None:
