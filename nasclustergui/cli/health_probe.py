@@ -16,7 +16,7 @@ from nasclustergui.core.cluster_health import ClusterHealth
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.prompts import LoginPrompt
+from nasclustergui.core.prompts import LoginPrompt, PromptKind
 from nasclustergui.local import profiles
 from nasclustergui.local.secret_store import SecretStore, StoredCredentials
 from nasclustergui.machines.model import Link
@@ -33,23 +33,26 @@ def probe(options: Namespace) -> int:
         session.nodes.connect_all()
         session.skip_slow_nodes()
         state = run_job(Job("health", quiet=True), session.read_in_full)
-    print_json(asdict(summarize_health(state, lacks_secret=bool(declined_prompts))))
+    # A missing passphrase does no harm if another key works, and otherwise the login is refused.
+    lacks_password = any(prompt.kind is not PromptKind.PASSPHRASE for prompt in declined_prompts)
+    print_json(asdict(summarize_health(state, lacks_password)))
     return Exit.OK
 
 
-def summarize_health(state: ClusterState, lacks_secret: bool) -> ClusterHealth:
+def summarize_health(state: ClusterState, lacks_password: bool) -> ClusterHealth:
     """Return the overall status. What could not be read for want of a login is not reported as the cluster's fault."""
     refused = [node for node in state.nodes.nodes if node.link is Link.REFUSED]
     unreadable = unreadable_reason(state)
     if any(node.untrusted for node in refused):
         title = _("Open the cluster to check the host keys of its nodes.")
         return ClusterHealth(Severity.UNKNOWN, _("Host key not accepted"), title, needs_user=True)
-    if refused or (lacks_secret and unreadable):
+    verdict = compute_verdict(state, find_problems(state))
+    is_certainly_critical = verdict.severity is Severity.CRITICAL and not unreadable
+    if refused or (lacks_password and not is_certainly_critical):
         title = _("Open the cluster to log in. Background checks use no passwords.")
         return ClusterHealth(Severity.UNKNOWN, _("Login required"), title, needs_user=True)
     if not any(node.online for node in state.nodes.nodes):
         return ClusterHealth(Severity.UNKNOWN, _("Unreachable"), _("No node responds to this workstation."))
-    verdict = compute_verdict(state, find_problems(state))
     if unreadable and verdict.severity < Severity.UNKNOWN:
         return ClusterHealth(Severity.UNKNOWN, _("Unknown"), unreadable)
     return ClusterHealth(verdict.severity, verdict.label, verdict.title)

@@ -1,6 +1,7 @@
 """Login failures in the real window: passwords, keys, host keys and the etcd user."""
 
 import subprocess
+import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
@@ -121,7 +122,12 @@ def test_background_health_check_never_prompts_or_accepts_keys(cluster: Lab, tmp
             result = check_health(profile, Job("check"))
         return result.label, result.needs_user
 
-    assert health(cluster.profile_path) == ("Healthy", False)
+    assert health(cluster.profile_path) == ("Login required", True)  # for etcd
+    with_key = write_profile(cluster, tmp_path, user="root", keys=f'"{cluster.ssh_key}"')
+    status = cluster.hub(sys.executable, "-m", "nasclustergui", "--cluster", str(with_key), "status").stdout
+    label, needs_user = health(with_key)
+    assert status.startswith(f"office: {label}.")
+    assert not needs_user
     hosts = tmp_path / "known_hosts"
     hosts.touch()
     untrusted = write_profile(cluster, tmp_path, user="root", keys=f'"{cluster.ssh_key}"', known_hosts=hosts)
