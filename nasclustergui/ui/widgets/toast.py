@@ -7,6 +7,7 @@ from collections.abc import Callable, Iterator, Sequence
 from PySide6.QtCore import QEvent, QMargins, QObject, QPoint, QRect, QSize, Qt, Signal
 from PySide6.QtGui import QEnterEvent
 from PySide6.QtWidgets import QAbstractItemView, QLabel, QWidget
+from shiboken6 import isValid
 
 from nasclustergui.core.i18n import _
 from nasclustergui.ui.accessibility import announce
@@ -165,7 +166,8 @@ class ToastManager(QObject):
             self._lay_out()
 
     def eventFilter(self, watched: QObject, event: QEvent) -> bool:
-        if self.shown and event.type() in _GEOMETRY_EVENTS:
+        # A window that is being deleted still sends a Hide event.
+        if self.shown and event.type() in _GEOMETRY_EVENTS and isValid(self._window):
             self._lay_out()
         return False
 

@@ -10,6 +10,7 @@ from nasclustergui.ui.pages.page import Page
 # By the module or package that defines a page, tab or dialog. The longest match wins.
 MODULE_TOPICS = {
     "cluster.alerts": "alerts",
+    "cluster.alerts.timeline_page": "alerts#timeline",
     "cluster.audit": "audit-log",
     "cluster.discovery": "overview#unchecked-services",
     "cluster.drift": "drift",
@@ -51,8 +52,9 @@ MODULE_TOPICS = {
     "subsystems.gluster.volumes.dialogs": "create-volume",
     "subsystems.logs": "logs",
     "subsystems.monitoring": "prometheus",
+    "subsystems.monitoring.dialogs.notification_setup": "alerts#email-and-webhook-notifications",
     "subsystems.monitoring.dialogs.notifications": "alerts",
-    "subsystems.monitoring.dialogs.rules": "alerts",
+    "subsystems.monitoring.dialogs.rules": "alerts#alert-rules",
     "subsystems.scaling": "scaling",
     "subsystems.terminal": "terminal",
     "ui.dialogs.errors": "troubleshooting",
@@ -64,12 +66,12 @@ MODULE_TOPICS = {
     "window.host_key_dialog": "connect#passwords-and-host-keys",
     "window.profile_dialog": "connect#create-a-profile",
     "window.settings_dialog": "connect#settings",
+    "window.shortcuts_dialog": "index#keyboard-shortcuts",
 }
 # By page ID and tab ID, for tabs that share a module with others.
 TAB_TOPICS = {
-    ("docker", "stacks"): "stacks",
-    ("monitoring", "rules"): "alerts",
-    ("monitoring", "silences"): "alerts",
+    ("monitoring", "rules"): "alerts#alert-rules",
+    ("monitoring", "silences"): "alerts#acknowledge-and-silence-alerts",
 }
 
 

@@ -4,6 +4,7 @@ import pkgutil
 from collections.abc import Iterator
 from importlib import import_module
 from importlib.util import find_spec
+from unittest.mock import Mock
 
 import pytest
 from PySide6.QtCore import QSize, Qt, QUrl
@@ -22,7 +23,7 @@ from nasclustergui.window.help.topics import MODULE_TOPICS, TAB_TOPICS, class_to
 from nasclustergui.window.help.viewer import ManualViewer
 from tests.gui.all_dialogs import dialog_classes
 from tests.gui.ui.plans.test_plan_dialog import PLAN
-from tests.gui.whole_window import open_window, settle
+from tests.gui.whole_window import open_window
 
 
 @pytest.fixture
@@ -53,7 +54,8 @@ def test_every_mapped_module_exists() -> None:
     assert all(find_spec(f"nasclustergui.{module}") for module in MODULE_TOPICS)
 
 
-def test_every_page_and_tab_has_a_topic(opener: ClusterOpener) -> None:
+def test_every_page_and_tab_has_a_topic(opener: ClusterOpener, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(opener.jobs, "submit", Mock())  # the tabs need no data
     topics = {}
     for name, page in opener.main_window.pages.items():
         topics[name, ""] = screen_topic(page)
@@ -61,8 +63,9 @@ def test_every_page_and_tab_has_a_topic(opener: ClusterOpener) -> None:
         for tab_id in tabs.ids if tabs is not None else ():
             tabs.show_tab(tab_id)
             topics[name, tabs.current_id] = screen_topic(page)
-    settle(opener.jobs)
     assert [place for place, topic in topics.items() if topic == HOME_TOPIC or not find_topic(topic, "en")] == []
+    assert set(TAB_TOPICS) <= set(topics)
+    assert (topics["gluster", "peers"], topics["docker", "scaling"]) == ("peers", "scaling")
 
 
 def test_every_dialog_has_a_topic() -> None:

@@ -105,6 +105,14 @@ def test_toast_takes_the_empty_header_of_a_full_page(qtbot: QtBot) -> None:
     assert not toast.geometry().intersects(chart.geometry())
 
 
+def test_window_can_be_deleted_while_a_toast_is_shown(qtbot: QtBot) -> None:
+    window = QWidget()
+    window.show()
+    ToastManager(window).show("critical", "Draining failed")
+    with qtbot.waitSignal(window.destroyed):
+        window.deleteLater()
+
+
 def test_at_most_three_toasts_and_failures_close_last(window: QWidget) -> None:
     toasts = ToastManager(window)
     failed = toasts.show("critical", "Draining node6 failed")
