@@ -114,6 +114,10 @@ def test_killed_brick_is_reported_and_heals_after_restart(app: App, cluster: Lab
         app.shot(output, "lab-storage-brick-down")
         app.page("overview")
         app.shot(output, "lab-overview-brick-down")
+        overview = app.workspace.overview
+        replica_set = next(row for row in overview.topology_view.topology.rows if row.name == "care")
+        assert (replica_set.status_text, replica_set.members[1].label) == ("2 of 3 online", "offline")
+        assert "care" in [line.capacity.name for line in overview.capacity.list.lines]
         backlog: list[int] = []
         job = app.agree(app.ask(VolumeAction.RESTART_BRICKS, "care"))
         app.finish(job)

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 
-from PySide6.QtWidgets import QSizePolicy, QWidget
+from PySide6.QtCore import QSize
+from PySide6.QtGui import QResizeEvent
+from PySide6.QtWidgets import QWidget
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import short_time
@@ -12,7 +14,9 @@ from nasclustergui.registry import configured_subsystems
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import OverviewTile
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.widgets.parts import ElidedLabel, Icon, col, row
+from nasclustergui.ui.widgets.parts import Icon, col, label, row
+
+_GAP = 18
 
 
 def nodes_tile(state: ClusterState) -> OverviewTile:
@@ -48,45 +52,64 @@ def overview_tiles(state: ClusterState) -> tuple[OverviewTile, ...]:
 
 
 class TileWidget(QWidget):
-    """One total: its title above its value. The icon shows the state if that is not "ok"."""
+    """One total: its title above its value. The icon shows the state if that needs attention."""
 
     def __init__(self, tile: OverviewTile) -> None:
         super().__init__()
-        self.icon = Icon(tile.icon, "text3", 18)
-        self._title = ElidedLabel(tile.title, "caption", "text3")
-        self._value = ElidedLabel("", "medium")
-        texts = col(row(self._title, None, gap=0), row(self._value, None, gap=0), gap=0)
-        self.setLayout(row(self.icon, texts, gap=7))
-        self.setSizePolicy(QSizePolicy.Policy.Maximum, QSizePolicy.Policy.Fixed)
+        self.needs_attention = False
+        self._icon = Icon(tile.icon, "text3", 18)
+        self._value = label("", "medium")
+        self.setLayout(row(self._icon, col(label(tile.title, "caption", "text3"), self._value, gap=1), gap=7))
 
     def show_tile(self, tile: OverviewTile, version: str) -> None:
+        self.needs_attention = tile.state not in ("", "ok")
         value = f"{tile.value} {tile.unit}".strip()
         self._value.set_text(value)
         self._value.set_role("text3" if tile.stale else "text")
-        self.icon.set_icon(*(theme.STATES[tile.state] if tile.state not in ("", "ok") else (tile.icon, "text3")))
+        self._icon.set_icon(*(theme.STATES[tile.state] if self.needs_attention else (tile.icon, "text3")))
         lines = list(filter(None, (f"{tile.title}: {value}", tile.footer, version)))
         if (name := ". ".join(lines)) != self.accessibleName():
             self.setAccessibleName(name)
-            for widget in (self, self._title, self._value):
-                widget.setToolTip("\n".join(lines))
+            self.setToolTip("\n".join(lines))
 
 
 class TotalsRow(QWidget):
-    """The tiles of the nodes and of all subsystems, side by side."""
+    """The tiles of the nodes and of all subsystems. Those that do not fit are hidden, the healthy ones first."""
 
     def __init__(self) -> None:
         super().__init__()
         self.tiles: dict[str, TileWidget] = {}
-        self._row = row(gap=18)
-        self.setLayout(row(None, self._row, gap=0, margins=(12, 0, 8, 0)))
+        self._current: list[TileWidget] = []  # a subsystem may withdraw a tile
+        self._row = row(gap=_GAP)
+        self.setLayout(row(None, self._row, gap=0, margins=(0, 0, _GAP // 2, 0)))
 
     def set_state(self, state: ClusterState) -> None:
-        titles = set()
+        self._current = []
         for position, (tile, version) in enumerate(_tiles_with_versions(state)):
             if tile.title not in self.tiles:
                 self.tiles[tile.title] = TileWidget(tile)
                 self._row.insertWidget(position, self.tiles[tile.title])
             self.tiles[tile.title].show_tile(tile, version)
-            titles.add(tile.title)
-        for title, widget in self.tiles.items():
-            widget.setVisible(title in titles)
+            self._current.append(self.tiles[tile.title])
+        self.updateGeometry()
+        self._show_fitting_tiles()
+
+    def sizeHint(self) -> QSize:
+        return QSize(_total_width(self._current), super().sizeHint().height())
+
+    def minimumSizeHint(self) -> QSize:
+        return QSize(0, super().minimumSizeHint().height())
+
+    def resizeEvent(self, _event: QResizeEvent) -> None:
+        self._show_fitting_tiles()
+
+    def _show_fitting_tiles(self) -> None:
+        shown = sorted(self._current, key=lambda tile: not tile.needs_attention)
+        while len(shown) > 1 and _total_width(shown) > self.width():
+            shown.pop()
+        for tile in self.tiles.values():
+            tile.setVisible(tile in shown)
+
+
+def _total_width(tiles: Sequence[TileWidget]) -> int:
+    return sum(tile.sizeHint().width() + _GAP for tile in tiles)

@@ -1,4 +1,4 @@
-"""The capacity, forecast and throughput beside the topology."""
+"""The totals, capacity, forecast and throughput around the topology."""
 
 from __future__ import annotations
 
@@ -15,6 +15,7 @@ from nasclustergui.cluster.overview.capacity import CapacityCard
 from nasclustergui.cluster.overview.forecasts import HistoryLoader, read_forecasts
 from nasclustergui.cluster.overview.page import OverviewPage
 from nasclustergui.cluster.overview.throughput import total_throughput
+from nasclustergui.cluster.overview.totals import TotalsRow
 from nasclustergui.cluster.verdict import compute_verdict
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
@@ -43,6 +44,17 @@ def history(percent_at_age: Callable[[Times], Times], recorded_seconds: float = 
 
 def show(page: OverviewPage, state: ClusterState) -> None:
     page.set_state(state, compute_verdict(state, ()))
+
+
+def test_narrow_header_hides_healthy_totals_first(qtbot: QtBot) -> None:
+    totals = TotalsRow()
+    qtbot.addWidget(totals)
+    totals.set_state(cluster_scenes.cluster())
+    totals.resize(totals.sizeHint())
+    totals.show()
+    assert all(tile.isVisible() for tile in totals.tiles.values())
+    totals.resize(300, totals.height())
+    qtbot.waitUntil(lambda: [title for title, tile in totals.tiles.items() if tile.isVisible()] == ["Nodes", "Volumes"])
 
 
 def test_fullest_volume_is_first_and_opens(qtbot: QtBot) -> None:
