@@ -59,7 +59,8 @@ class TileWidget(QWidget):
         self.needs_attention = False
         self._icon = Icon(tile.icon, "text3", 18)
         self._value = label("", "medium")
-        self.setLayout(row(self._icon, col(label(tile.title, "caption", "text3"), self._value, gap=1), gap=7))
+        texts = col(None, label(tile.title, "caption", "text3"), self._value, None, gap=1)
+        self.setLayout(row(self._icon, texts, gap=7))
 
     def show_tile(self, tile: OverviewTile, version: str) -> None:
         self.needs_attention = tile.state not in ("", "ok")

@@ -155,15 +155,14 @@ class TopologyView(QTableView):
 
     def _apply_metrics(self, metrics: GridMetrics) -> None:
         self._metrics = metrics
-        self.horizontalHeader().setDefaultSectionSize(metrics.column_width)
-        self.setColumnWidth(LABEL_COLUMN, metrics.label_width)
-        self.verticalHeader().setDefaultSectionSize(metrics.row_height)
+        widths = [metrics.label_width] + [metrics.column_width] * len(self.grid.columns)
+        heights = [metrics.rack_height, metrics.node_height]
+        heights += [metrics.layer_height if row.kind is RowKind.LAYER else metrics.row_height for row in self.grid.rows]
         self.setRowHidden(RACK_ROW, not metrics.rack_height)
-        self.setRowHeight(RACK_ROW, metrics.rack_height)
-        self.setRowHeight(NODE_ROW, metrics.node_height)
-        for index, row in enumerate(self.grid.rows, FIRST_ROW):
-            if row.kind is RowKind.LAYER:
-                self.setRowHeight(index, metrics.layer_height)
+        # Every section is set, because a header keeps its sizes by position when the model is reset.
+        for header, sizes in ((self.horizontalHeader(), widths), (self.verticalHeader(), heights)):
+            for section, size in enumerate(sizes):
+                header.resizeSection(section, size)
         self.updateGeometries()
 
     def resizeEvent(self, event: QResizeEvent) -> None:

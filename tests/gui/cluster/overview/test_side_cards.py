@@ -53,7 +53,7 @@ def test_narrow_header_hides_healthy_totals_first(qtbot: QtBot) -> None:
     totals.resize(totals.sizeHint())
     totals.show()
     assert all(tile.isVisible() for tile in totals.tiles.values())
-    totals.resize(300, totals.height())
+    totals.setFixedWidth(300)
     qtbot.waitUntil(lambda: [title for title, tile in totals.tiles.items() if tile.isVisible()] == ["Nodes", "Volumes"])
 
 

@@ -217,6 +217,14 @@ def test_empty_topology_and_long_names_are_painted(view: TopologyView, qtbot: Qt
         assert not view.horizontalScrollBar().maximum()
 
 
+def test_row_that_takes_the_place_of_a_heading_has_the_full_height(view: TopologyView) -> None:
+    view.resize(800, 200)
+    for count in (1, 4, 2, 6):
+        keys = [f"volume{n}" for n in range(count)]
+        view.show_topology(Topology(NODES, rows=(*(replace(DATA, key=key) for key in keys), ETCD)))
+        assert {view.visualRect(view.find_cell(key)).height() for key in (*keys, "etcd")} == {38}
+
+
 def test_text_size_enlarges_the_rows(view: TopologyView) -> None:
     view.show_topology(large((1, 0), (2, 0), (3, 0), (5, 0), (6, 0), (7, 0)))
     height = view.visualRect(view.find_cell("gluster/vol1/1")).height()
