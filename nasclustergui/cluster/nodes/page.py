@@ -84,6 +84,7 @@ class NodesPage(Page):
 
     def _connect(self) -> None:
         self.tree.row_changed.connect(self._show_node)
+        self.filter.textChanged.connect(self._ensure_selection)
         self.tree.row_activated.connect(self._open_selected)
         self.tree.properties_requested.connect(self._open_selected)
         self.tree.set_menu(lambda _row: build_row_menu(self.tree, self.menu_groups()))
@@ -222,9 +223,15 @@ class NodesPage(Page):
         if self._opened_node and self._current_node() is None:
             self.notice.emit(DisplayState.INFO, _("{name} no longer exists.").format(name=self._opened_node))
             self.page_layout.close_detail()
-        if nodes and not self.tree.current_key():
-            self.tree.select_key(nodes[0].name)
+        self._ensure_selection()
         self._show_node()
+
+    def _ensure_selection(self) -> None:
+        """Select the first node of the profile that the filter lets through, if no row is selected."""
+        if self._state is not None and not self.tree.current_key():
+            for node in self._state.nodes.nodes:
+                if self.tree.select_key(node.name):
+                    break
 
     def _show_node(self) -> None:
         state = self._state

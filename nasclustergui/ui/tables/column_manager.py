@@ -33,7 +33,7 @@ class SampledRow(NamedTuple):
 
     Attributes:
         indent: The pixels before its first cell.
-        is_folded: Whether it starts out hidden below its parent. No column is dropped for the texts of such a row.
+        is_folded: Whether it is hidden below its parent. No column is dropped for the texts of such a row.
     """
 
     cells: Sequence[Cell]
@@ -200,8 +200,9 @@ class ColumnManager(QObject):
     # ---- Demands
 
     def _measure_cell(self, column: int, cell: Cell, indent: int, is_folded: bool) -> bool:
-        """Record the cell's widths, and return whether it is the widest of its column so far."""
+        """Record the cell's widths, and return whether its column needs more space than before."""
         measured = self._measured[column]
+        before = replace(measured)
         extra = _SLACK + (0 if column else indent)
         content = round(needed_width(cell)) + extra
         if cell.kind in NUMERIC_KINDS and cell.kind != CellKind.NUMBER:  # Bars and charts adapt to their column
@@ -210,10 +211,9 @@ class ColumnManager(QObject):
             skips_secondary = self._suggested_widths[column] < 0 and not self.protects_secondary_text
             important = round(needed_width(cell._replace(sub=""))) + extra if skips_secondary else content
             measured.important = max(measured.important, important)
-        before = (measured.content, measured.essential)
         measured.content = max(measured.content, content)
         measured.essential = max(measured.essential, round(essential_width(cell)))
-        return before != (measured.content, measured.essential)
+        return measured != before
 
     def _demand(self, column: int, available: int) -> ColumnDemand:
         stretches = self._suggested_widths[column] < 0

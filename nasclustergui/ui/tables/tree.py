@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from functools import cache
 
 from PySide6.QtCore import QEvent, QModelIndex, QPersistentModelIndex, QPoint, QRect, Qt, Signal
 from PySide6.QtGui import (
@@ -109,6 +110,7 @@ class Tree(QTreeView):
         )
         self.table_menu = TableMenu(self, self.header(), self.columns, export_rows=self._model.shown_rows)
         self._measure_timer = single_shot_timer(self, _MEASURE_DELAY_MS, self.columns.measure)
+        self.expanded.connect(lambda _index: self._measure_timer.start(0))
         self.verticalScrollBar().valueChanged.connect(self._schedule_measuring)
         self.entered.connect(lambda index: self._set_hover(index.internalId()))
         self.doubleClicked.connect(lambda index: self.row_activated.emit(self._model.key(index)))
@@ -146,14 +148,14 @@ class Tree(QTreeView):
         """Show these rows, updating only what changed."""
         was_empty = not self._model.item_count()
         self._model.update(rows)
-        if self.isVisible() and (was_empty or self._model.item_count() <= _SAMPLED_ROWS):
-            self.columns.measure()
-        else:
-            self._schedule_measuring()
         for key in self._model.take_newly_open():
             index = self._model.find(key)
             if index.isValid():
                 self.setExpanded(index, True)
+        if self.isVisible() and (was_empty or self._model.item_count() <= _SAMPLED_ROWS):
+            self.columns.measure()
+        else:
+            self._schedule_measuring()
 
     @property
     def rows(self) -> TreeModel:
@@ -267,14 +269,15 @@ class Tree(QTreeView):
 
     def _schedule_measuring(self) -> None:
         if not self._measure_timer.isActive() and self.isVisible():
-            self._measure_timer.start()
+            self._measure_timer.start(_MEASURE_DELAY_MS)
 
     def _sample_rows(self) -> Iterator[SampledRow]:
         visible_ids = self._visible_rows() if self._model.item_count() > _SAMPLED_ROWS else ()
         step = 0 if self._flat else self.indentation()
+        is_expanded = cache(lambda key: self.isExpanded(self._model.find(key)))
         for item in self._model.sample_items(_SAMPLED_ROWS, visible_ids):
             ancestors = item.ancestors()
-            is_folded = not all(ancestor.open for ancestor in ancestors)
+            is_folded = not all(is_expanded(ancestor.key) for ancestor in ancestors)
             yield SampledRow(item.row.cells, indent=step * (len(ancestors) + 1), is_folded=is_folded)
 
     def _is_numeric(self, column: int) -> bool:

@@ -97,6 +97,16 @@ def test_columns_stay_in_place_while_their_content_fits(qtbot: QtBot) -> None:
     assert tree.columnWidth(NAME) > before[NAME]
 
 
+def test_folded_rows_take_space_only_once_they_are_shown(qtbot: QtBot) -> None:
+    tree = volume_tree(width=520)
+    qtbot.addWidget(tree)
+    tree.update_rows([volume("data", volume("/bricks/disk1/a-long-directory/data"))])
+    assert not tree.isColumnHidden(TYPE)
+    tree.expand_key("data")
+    qtbot.waitUntil(lambda: tree.isColumnHidden(TYPE))
+    assert tree.columnWidth(NAME) >= 220
+
+
 def test_choices_survive_a_restart_in_another_language(
     qtbot: QtBot, window: MainWindow, jobs: Jobs, columns_file: Path
 ) -> None:
