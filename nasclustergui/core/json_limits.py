@@ -10,7 +10,7 @@ MAX_VALUES = 3_000_000  # This many values take a few hundred megabytes once par
 
 _AS_LISTS = bytes.maketrans(b"{}", b"[]")
 _NOT_STRUCTURE = bytes(set(range(256)) - set(b'[]{},"'))
-_BLOCK = 2**20
+_BLOCK_BYTES = 2**20
 
 
 class LimitExceeded(ValueError):
@@ -37,8 +37,8 @@ def _structure(document: bytes) -> bytes:
     marks = unescaped.translate(_AS_LISTS, _NOT_STRUCTURE).replace(b'""', b"")
     outside: list[bytes] = []
     in_string = 0
-    for start in range(0, len(marks), _BLOCK):
-        parts = marks[start : start + _BLOCK].split(b'"')
+    for start in range(0, len(marks), _BLOCK_BYTES):
+        parts = marks[start : start + _BLOCK_BYTES].split(b'"')
         outside.append(b"".join(parts[in_string::2]))
         in_string = (in_string + len(parts) - 1) % 2
     return b"".join(outside)

@@ -15,7 +15,7 @@ from nasclustergui.core.secret import hide_secrets
 HIDDEN = "***"
 _MAX_NAME_LENGTH = 200  # Characters of a name that are considered before its keyword.
 
-_SECRET = (
+_SECRET_WORDS = (
     r"passw(?:or)?ds?|passphrases?|passcodes?|secrets?|tokens?|credentials?|requirepass|masterauth"
     r"|(?:api|private|access|encryption|signing|master|shared|account|session|preshared|join|unseal|unlock"
     r"|app|auth|licen[sc]e)[_.-]?keys?"
@@ -34,17 +34,17 @@ _METADATA_SUFFIX = re.compile(
     r"|level|plugin|stdin)",
     re.IGNORECASE,
 )
-_SECRET_WORD = re.compile(_SECRET, re.IGNORECASE)
+_SECRET_WORD = re.compile(_SECRET_WORDS, re.IGNORECASE)
 _SECRET_SUFFIX = re.compile(rf"{_SUFFIX}\Z")
 
 _WORD = r"""(?:"(?:[^"\\]++|\\.)*"?|'[^']*+'?|\\.|[^\s"'\\]++)+"""  # One word, as a shell or HAProxy parses it.
-_SECRET_KEYWORD = re.compile(rf"{_SECRET}|{_SUFFIX}(?![\w./$-])", re.IGNORECASE)
+_SECRET_KEYWORD = re.compile(rf"{_SECRET_WORDS}|{_SUFFIX}(?![\w./$-])", re.IGNORECASE)
 _NAME_PART = re.compile(r"[\w./$-]*")
-_STEMS = (
+_SECRET_WORD_STEMS = (
     *(b"pass", b"secret", b"token", b"pw", b"psk", b"credential", b"key", b"auth", b"identified", b"salt", b"pepper"),
     *(b"curl", b"redis-cli", b"mysql", b"mariadb"),
 )
-_EQUALS = re.compile(r"""(\\*+["'])?[ \t]*+(?::=|=>|[:=])[ \t]*+""")
+_ASSIGNMENT_OPERATOR = re.compile(r"""(\\*+["'])?[ \t]*+(?::=|=>|[:=])[ \t]*+""")
 _HARMLESS_VALUE = re.compile(
     r"""(?i)(?:yes|no|true|false|on|off|null|none|nil|~|\*++|enabled|disabled|\$\{\w+\})?[ \t]*+"""
     r"""(?=[\r\n,;"'<}\])\\]|\Z)(?!\\*["'])"""
@@ -53,7 +53,7 @@ _HARMLESS_VALUE = re.compile(
 _COMPOSE_SECRETS = re.compile(r"""secrets": ?(?:\{"[\w.-]++": ?\{"(?:name|file|external)"|\[\{"source")""")
 _TEXT_BLOCK = re.compile(r"[|>][+-]?\d?[ \t]*\n")
 _NEXT_PAIR = re.compile(r"""(?<![\s,;&])[\s,;&]++["']?[\w.-]++["']?[=:]""")
-_INDENTATION = re.compile(r"[\s\w#;-]*")
+_INDENTATION_PATTERN = re.compile(r"[\s\w#;-]*")
 
 _PRIVATE_KEY = re.compile(r"(-----BEGIN [A-Z0-9 ]{0,40}PRIVATE KEY[A-Z ]{0,40}-----)(?:[\w+/=\s\\:,.]++|-(?!----))*")
 _PRIVATE_KEY_END = re.compile(r"(-----END [A-Z0-9 ]{0,40}PRIVATE KEY)")
@@ -75,19 +75,19 @@ _TOKEN_PREFIXES = (
 )
 _SWITCH_PREFIX = r"--?(?:no|ask|prompt|without|skip|show|hide|print|generate)-"  # --no-password takes no value
 _SWITCH_FLAG = re.compile(_SWITCH_PREFIX)
-_FLAG_END = rf"(?:{_SECRET}|{_SUFFIX})"
+_FLAG_END = rf"(?:{_SECRET_WORDS}|{_SUFFIX})"
 _AFTER_KEYWORD = re.compile(  # A secret that follows a keyword without "=" or ":".
     rf"""(?imx)
       ( \b auth_pass [ \t]+ | \b insecure-password [ \t]+ | \b (?:requirepass|masterauth) [ \t]+
       | \b (?:user|login|account) [ \t]++ \S++ [ \t]++ password [ \t]+      # haproxy.cfg, .netrc
       | \b stats [ \t]+ auth [ \t]+ [^\s:]+:
       | (?<![\w-]) (?!{_SWITCH_PREFIX}) --?[\w-]{{0,60}}
-        (?:{_SECRET}) (?<!key) (?<!keys) [ \t]++ (?!-|source=|src=)
+        (?:{_SECRET_WORDS}) (?<!key) (?<!keys) [ \t]++ (?!-|source=|src=)
       | (?<![\w-]) (?!{_SWITCH_PREFIX}) --?[\w-]{{0,60}}
         {_FLAG_END} (?<=key|alt|per|.pw) [ \t]++ (?![-/~.])
-      | ^ [ \t]*+ (?:{_SECRET}) [ \t]++ (?= \S++ [ \t]*+ (?:\#.*)? $ )
+      | ^ [ \t]*+ (?:{_SECRET_WORDS}) [ \t]++ (?= \S++ [ \t]*+ (?:\#.*)? $ )
       | \b (?:password|passphrase|secret|token|identified[ ]by) [ \t]+ (?=["'`])
-      | \b (?:hdr|cook|urlp|cookie)\w{{0,20}} \( [^)]{{0,60}} (?:{_SECRET}) [^)]{{0,60}} \)
+      | \b (?:hdr|cook|urlp|cookie)\w{{0,20}} \( [^)]{{0,60}} (?:{_SECRET_WORDS}) [^)]{{0,60}} \)
         [ \t]++ (?:-m[ \t]+\w+[ \t]+|-\w[ \t]+)*
       | \b curl [ ] [^|;&]{{0,200}}? (?<!\S) (?:-u|--user) [ ] [^\s:]{{1,100}}:
       | \b redis-cli [ ] [^|;&]{{0,200}}? (?<!\S) -a [ ]
@@ -95,17 +95,17 @@ _AFTER_KEYWORD = re.compile(  # A secret that follows a keyword without "=" or "
       | \b (?:mysql|mariadb)[\w-]{{0,10}} [ ] [^|;&]{{0,200}}? (?<!\S) (?-i:-p)
       ) {_WORD}"""
 )
-_PAIR = re.compile(  # {"name": "DB_PASSWORD", "value": "…"}
+_NAME_VALUE_PAIR = re.compile(  # {"name": "DB_PASSWORD", "value": "…"}
     r"""(?i)"(?:name|key)"\s*+:\s*+"(?P<name>[\w./-]++)"\s*+,\s*+"value"\s*+:\s*+"(?P<value>(?:[^"\\]++|\\.)*)"""
 )
 _QUOTED_PAIR = re.compile(  # In an etcd transaction: put -- "/smtp/password" "…", value("/smtp/password") = "…"
     r"""(?:(?<= )|(?<=value\())"(?P<name>[^\s"]++)"(?: |\) = )"(?P<value>(?:[^"\\]++|\\.)*)"""
 )
-_AUTHORIZATION = re.compile(
+_AUTHORIZATION_PATTERN = re.compile(
     r"""(?i)(\bauthorization\b[^\w\n]{1,8}(?:basic|bearer|digest|token|negotiate)[\\ ]+)[^\s"']+"""
 )
 
-_URL = re.compile(r"""(?<=://)(?:[^\s"'<>:]++|:(?!//))+""")  # The part after the scheme.
+_URL_PATTERN = re.compile(r"""(?<=://)(?:[^\s"'<>:]++|:(?!//))+""")  # The part after the scheme.
 _URL_PASSWORD = re.compile(r"\A([^/:@]*+:)(?!\d+/).+(?=@[\w\[])")
 _URL_TOKEN = re.compile(r"\A[\w-]{20,}+(?=@[\w\[])")  # A token in place of the user name.
 _URL_PARAMETER = re.compile(r"(?i)([?&](?:key|sig|signature|auth|code|x-amz-signature)=)[^&#\\]+")
@@ -114,9 +114,9 @@ _URL_WEBHOOK = re.compile(  # Services whose URL is itself the secret.
     r"|[\w.-]+\.webhook\.office\.com/|[^/]++/hooks/(?=\w{20}))[^?#\\]+"
 )
 
-_ASSIGNMENT = re.compile(r"((?:--?[\w-]++=)?)([\w./-]++)=(.*)", re.DOTALL)  # NAME=value, --env=NAME=value
-_SWITCH = re.compile(r"(?i)|yes|no|true|false|on|off|null|none|enabled|disabled|\$\{\w+\}")
-_STRUCTURED = re.compile(r"""[\s="'<]|://""")
+_ASSIGNMENT_PATTERN = re.compile(r"((?:--?[\w-]++=)?)([\w./-]++)=(.*)", re.DOTALL)  # NAME=value, --env=NAME=value
+_BOOLEAN_VALUE = re.compile(r"(?i)|yes|no|true|false|on|off|null|none|enabled|disabled|\$\{\w+\}")
+_STRUCTURED_TEXT_HINT = re.compile(r"""[\s="'<]|://""")
 _INTERPRETERS = frozenset({"sh", "bash", "python3", "perl"})
 _DOCKER_SWITCHES = frozenset({"--detach", "--with-registry-auth", "--no-healthcheck"})
 _PASSWORD_OPTIONS = {"redis-cli": "-a", "sshpass": "-p"}
@@ -130,7 +130,7 @@ def mask_secrets(text: str) -> str:
 def mask_text(text: str) -> str:
     """Replace anything that looks like a secret with ***, leaving the rest unchanged."""
     if "://" in text:
-        text = _URL.sub(_mask_url, text)
+        text = _URL_PATTERN.sub(_mask_url, text)
     return _mask_named(_mask_unnamed(text))
 
 
@@ -163,16 +163,16 @@ def mask_arguments(arguments: Sequence[str]) -> tuple[str, ...]:
 
 def mask_word(word: str) -> str:
     """Mask a single argument or environment entry. In "NAME=value", the name decides about the whole value."""
-    if not _STRUCTURED.search(word):  # a name, a path or an image such as "secret-store:2"
+    if not _STRUCTURED_TEXT_HINT.search(word):  # a name, a path or an image such as "secret-store:2"
         return _mask_unnamed(word)
-    assignment = _ASSIGNMENT.fullmatch(word)
+    assignment = _ASSIGNMENT_PATTERN.fullmatch(word)
     if assignment is None:
         return mask_text(word)
     flag, name, value = assignment.groups()
     if flag and _is_secret_flag(flag[:-1], f"{name}={value}"):
         return flag + HIDDEN
     secret = _is_secret_flag(name, value) if name.startswith("-") else is_secret_name(name)
-    if secret and not _SWITCH.fullmatch(value):
+    if secret and not _BOOLEAN_VALUE.fullmatch(value):
         return f"{flag}{name}={HIDDEN}"
     return f"{flag}{name}={mask_text(value)}"
 
@@ -210,7 +210,7 @@ def _image_position(words: Sequence[str], docker_at: int) -> int:
 
 def _is_secret_value(words: Sequence[str], index: int, assigns: bool) -> bool:
     """Return whether the argument follows a secret flag, or ends a command such as `… set auth.password VALUE`."""
-    if index == 0 or words[index].startswith("--") or _SWITCH.fullmatch(words[index]):
+    if index == 0 or words[index].startswith("--") or _BOOLEAN_VALUE.fullmatch(words[index]):
         return False
     name = words[index - 1]
     if name.startswith("-"):
@@ -270,7 +270,7 @@ def _mask_named(text: str) -> str:
 
 def _candidate_lines(lowercase: bytes) -> Iterator[tuple[int, int]]:
     """Yield the start and end of each line that contains a keyword stem."""
-    positions = [lowercase.find(stem) for stem in _STEMS]
+    positions = [lowercase.find(stem) for stem in _SECRET_WORD_STEMS]
     done = 0
     while nearest := min((position for position in positions if position >= 0), default=-1) + 1:
         first = lowercase.rfind(b"\n", 0, nearest) + 1
@@ -279,14 +279,14 @@ def _candidate_lines(lowercase: bytes) -> Iterator[tuple[int, int]]:
         yield first, done
         positions = [
             lowercase.find(stem, done) if 0 <= position < done else position
-            for stem, position in zip(_STEMS, positions, strict=True)
+            for stem, position in zip(_SECRET_WORD_STEMS, positions, strict=True)
         ]
 
 
 def _values_after_keywords(text: str, first: int, last: int) -> Iterator[tuple[int, int, str]]:
-    for pattern in (_AUTHORIZATION, _AFTER_KEYWORD):
+    for pattern in (_AUTHORIZATION_PATTERN, _AFTER_KEYWORD):
         yield from ((match.end(1), match.end(), HIDDEN) for match in pattern.finditer(text, first, last))
-    for pattern in (_PAIR, _QUOTED_PAIR):
+    for pattern in (_NAME_VALUE_PAIR, _QUOTED_PAIR):
         for match in pattern.finditer(text, first, last):
             if match["value"] and is_secret_name(match["name"]):
                 yield match.start("value"), match.end(), HIDDEN
@@ -298,7 +298,7 @@ class _LineScanner:
     def __init__(self, text: str, first: int, last: int) -> None:
         self._text = text
         self._end = last
-        indentation = _INDENTATION.match(text, first, last)
+        indentation = _INDENTATION_PATTERN.match(text, first, last)
         self._indentation_end = indentation.end() if indentation else first
         self._line_end = -1  # a carriage return ends a value too
         self._has_more_pairs = True
@@ -319,7 +319,7 @@ class _LineScanner:
         if text.startswith(">", last) and before == "<" and text[first] != "/":  # <password>…</password>
             end = text.find("</", last)
             return last + 1, end if end >= 0 else len(text), HIDDEN
-        equals = _EQUALS.match(text, last)
+        equals = _ASSIGNMENT_OPERATOR.match(text, last)
         if equals is None or _HARMLESS_VALUE.match(text, equals.end()) or _COMPOSE_SECRETS.match(text, first):
             return None
         start = equals.end()

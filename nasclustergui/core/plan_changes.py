@@ -14,7 +14,7 @@ from nasclustergui.core.profile import Profile
 
 MAX_LISTED = 4  # The number of steps or warnings named in one sentence.
 # A warning stays the same if only its numbers change.
-_NUMBER = re.compile(r"\d[\d.,\s]*(?:[KMGTPE]i?B|B|%|s|min|h|d)?\b")
+_NUMBER_PATTERN = re.compile(r"\d[\d.,\s]*(?:[KMGTPE]i?B|B|%|s|min|h|d)?\b")
 
 
 class PlanChanged(PlanOutdated):
@@ -54,7 +54,7 @@ def _warnings(plan: Plan) -> list[str]:
 
 
 def _without_numbers(title: str) -> str:
-    return _NUMBER.sub("#", title)
+    return _NUMBER_PATTERN.sub("#", title)
 
 
 def _step_changes(confirmed: Plan, current: Plan) -> Iterator[str]:

@@ -16,12 +16,12 @@ from nasclustergui.core.text import printable
 T = TypeVar("T")
 
 ROLES = ("", *(role.value for role in NodeRole))
-_HOST = re.compile(r"[A-Za-z0-9_]([A-Za-z0-9_.-]{0,252}[A-Za-z0-9_])?\.?")
-_IPV6 = re.compile(r"[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]+(%[A-Za-z0-9_.-]+)?")
-_USER = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.+@\\-]*\$?")
-_NODE = re.compile(r"\w[\w.-]*")
-_COLOUR = re.compile(r"#[0-9A-Fa-f]{6}")
-_ENDPOINT = re.compile(r"(?:https?://)?(?P<host>\[[^\]]+\]|[^:/\[\]]+)(?::(?P<port>[0-9]{1,5}))?/?")
+_HOST_PATTERN = re.compile(r"[A-Za-z0-9_]([A-Za-z0-9_.-]{0,252}[A-Za-z0-9_])?\.?")
+_IPV6_PATTERN = re.compile(r"[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]+(%[A-Za-z0-9_.-]+)?")
+_USER_PATTERN = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.+@\\-]*\$?")
+_NODE_PATTERN = re.compile(r"\w[\w.-]*")
+_COLOUR_PATTERN = re.compile(r"#[0-9A-Fa-f]{6}")
+_ENDPOINT_PATTERN = re.compile(r"(?:https?://)?(?P<host>\[[^\]]+\]|[^:/\[\]]+)(?::(?P<port>[0-9]{1,5}))?/?")
 
 
 def profile_errors(profile: Profile) -> tuple[InvalidInput, ...]:
@@ -44,7 +44,7 @@ def _error(field: str, text: str, hint: str = "", /, **values: str) -> InvalidIn
 def _check_profile(profile: Profile) -> Iterator[InvalidInput]:
     yield from _check_label(profile.name, "name", _("The cluster name"), required=True)
     yield from _check_label(profile.location, "location", _("The location"))
-    if profile.colour and not _COLOUR.fullmatch(profile.colour):
+    if profile.colour and not _COLOUR_PATTERN.fullmatch(profile.colour):
         hint = _("Use the format #RRGGBB, for example #0B6E68.")
         yield _error("colour", _("“{colour}” is not a valid colour."), hint, colour=profile.colour)
     ssh = profile.ssh
@@ -61,7 +61,7 @@ def _check_profile(profile: Profile) -> Iterator[InvalidInput]:
 
 
 def _check_node(field_prefix: str, node: NodeProfile) -> Iterator[InvalidInput]:
-    if not _NODE.fullmatch(node.name) or len(node.name) > 64:
+    if not _NODE_PATTERN.fullmatch(node.name) or len(node.name) > 64:
         hint = _("Use up to 64 letters, digits, dots, hyphens and underscores, beginning with a letter or digit.")
         yield _error(f"{field_prefix}name", _("“{name}” is not a valid node name."), hint, name=node.name)
     yield from host_errors(node.host, f"{field_prefix}host")
@@ -84,7 +84,7 @@ def host_errors(host: str, field: str) -> Iterator[InvalidInput]:
 
 def is_host(text: str) -> bool:
     """Return whether the text is an address, host name or alias that neither a shell nor `ssh` could misinterpret."""
-    return bool(_HOST.fullmatch(text) or _IPV6.fullmatch(text))
+    return bool(_HOST_PATTERN.fullmatch(text) or _IPV6_PATTERN.fullmatch(text))
 
 
 def _is_hop(text: str) -> bool:
@@ -92,14 +92,14 @@ def _is_hop(text: str) -> bool:
     match = re.fullmatch(r"(\[[^\]]+\]|[^:\[\]]+)(?::([0-9]{1,5}))?", address)
     return bool(
         match
-        and (not at or _USER.fullmatch(user))
+        and (not at or _USER_PATTERN.fullmatch(user))
         and is_host(match[1].strip("[]"))
         and (match[2] is None or 0 < int(match[2]) < 65536)
     )
 
 
 def _check_login(field_prefix: str, user: str, port: int, keys: Iterable[str]) -> Iterator[InvalidInput]:
-    if user and not _USER.fullmatch(user):
+    if user and not _USER_PATTERN.fullmatch(user):
         hint = _("Leave it empty to use the user from your SSH configuration, or root.")
         yield _error(f"{field_prefix}user", _("“{user}” is not a valid user name."), hint, user=user)
     if not 0 <= port < 65536:
@@ -140,7 +140,7 @@ def _check_etcd(profile: Profile) -> Iterator[InvalidInput]:
 
 
 def _is_endpoint(text: str) -> bool:
-    match = _ENDPOINT.fullmatch(text)
+    match = _ENDPOINT_PATTERN.fullmatch(text)
     return bool(match and is_host(match["host"].strip("[]")) and (not match["port"] or 0 < int(match["port"]) < 65536))
 
 

@@ -6,8 +6,10 @@ import re
 from difflib import unified_diff
 
 # An inline script as quoted by shlex, with its $0 argument.
-_SCRIPT = re.compile(r"""(?<= -[ce] )'(?:[^']|'"'"')*'(?: sh(?= |$))?""")
-_CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f-\x9f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069\udc80-\udc9f]")
+_SCRIPT_PATTERN = re.compile(r"""(?<= -[ce] )'(?:[^']|'"'"')*'(?: sh(?= |$))?""")
+_CONTROL_CHARACTER = re.compile(
+    r"[\x00-\x08\x0b-\x1f\x7f-\x9f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069\udc80-\udc9f]"
+)
 
 
 def printable(text: str) -> str:
@@ -26,7 +28,7 @@ def printable_lines(text: str) -> str:
 
 def escape_for_terminal(text: str) -> str:
     """Escape the characters that a terminal would interpret. Line feeds, tabs and no-break spaces are kept."""
-    return _CONTROL.sub(lambda match: _escape(match[0]), text)
+    return _CONTROL_CHARACTER.sub(lambda match: _escape(match[0]), text)
 
 
 def _escape(character: str) -> str:
@@ -52,7 +54,7 @@ def decode_text(raw: bytes, fallback: str = "cp1252") -> str:
 
 def elide_scripts(command: str) -> str:
     """Replace each multi-line script in a command line with "…", keeping its arguments."""
-    return _SCRIPT.sub(lambda match: "…" if "\n" in match[0] else match[0], command)
+    return _SCRIPT_PATTERN.sub(lambda match: "…" if "\n" in match[0] else match[0], command)
 
 
 def diff_lines(old: bytes, new: bytes, old_name: str, new_name: str) -> list[str]:

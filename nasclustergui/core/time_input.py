@@ -13,8 +13,8 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import day_time, month
 
-_CLOCK = re.compile(r"(?:^|[\sT])(\d{1,2})[:.](\d{2})(?:[:.](\d{2}))?(?:\s*Uhr)?$", re.IGNORECASE)
-_ISO = re.compile(r"(\d{4})-(\d{1,2})-(\d{1,2})")
+_TIME_OF_DAY = re.compile(r"(?:^|[\sT])(\d{1,2})[:.](\d{2})(?:[:.](\d{2}))?(?:\s*Uhr)?$", re.IGNORECASE)
+_ISO_DATE = re.compile(r"(\d{4})-(\d{1,2})-(\d{1,2})")
 _DAY_MONTH = re.compile(r"(\d{1,2})\.?\s*([^\W\d]+|\d{1,2}\.)\.?\s*(\d{4})?")  # 12 Mar, 12. März 2026, 12.3.
 # Logs use the English month names, whatever the active language.
 _ENGLISH_MONTHS = ("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec")
@@ -48,7 +48,7 @@ def _parse_unchecked(text: str, first: float, last: float) -> float:
         exact = datetime.fromisoformat(cleaned)
         if exact.tzinfo is not None:  # As in logs: 2026-03-12T03:12:40+01:00
             return exact.timestamp()
-    clock = _CLOCK.search(cleaned)
+    clock = _TIME_OF_DAY.search(cleaned)
     date = cleaned[: clock.start()].strip(" ,") if clock else cleaned
     hour, minute, second = (int(part or 0) for part in clock.groups()) if clock else (0, 0, 0)
     if hour > 23 or minute > 59 or second > 59 or not cleaned:
@@ -73,7 +73,7 @@ def _on_each_day(hour: int, minute: int, second: int, first: float, last: float)
 
 def _parse_date(text: str, last: float, full_text: str) -> tuple[int, int, int]:
     """Parse a date into (year, month, day). A missing year is inferred from the end of the range."""
-    if iso := _ISO.fullmatch(text):
+    if iso := _ISO_DATE.fullmatch(text):
         year, month_number, mday = (int(part) for part in iso.groups())
     elif match := _DAY_MONTH.fullmatch(text):
         mday = int(match[1])

@@ -10,8 +10,8 @@ from nasclustergui.core.i18n import _, language
 
 NBSP = "\u00a0"
 DASH = "—"  # Shown for a missing value.
-_BINARY = ("B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB")
-_DECIMAL = ("B", "kB", "MB", "GB", "TB", "PB", "EB")
+_BINARY_UNITS = ("B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB")
+_DECIMAL_UNITS = ("B", "kB", "MB", "GB", "TB", "PB", "EB")
 
 
 def _localize(text: str) -> str:
@@ -38,19 +38,19 @@ def percent(value: float | None) -> str:
 
 def size(n: float | None) -> str:
     """Format bytes in binary units: 67508431618867 → "61.4 TiB"."""
-    return DASH if n is None or math.isnan(n) else _scaled(n, 1024, _BINARY)
+    return DASH if n is None or math.isnan(n) else _scaled(n, 1024, _BINARY_UNITS)
 
 
 def rate(n: float | None) -> str:
     """Format bytes per second in decimal units: 412e6 → "412 MB/s"."""
-    return DASH if n is None or math.isnan(n) else _scaled(n, 1000, _DECIMAL, no_decimals_from=100) + "/s"
+    return DASH if n is None or math.isnan(n) else _scaled(n, 1000, _DECIMAL_UNITS, no_decimals_from=100) + "/s"
 
 
 def size_parts(n: float, total: float) -> tuple[str, str]:
     """Format two sizes in the unit of the larger one: ("61.4", "96.0 TiB")."""
-    step = _unit_index(max(n, total), 1024, len(_BINARY))
+    step = _unit_index(max(n, total), 1024, len(_BINARY_UNITS))
     digits = 0 if step == 0 else 1
-    return decimal(n / 1024**step, digits), decimal(total / 1024**step, digits) + NBSP + _BINARY[step]
+    return decimal(n / 1024**step, digits), decimal(total / 1024**step, digits) + NBSP + _BINARY_UNITS[step]
 
 
 def _unit_index(n: float, base: int, limit: int) -> int:

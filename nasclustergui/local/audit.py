@@ -36,7 +36,7 @@ from nasclustergui.local.files import LOCK_SECONDS, FileRefused, file_lock, make
 
 GENESIS_HASH = "0" * 64
 MAX_LINE_BYTES = 16 * 2**20  # In bytes. Also applies to incomplete data left by a crash.
-_BLOCK = 65536
+_BLOCK_BYTES = 65536
 
 
 class AuditKind(StrEnum):
@@ -208,7 +208,7 @@ def _masked(entry: AuditEntry) -> AuditEntry:
 
 def _masked_command(line: str) -> str:
     try:
-        arguments = tuple(shlex.split(line)) if len(line) < _BLOCK else None
+        arguments = tuple(shlex.split(line)) if len(line) < _BLOCK_BYTES else None
     except ValueError:
         arguments = None
     if arguments is None:
@@ -265,7 +265,7 @@ def _read_tail(handle: int) -> tuple[str, bytes, bool]:
             return GENESIS_HASH, tail.strip(b"\n"), not tail or tail.endswith(b"\n")
         if len(tail) > MAX_LINE_BYTES:
             raise line_too_long()
-        length = min(max(_BLOCK, len(tail)), start)
+        length = min(max(_BLOCK_BYTES, len(tail)), start)
         start = os.lseek(handle, start - length, os.SEEK_SET)
         tail = _read(handle, length) + tail
 

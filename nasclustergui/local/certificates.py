@@ -26,8 +26,8 @@ E = TypeVar("E", bound=x509.ExtensionType)
 SigningKey = rsa.RSAPrivateKey | ec.EllipticCurvePrivateKey | ed25519.Ed25519PrivateKey | ed448.Ed448PrivateKey
 
 _BACKDATED = datetime.timedelta(minutes=5)  # The nodes' clocks may be behind ours.
-_USAGES = {ExtendedKeyUsageOID.SERVER_AUTH: "serverAuth", ExtendedKeyUsageOID.CLIENT_AUTH: "clientAuth"}
-_USAGE_IDS = {word: oid for oid, word in _USAGES.items()}
+_KEY_USAGE_NAMES = {ExtendedKeyUsageOID.SERVER_AUTH: "serverAuth", ExtendedKeyUsageOID.CLIENT_AUTH: "clientAuth"}
+_USAGE_IDS = {word: oid for oid, word in _KEY_USAGE_NAMES.items()}
 
 
 @stored_as(not_before="begins", not_after="ends")
@@ -74,7 +74,7 @@ def read_certificate(pem: bytes) -> Certificate:
         not_before=first.not_valid_before_utc.timestamp(),
         not_after=first.not_valid_after_utc.timestamp(),
         names=(*(names.get_values_for_type(x509.DNSName) if names else ()), *addresses),
-        usages=tuple(_USAGES[oid] for oid in usages or () if oid in _USAGES),
+        usages=tuple(_KEY_USAGE_NAMES[oid] for oid in usages or () if oid in _KEY_USAGE_NAMES),
         public_key=_spki(first.public_key()),
         pem=pem,
     )

@@ -44,13 +44,13 @@ _INSTALLERS = {
     "arch": (3, "pacman -S"),
     "suse": (4, "zypper install"),
 }
-_MISSING = re.compile(r"(\S+\.so[.\d]*): cannot open shared object file")
+_MISSING_LIBRARY = re.compile(r"(\S+\.so[.\d]*): cannot open shared object file")
 _PLUGIN_FAILURE = re.compile(r'Could not (load|find) the Qt platform plugin "([^"]*)"')
 
 
 def missing_library(message: object) -> str:
     """Return the name of the missing library in a loader error, or "" for any other error."""
-    match = _MISSING.search(str(message))
+    match = _MISSING_LIBRARY.search(str(message))
     return match[1] if match else ""
 
 

@@ -22,7 +22,9 @@ _ENVIRONMENT_FILES = r"""for pattern; do
   case $found$pattern in /*) echo "@missing $pattern" ;; esac
 done
 echo @end"""
-_ASSIGNMENT = re.compile(r"""^[ \t]*(\w+)[ \t]*=[ \t]*("(?:[^"\\]|\\.)*"|'[^']*'|(?:[^\n\\]|\\.)*)""", re.M | re.S)
+_ASSIGNMENT_PATTERN = re.compile(
+    r"""^[ \t]*(\w+)[ \t]*=[ \t]*("(?:[^"\\]|\\.)*"|'[^']*'|(?:[^\n\\]|\\.)*)""", re.M | re.S
+)
 
 
 @dataclass(frozen=True)
@@ -92,7 +94,7 @@ def parse_unit(texts: Iterable[str], *, unit: str, host: str) -> dict[str, list[
 def parse_environment_file(text: str) -> dict[str, str]:
     """Return the variables of an EnvironmentFile. A value may be quoted, and may span lines."""
     variables = {}
-    for name, raw_value in _ASSIGNMENT.findall(text):
+    for name, raw_value in _ASSIGNMENT_PATTERN.findall(text):
         value = raw_value.replace("\\\n", "").strip()
         variables[name] = " ".join(_split_shell_words(value)) if value.startswith(('"', "'")) else value
     return variables

@@ -13,12 +13,16 @@ from nasclustergui.recording.text_transform import TextTransform, identity
 
 DOMAIN = "example.net"
 
-_IPV4 = re.compile(r"(?<![\w.])(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})(?![\w]|\.\d)")
-_IPV6 = re.compile(r"(?<![\w:.])(?=[0-9a-f:]*:[0-9a-f:]*:)(?:[0-9a-f]{0,4}:){2,7}[0-9a-f]{0,4}(?![\w:])", re.IGNORECASE)
-_MAC = re.compile(r"(?<![\w:])(?:[0-9a-f]{2}:){5}[0-9a-f]{2}(?![\w:])", re.IGNORECASE)
+_IPV4_PATTERN = re.compile(r"(?<![\w.])(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})(?![\w]|\.\d)")
+_IPV6_PATTERN = re.compile(
+    r"(?<![\w:.])(?=[0-9a-f:]*:[0-9a-f:]*:)(?:[0-9a-f]{0,4}:){2,7}[0-9a-f]{0,4}(?![\w:])", re.IGNORECASE
+)
+_MAC_PATTERN = re.compile(r"(?<![\w:])(?:[0-9a-f]{2}:){5}[0-9a-f]{2}(?![\w:])", re.IGNORECASE)
 # Certificates contain encoded names and addresses. Their parsed fields are recorded separately.
-_CERTIFICATE = re.compile(r"-----BEGIN ([A-Z ]{0,20}CERTIFICATE[A-Z ]{0,20})-----(?:[^-]++|-(?!----))*-----END \1-----")
-_MAIL = re.compile(r"(?<![\w.+-])[\w.+-]++@(?=[\w-]++\.[a-z])", re.IGNORECASE)
+_CERTIFICATE_PATTERN = re.compile(
+    r"-----BEGIN ([A-Z ]{0,20}CERTIFICATE[A-Z ]{0,20})-----(?:[^-]++|-(?!----))*-----END \1-----"
+)
+_MAIL_PATTERN = re.compile(r"(?<![\w.+-])[\w.+-]++@(?=[\w-]++\.[a-z])", re.IGNORECASE)
 # Words that identify no one and that the application needs to recognize.
 _RESERVED_WORDS_TEXT = """
 active address admin all api archive arbiter auth backup bitrot brick bricks client cluster config container containers
@@ -83,14 +87,14 @@ class Anonymizer:
 
     def __call__(self, text: str) -> str:
         if "-----BEGIN " in text:
-            text = _CERTIFICATE.sub("***", text)
+            text = _CERTIFICATE_PATTERN.sub("***", text)
         if "@" in text:
-            text = _MAIL.sub(lambda match: self._pseudonym(match[0], "person{n}@"), text)
+            text = _MAIL_PATTERN.sub(lambda match: self._pseudonym(match[0], "person{n}@"), text)
         text = self._replace_words(text)
         if ":" in text:
-            text = _MAC.sub(self._replace_mac, text)
-            text = _IPV6.sub(self._replace_ipv6, text)
-        return _IPV4.sub(self._replace_ipv4, text)
+            text = _MAC_PATTERN.sub(self._replace_mac, text)
+            text = _IPV6_PATTERN.sub(self._replace_ipv6, text)
+        return _IPV4_PATTERN.sub(self._replace_ipv4, text)
 
     def _pseudonym(self, old: str, template: str) -> str:
         """Return the existing pseudonym for `old`, or create the next one from the template."""

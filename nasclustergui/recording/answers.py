@@ -23,7 +23,7 @@ from nasclustergui.remote.ssh.link import LinkInfo, LinkState
 
 _MAX_CACHED_LENGTH = 2048  # Texts shorter than this are cached.
 _MAX_LINK_BYTES = 2**17  # Limited because all connection changes are kept in memory.
-_NAME = re.compile(r"[\w./-]+")
+_NAME_PATTERN = re.compile(r"[\w./-]+")
 # An error is stored under its class name. A renamed class keeps the name that it was first stored under.
 _RENAMED_ERRORS: Mapping[str, type[NasError]] = {
     "AlreadySo": errors.AlreadyInEffect,
@@ -177,7 +177,7 @@ def _mark_secret_items(data: Sequence[Any]) -> tuple[list[Any], list[bool]]:
     secret_name = ""
     for item in data:
         name, equals, value = item.partition("=") if type(item) is str else ("", "", "")
-        is_secret = _NAME.fullmatch(name) is not None and is_secret_name(name)
+        is_secret = _NAME_PATTERN.fullmatch(name) is not None and is_secret_name(name)
         items.append(f"{name}={HIDDEN}" if is_secret and value else item)
         secrets.append(secret_name != "")
         secret_name = name if is_secret and not equals and (name[0] == "-" or len(data) == 2) else ""

@@ -34,7 +34,7 @@ _WINDOW = 32 * 1024  # The size of deflate's window, in bytes.
 _PACKED_BLOCK = 8 * 1024  # A stream starts a new block beyond this compressed size.
 _FRAME = struct.Struct("<dI")  # Unix time, length
 _UNPACKED_BLOCK = 4 * 2**20  # A stream starts a new block beyond this uncompressed size.
-_MALFORMED = (TypeError, ValueError, LookupError, AttributeError, OverflowError, RecursionError)
+_MALFORMED_DATA_ERRORS = (TypeError, ValueError, LookupError, AttributeError, OverflowError, RecursionError)
 T = TypeVar("T")
 
 _TABLES = f"""
@@ -48,7 +48,7 @@ CREATE TABLE said (question INTEGER, since REAL, until REAL, answer INTEGER, PRI
     WITHOUT ROWID;
 CREATE TABLE stream (name TEXT, since REAL, until REAL, body BLOB NOT NULL, PRIMARY KEY (name, since)) WITHOUT ROWID;
 """
-_SPANS = "SELECT since, until FROM said UNION ALL SELECT since, until FROM stream"
+_SELECT_SPANS_SQL = "SELECT since, until FROM said UNION ALL SELECT since, until FROM stream"
 
 
 class _DeltaBase(NamedTuple):
@@ -330,13 +330,13 @@ class RecordingFile:
 
     def spans(self, after: float = 0.0) -> list[tuple[float, float]]:
         """Return (since, until) of all responses and stream blocks that end after the given time, in order."""
-        return self._rows(f"SELECT since, until FROM ({_SPANS}) WHERE until > ? ORDER BY since", (after,))
+        return self._rows(f"SELECT since, until FROM ({_SELECT_SPANS_SQL}) WHERE until > ? ORDER BY since", (after,))
 
     def span(self) -> tuple[float, float]:
         """Return the time range from the metadata, else that of the contents, or (0, 0) if the file is empty."""
         if declared := self.metadata.get("span"):
             return float(declared[0]), float(declared[1])
-        for first, last in self._rows(f"SELECT min(since), max(until) FROM ({_SPANS})"):
+        for first, last in self._rows(f"SELECT min(since), max(until) FROM ({_SELECT_SPANS_SQL})"):
             with self._parsing():
                 return float(first or 0.0), float(last or 0.0)
         return 0.0, 0.0
@@ -397,7 +397,7 @@ def parsing_recording(path: Path | None = None) -> Iterator[None]:
     """Convert errors from malformed data within the block into InvalidRecording."""
     try:
         yield
-    except (sqlite3.Error, zlib.error, struct.error, *_MALFORMED) as error:
+    except (sqlite3.Error, zlib.error, struct.error, *_MALFORMED_DATA_ERRORS) as error:
         invalid = unreadable_error(path, f"{error!s:.500}")
         if isinstance(error, LimitExceeded):
             invalid = InvalidRecording(f"{invalid} {error}")

@@ -20,7 +20,9 @@ MAX_ROWS = 2_000_000  # Rows per query, and entries read from one stream at a ti
 MAX_METADATA = 4 * 2**20  # Bytes of metadata.
 LATEST_TIME = 32_503_680_000  # The year 3000, which every platform can still format.
 
-_SCHEMA = "SELECT type, name, sql FROM sqlite_master WHERE name NOT LIKE 'sqlite_stat_' OR type != 'table' LIMIT 100"
+_SELECT_SCHEMA_SQL = (
+    "SELECT type, name, sql FROM sqlite_master WHERE name NOT LIKE 'sqlite_stat_' OR type != 'table' LIMIT 100"
+)
 _INVALID_ROW = """
 SELECT 1 FROM said WHERE NOT coalesce(since BETWEEN 0 AND :latest AND until BETWEEN 0 AND :latest, 0)
 UNION ALL SELECT 1 FROM stream
@@ -81,7 +83,9 @@ def too_large(limit: int) -> LimitExceeded:
 
 
 def _schema(database: sqlite3.Connection) -> frozenset[tuple[str, str, str]]:
-    return frozenset((kind, name, "".join(str(sql).split())) for kind, name, sql in database.execute(_SCHEMA))
+    return frozenset(
+        (kind, name, "".join(str(sql).split())) for kind, name, sql in database.execute(_SELECT_SCHEMA_SQL)
+    )
 
 
 @cache

@@ -22,7 +22,7 @@ from nasclustergui.recording.recorder import Recorder
 # A file larger than this fraction of the size limit is continued in another file for the same day.
 FILE_SIZE_DIVISOR = 8
 
-_DAY = re.compile(r"(\d{4}-\d\d-\d\d)(?:-(\d+))?" + re.escape(SUFFIX))
+_DAILY_FILE_NAME = re.compile(r"(\d{4}-\d\d-\d\d)(?:-(\d+))?" + re.escape(SUFFIX))
 # The recording process holds a transaction on this file, which ends with the process on every platform.
 _WRITER = "writer"
 
@@ -43,7 +43,7 @@ def cluster_folder(cluster: str) -> Path:
 
 
 def _by_age(paths: Iterable[Path]) -> list[Path]:
-    dated = [(match[1], int(match[2] or 1), path) for path in paths if (match := _DAY.fullmatch(path.name))]
+    dated = [(match[1], int(match[2] or 1), path) for path in paths if (match := _DAILY_FILE_NAME.fullmatch(path.name))]
     return [path for _day, _part, path in sorted(dated)]
 
 
@@ -119,7 +119,7 @@ class DailyFiles:
                     return file
                 file.close()
         number = 1 + max(
-            (int(match[2] or 1) for path in todays_files if (match := _DAY.fullmatch(path.name))), default=0
+            (int(match[2] or 1) for path in todays_files if (match := _DAILY_FILE_NAME.fullmatch(path.name))), default=0
         )
         return RecordingFile.create(self._folder / f"{today}{f'-{number}' if number > 1 else ''}{SUFFIX}", metadata)
 

@@ -11,7 +11,7 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.local.paths import data_dir
 from nasclustergui.recording.text_transform import transform_body
 
-_CERTIFICATE = re.compile(r"-----BEGIN CERTIFICATE-----[^-]*+-----END CERTIFICATE-----")
+_CERTIFICATE_PATTERN = re.compile(r"-----BEGIN CERTIFICATE-----[^-]*+-----END CERTIFICATE-----")
 _OWN_FILES = "own_files"  # The request for the profile's certificates; see `remote.etcd.certs`.
 _ALSO_ON_NODES = ("/etc/", "/dev/")
 
@@ -36,7 +36,7 @@ class WorkstationFilter:
     def __call__(self, request: str, body: bytes) -> bytes:
         """Filter the response to a request, or an entry of the stream with that name."""
         if request == _OWN_FILES:
-            body = transform_body(body, lambda text: _CERTIFICATE.sub(HIDDEN, text))
+            body = transform_body(body, lambda text: _CERTIFICATE_PATTERN.sub(HIDDEN, text))
         if any(path in body for path in self._encoded_paths):
             body = transform_body(body, self._without_paths)
         return body

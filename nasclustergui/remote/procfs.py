@@ -20,13 +20,13 @@ SECTOR = 512  # /proc/diskstats always counts 512-byte sectors.
 
 # Matches whole physical disks in /proc/diskstats. Partitions, loop, ram, zram and stacked devices (dm-N, mdN, drbdN,
 # bcacheN) are excluded, so that no byte is counted twice.
-_DISK = re.compile(
+_DISK_PATTERN = re.compile(
     rb"\n *\d+ +\d+ ([shv]d[a-z]+|xvd[a-z]+|nvme\d+n\d+|mmcblk\d+|dasd[a-z]+|pmem\d+|ubd[a-z]+)"
     rb" \d+ \d+ (\d+) \d+ \d+ \d+ (\d+) "
 )
 # Matches a line of /proc/net/dev. There may be no space after the colon.
-_INTERFACE = re.compile(rb"\n *([^:\s|]+): *(\d+)(?: +\d+){7} +(\d+) ")
-_MEMORY = re.compile(rb"\n(?:MemTotal|MemAvailable|MemFree|Buffers|Cached):[^\n]*")
+_INTERFACE_PATTERN = re.compile(rb"\n *([^:\s|]+): *(\d+)(?: +\d+){7} +(\d+) ")
+_MEMINFO_LINE = re.compile(rb"\n(?:MemTotal|MemAvailable|MemFree|Buffers|Cached):[^\n]*")
 _REMOTE_TYPES = frozenset({"nfs", "nfs4", "cifs", "smb3", "ceph", "9p", "afs"})
 _VIRTUAL_TYPES = frozenset({"tmpfs", "devtmpfs", "overlay", "squashfs", "ramfs", "efivarfs", "iso9660", "rootfs"})
 _DF_LINE = re.compile(r"(.+?)\s+(?:([a-z]\S*)\s+)?(\d+)\s+(\d+)\s+(-?\d+)\s+(?:\d+%|-)\s+(/.*)")
@@ -88,8 +88,8 @@ def _reading(data: bytes) -> ProcReading:
         raise ValueError("no cpu line")
     memory = data.index(b"MemTotal:", third)
     df = data.find(b"\n@df\n", memory)
-    interfaces = _INTERFACE.findall(data, third, memory)
-    disks = _DISK.findall(data, third, memory)
+    interfaces = _INTERFACE_PATTERN.findall(data, third, memory)
+    disks = _DISK_PATTERN.findall(data, third, memory)
     return ProcReading(
         uptime=float(data[:first].split()[0]),
         load=float(data[first:second].split()[0]),
@@ -108,9 +108,11 @@ def strip_reply(data: bytes) -> bytes:
     head = data.index(b"\n", data.index(b"\n", data.index(b"\n") + 1) + 1)
     memory = data.index(b"MemTotal:", head)
     df = data.find(b"\n@df\n", memory)
-    matches = (*_INTERFACE.finditer(data, head, memory), *_DISK.finditer(data, head, memory))
+    matches = (*_INTERFACE_PATTERN.finditer(data, head, memory), *_DISK_PATTERN.finditer(data, head, memory))
     lines = b"".join(match[0] for match in matches)
-    memory_lines = b"".join(match[0] for match in _MEMORY.finditer(data, memory - 1, len(data) if df < 0 else df + 1))
+    memory_lines = b"".join(
+        match[0] for match in _MEMINFO_LINE.finditer(data, memory - 1, len(data) if df < 0 else df + 1)
+    )
     return data[:head] + lines + memory_lines + (data[df:] if df >= 0 else b"")
 
 

@@ -13,7 +13,7 @@ from nasclustergui.core.i18n import _
 
 # ContentType, HandshakeType
 _HANDSHAKE = 22
-_CERTIFICATE = 11
+_CERTIFICATE_MESSAGE_TYPE = 11
 _CHUNK_SIZE = 1 << 16
 
 
@@ -59,7 +59,7 @@ def _plain_certificate(records: bytes) -> bytes | None:
         kind = messages[offset]
         size = int.from_bytes(messages[offset + 1 : offset + 4])
         body = messages[offset + 4 : offset + 4 + size]
-        if kind == _CERTIFICATE and len(body) == size > 6:
+        if kind == _CERTIFICATE_MESSAGE_TYPE and len(body) == size > 6:
             # List length, first certificate's length, first certificate.
             return body[6 : 6 + int.from_bytes(body[3:6])]
         offset += 4 + size

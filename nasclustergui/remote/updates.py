@@ -26,7 +26,7 @@ MAX_MANIFEST_BYTES = 64 * 1024
 REQUEST_TIMEOUT = 10.0  # In seconds.
 DAY = 86_400.0
 PRODUCT = "nasclustergui"
-_VERSION = re.compile(r"\d{1,6}(\.\d{1,6}){1,3}")
+_VERSION_PATTERN = re.compile(r"\d{1,6}(\.\d{1,6}){1,3}")
 
 
 class UpdateCheckFailed(NasError):
@@ -142,7 +142,7 @@ def _parse_release(data: Mapping[str, Any]) -> Release:
     version = str(data["version"])
     address = str(data["address"])
     notes = data["notes"]
-    if data["product"] != PRODUCT or not _VERSION.fullmatch(version) or not address.startswith("https://"):
+    if data["product"] != PRODUCT or not _VERSION_PATTERN.fullmatch(version) or not address.startswith("https://"):
         raise ValueError(version)
     localized_notes = notes.get(language(), notes["en"])
     issued, expires = (datetime.fromisoformat(data[key]).timestamp() for key in ("issued", "expires"))

@@ -30,7 +30,7 @@ from nasclustergui.remote.ssh.host_keys import HostKeys
 from nasclustergui.subsystems.balancer.dialogs.configuration import HaproxyConfigDialog
 from nasclustergui.subsystems.balancer.dialogs.forms import ConfigDriftDialog
 from nasclustergui.subsystems.docker.dialogs import access, forms, service, stack
-from nasclustergui.subsystems.etcd.access.view.section import SignInDialog
+from nasclustergui.subsystems.etcd.access.view.section import AdminLoginDialog
 from nasclustergui.subsystems.etcd.keys.dialogs import MergeDialog
 from nasclustergui.subsystems.etcd.keys.drafts import EditConflict
 from nasclustergui.subsystems.etcd.keys.values import merge
@@ -99,7 +99,7 @@ def unreachable_dialogs(opener: ClusterOpener, folder: Path) -> Iterator[QDialog
     adding.form.name.setText("node40")
     adding.start()
     yield adding
-    yield SignInDialog(Mock(profile=PROFILE), window, bool)
+    yield AdminLoginDialog(Mock(profile=PROFILE), window, bool)
     texts = ("a\nb\nc\n", "a\nB\nc\n", "a\nb2\nc\n")
     yield MergeDialog(EditConflict(Mock(key=b"/web"), Mock(), merge(*texts), texts), PROFILE, window)
     yield ConfigDriftDialog(balancer_scenes.drifted(), PROFILE, window)

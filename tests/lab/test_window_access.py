@@ -1,4 +1,4 @@
-"""End-to-end tests of etcd access control in the window and the CLI: sign-in, users, roles, authentication, TLS."""
+"""End-to-end tests of etcd access control in the window and the CLI: login, users, roles, authentication, TLS."""
 
 import json
 from collections.abc import Iterator
@@ -72,19 +72,19 @@ def open_access_tab(app: App) -> AccessSection:
     return section
 
 
-def sign_in(app: App, section: AccessSection, password: str, user: str = "root") -> None:
+def log_in(app: App, section: AccessSection, password: str, user: str = "root") -> None:
     dialog = section.dialog
     if dialog is None or not dialog.isVisible():
-        app.click(section.header.sign_in_button)
+        app.click(section.header.login_button)
         dialog = section.dialog
     assert dialog is not None
     app.type(dialog.user, user)
     app.type(dialog.password, password)
-    app.click(dialog.sign_in_button)
+    app.click(dialog.login_button)
 
 
-def sign_in_as_root(app: App, cluster: Lab, section: AccessSection) -> None:
-    sign_in(app, section, cluster.credentials["etcd"]["root"])
+def log_in_as_root(app: App, cluster: Lab, section: AccessSection) -> None:
+    log_in(app, section, cluster.credentials["etcd"]["root"])
     app.wait(lambda: section.access is not None and section.access.admin_user == "root", "root")
     app.wait(lambda: section.access is not None and section.access.error is None, "the users")
 
@@ -104,27 +104,27 @@ def failure_message(app: App, job: Job) -> str:
     return str(job.error)
 
 
-def test_sign_in_is_requested_and_wrong_password_is_reported(app: App, cluster: Lab, output: Path) -> None:
+def test_login_is_requested_and_wrong_password_is_reported(app: App, cluster: Lab, output: Path) -> None:
     section = open_access_tab(app)
     app.wait(lambda: section.access is not None and section.access.error is not None, "the refusal")
     assert section.access is not None
     assert section.access.error is not None
     assert section.access.error.permission_denied
-    assert any("sign in as root" in each.text() for each in section.users.findChildren(QLabel))
+    assert any("log in as root" in each.text() for each in section.users.findChildren(QLabel))
     assert not section.add_button.isEnabled()
     app.shot(output, "lab-access-denied")
     app.workspace.run_action("config.access:sign-in")
     asked = section.dialog
     assert asked is not None
     app.wait(asked.isVisible, "the dialog")
-    sign_in(app, section, "wrong")
+    log_in(app, section, "wrong")
     app.wait(asked.banner.isVisible, "the refusal")
     assert "rejected the user root with this password" in asked.banner.title()
     app.shot(output, "lab-access-wrong-password", asked)
-    sign_in_as_root(app, cluster, section)
+    log_in_as_root(app, cluster, section)
     assert section.dialog is None
     assert {"root", "nasadmin", "node1"} <= user_names(section)
-    assert "Signed in as root for administration" in section.header.login_label.text()
+    assert "Logged in as root for administration" in section.header.login_label.text()
     app.shot(output, "lab-access-users")
     section.select("roles")
     app.shot(output, "lab-access-roles")
@@ -133,11 +133,11 @@ def test_sign_in_is_requested_and_wrong_password_is_reported(app: App, cluster: 
     assert section.tls is not None
     assert all(one.encrypted and one.requires_client_cert and not one.fault for one in section.tls.endpoints)
     app.shot(output, "lab-access-certificates")
-    app.click(section.header.sign_out_button)
+    app.click(section.header.logout_button)
     app.wait(lambda: section.access is not None and section.access.admin_user == "", "nobody")
 
 
-def test_denied_plan_offers_sign_in_and_then_succeeds(app: App, cluster: Lab) -> None:
+def test_denied_plan_offers_login_and_then_succeeds(app: App, cluster: Lab) -> None:
     section = open_access_tab(app)
     app.wait(lambda: section.view.state is not None, "the members")
     state = section.view.state
@@ -145,20 +145,20 @@ def test_denied_plan_offers_sign_in_and_then_succeeds(app: App, cluster: Lab) ->
     (member, *_others) = state.members
     upkeep = plan_defragment(state, "fra-storage", (member,))
     assert "user nasadmin does not have permission" in failure_message(app, app.agree(app.workspace.show_plan(upkeep)))
-    app.wait(lambda: sign_in_buttons(app), "the toast's button")
-    sign_in_buttons(app)[0].click()
+    app.wait(lambda: login_buttons(app), "the toast's button")
+    login_buttons(app)[0].click()
     app.wait(lambda: section.dialog is not None, "the dialog")
-    sign_in_as_root(app, cluster, section)
+    log_in_as_root(app, cluster, section)
     app.finish(app.agree(app.workspace.show_plan(upkeep)))
 
 
-def sign_in_buttons(app: App) -> list[Button]:
-    return [b for b in app.frame.findChildren(Button) if b.text() == "Sign in…" and b.isVisible()]
+def login_buttons(app: App) -> list[Button]:
+    return [b for b in app.frame.findChildren(Button) if b.text() == "Log in…" and b.isVisible()]
 
 
 def test_user_and_role_are_created_used_and_deleted(app: App, cluster: Lab, output: Path) -> None:
     section = open_access_tab(app)
-    sign_in_as_root(app, cluster, section)
+    log_in_as_root(app, cluster, section)
     section.select("roles")
     app.click(section.add_role_button)
     role = section.dialog
@@ -257,7 +257,7 @@ def run_with_wrong_password(cluster: Lab, profile: Path, passwords: dict[str, Pa
 
 def test_auth_is_disabled_and_enabled_without_lockout(app: App, cluster: Lab, output: Path) -> None:
     section = open_access_tab(app)
-    sign_in_as_root(app, cluster, section)
+    log_in_as_root(app, cluster, section)
     app.click(section.header.toggle_button)
     plan = app.plan()
     assert (plan.plan.risk, plan.plan.confirmation_name) == (Risk.DESTRUCTIVE, "fra-storage")
@@ -304,7 +304,7 @@ def enable_auth(app: App, section: AccessSection, password: str, output: Path) -
 
 def test_dark_theme_and_small_window(app: App, cluster: Lab, output: Path) -> None:
     section = open_access_tab(app)
-    sign_in_as_root(app, cluster, section)
+    log_in_as_root(app, cluster, section)
     theme.apply_theme("dark")
     app.frame.resize(1280, 800)
     app.shot(output, "lab-access-dark")

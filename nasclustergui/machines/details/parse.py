@@ -25,18 +25,20 @@ from nasclustergui.machines.details.sections import Row, as_count, json_rows, pa
 from nasclustergui.machines.details.smart import Smart, SmartUnavailable, parse_smart
 
 T = TypeVar("T")
-_DMI = {"vendor": "sys_vendor", "product": "product_name", "serial": "product_serial", "board": "board_name"}
+_DMI_FILES = {"vendor": "sys_vendor", "product": "product_name", "serial": "product_serial", "board": "board_name"}
 _BIOS = {"bios": "bios_version", "bios_date": "bios_date"}
-_PLACEHOLDERS = ("to be filled by o.e.m.", "default string", "not specified", "system serial number", "none", "0")
+_DMI_PLACEHOLDERS = ("to be filled by o.e.m.", "default string", "not specified", "system serial number", "none", "0")
 _APT_INSTALL_LINE = re.compile(r"^Inst (\S+) (?:\[([^\]]*)\] )?\((\S+) ([^)]*)\)")
-_SUMMARY = re.compile(r"^(\d+) upgraded, (\d+) newly installed, (\d+) to remove and (\d+) not upgraded", re.MULTILINE)
-_SECURITY = re.compile(r"[-_ ,:/]security\b", re.IGNORECASE)
+_APT_SUMMARY = re.compile(
+    r"^(\d+) upgraded, (\d+) newly installed, (\d+) to remove and (\d+) not upgraded", re.MULTILINE
+)
+_SECURITY_PATTERN = re.compile(r"[-_ ,:/]security\b", re.IGNORECASE)
 _KERNEL_PACKAGE_VERSION = re.compile(r"\bDebian (\S+)")
 _PSEUDO_DEVICE = re.compile(r"/dev/(loop|ram|zram|nbd|rbd|drbd|sr|fd|zd)\d")
-_ARRAY = re.compile(r"^(md\S+) : (active|inactive)( \([\w-]+\))?(?: (\w+))? ?(.*)$")
-_MEMBERS = re.compile(r"\[(\d+)/(\d+)\] \[([U_]+)\]")
+_MDSTAT_ARRAY = re.compile(r"^(md\S+) : (active|inactive)( \([\w-]+\))?(?: (\w+))? ?(.*)$")
+_MDSTAT_MEMBERS = re.compile(r"\[(\d+)/(\d+)\] \[([U_]+)\]")
 _SYNC_PROGRESS = re.compile(r"(recovery|resync|reshape|check) *= *([\d.]+%)(?:.*finish=(\S+))?")
-_ESCAPED = re.compile(r"\\([0-7]{3})")
+_OCTAL_ESCAPE = re.compile(r"\\([0-7]{3})")
 
 
 def parse_facts(node: str, result: Result) -> MachineFacts:
@@ -71,7 +73,7 @@ def _parse_hardware(parts: Mapping[str, str]) -> Hardware:
     dmi = {
         name: value
         for name, value in parse_key_values(parts.get("dmi", "")).items()
-        if value.lower() not in _PLACEHOLDERS
+        if value.lower() not in _DMI_PLACEHOLDERS
     }
     cpu = _parse_lscpu(parts.get("cpu", ""))
     sockets = as_count(cpu.get("Socket(s)"))
@@ -80,7 +82,7 @@ def _parse_hardware(parts: Mapping[str, str]) -> Hardware:
     ecc = [line.split() for line in parts.get("ecc", "").splitlines()]
     counted = [(as_count(row[0]), as_count(row[1])) for row in ecc if len(row) == 2]
     return Hardware(
-        **{field: dmi.get(name, "") for field, name in (_DMI | _BIOS).items()},
+        **{field: dmi.get(name, "") for field, name in (_DMI_FILES | _BIOS).items()},
         virtual=parts.get("virt", "").strip(),
         cpu=cpu.get("Model name", ""),
         sockets=sockets,
@@ -200,7 +202,7 @@ def parse_updates(node: str, result: Result) -> AvailableUpdates:
         elif name == "at" and timestamp is not None:
             lists_at = max(lists_at or 0, timestamp)
     text = parts.get("upgrade", "")
-    summary = _SUMMARY.search(text)
+    summary = _APT_SUMMARY.search(text)
     restart = _parse_needrestart(parts.get("needrestart", ""))
     if summary is None:  # truncated output, interrupted dpkg or no apt: the updates are unknown
         error = next((line for line in text.splitlines() if line.startswith("E: ")), "")
@@ -214,7 +216,7 @@ def parse_updates(node: str, result: Result) -> AvailableUpdates:
         )
     matches = [match for line in text.splitlines() if (match := _APT_INSTALL_LINE.match(line))]
     updates = tuple(
-        PackageUpdate(match[1], match[2] or "", match[3], bool(_SECURITY.search(match[4]))) for match in matches
+        PackageUpdate(match[1], match[2] or "", match[3], bool(_SECURITY_PATTERN.search(match[4]))) for match in matches
     )
     if len(updates) != int(summary[1]) + int(summary[2]):
         return AvailableUpdates(
@@ -311,7 +313,7 @@ def parse_mounted(text: str, mounts: str) -> tuple[MountedFileSystem, ...]:
 
 def _parse_mount_options(line: str) -> tuple[str, str]:
     mount, _blank, options = line.partition(" ")
-    return _ESCAPED.sub(lambda m: chr(int(m.group(1), 8)), mount), options
+    return _OCTAL_ESCAPE.sub(lambda m: chr(int(m.group(1), 8)), mount), options
 
 
 def parse_mdstat(text: str) -> tuple[RaidArray, ...]:
@@ -320,11 +322,11 @@ def parse_mdstat(text: str) -> tuple[RaidArray, ...]:
     blocks = re.split(r"\n(?=md\S+ : )", "\n" + text)
     for block in blocks:
         lines = block.strip().splitlines()
-        head = _ARRAY.match(lines[0]) if lines else None
+        head = _MDSTAT_ARRAY.match(lines[0]) if lines else None
         if head is None:
             continue
         name, state, mark, level, members = head.groups()
-        counted = _MEMBERS.search(block)
+        counted = _MDSTAT_MEMBERS.search(block)
         sync = _SYNC_PROGRESS.search(block)
         missing_members = counted.group(3).count("_") if counted else None
         progress = " ".join(part for part in (sync.groups() if sync else ()) if part)

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from nasclustergui.machines.scripts import shell
 
-_HEAD = r"""LC_ALL=C; export LC_ALL
+_PREAMBLE = r"""LC_ALL=C; export LC_ALL
 PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin; export PATH
 s() { printf '\n@@%s\n' "$1"; }
 have() { command -v "$1" >/dev/null 2>&1; }
@@ -19,7 +19,7 @@ guard() {
 """
 
 FACTS_SCRIPT = (
-    _HEAD
+    _PREAMBLE
     + r"""s dmi
 for name in sys_vendor product_name product_serial board_name bios_version bios_date; do
   [ -r /sys/class/dmi/id/$name ] && printf '%s=%s\n' "$name" "$(cat /sys/class/dmi/id/$name 2>/dev/null)"
@@ -82,7 +82,7 @@ s end
 
 # `-n standby` avoids waking a sleeping disk. Disks behind a RAID controller are found with `smartctl --scan`.
 SMART_SCRIPT = (
-    _HEAD
+    _PREAMBLE
     + r"""if ! have smartctl; then s not-installed; s end; exit 0; fi
 ask() {
   limit=10
@@ -102,7 +102,7 @@ s end
 
 # apt runs in simulation mode without locking, so nothing is downloaded or written.
 UPDATES_SCRIPT = (
-    _HEAD
+    _PREAMBLE
     + r"""s lists
 date +now=%s
 lists=/var/lib/apt/lists

@@ -30,7 +30,8 @@ LIFE_LEFT = {  # the normalised value is the remaining life in percent
 }  # fmt: skip
 TEMPERATURE_ATTRIBUTES = (190, 194)  # these can reach their threshold on a hot day
 MAX_SECTOR_COUNT = 1 << 32  # 2 TB of bad sectors; a larger raw value is a packed field
-_COUNT = re.compile(r"(\d+)(?: \(\d+ \d+\))?")  # the raw16(raw16) format shows the other packed values in parentheses
+# the raw16(raw16) format shows the other packed values in parentheses
+_COUNT_PATTERN = re.compile(r"(\d+)(?: \(\d+ \d+\))?")
 
 
 class SmartUnavailable(StrEnum):
@@ -254,7 +255,7 @@ def _sector_count(row: Row | None, names: set[str]) -> int | None:
     raw_string = get_nested(row, "raw", "string")
     if not isinstance(raw_string, str):
         return as_bounded_int(get_nested(row, "raw", "value"), MAX_SECTOR_COUNT)
-    match = _COUNT.fullmatch(raw_string.strip())
+    match = _COUNT_PATTERN.fullmatch(raw_string.strip())
     return as_bounded_int(int(match[1]), MAX_SECTOR_COUNT) if match and len(match[1]) < 20 else None
 
 

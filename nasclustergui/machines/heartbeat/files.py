@@ -14,7 +14,7 @@ SCRIPT_PATH = "/usr/local/lib/nascluster/heartbeat.sh"
 UNIT_PATH = f"/etc/systemd/system/{UNIT}.service"
 SETTINGS_PATH = "/etc/nascluster/heartbeat.env"
 CA_PATH = "/etc/nascluster/etcd-ca.crt"
-_VERSION = re.compile(r"^# nascluster-heartbeat (\d+)$", re.MULTILINE)
+_VERSION_PATTERN = re.compile(r"^# nascluster-heartbeat (\d+)$", re.MULTILINE)
 
 
 def script_text() -> str:
@@ -28,7 +28,7 @@ def unit_text() -> str:
 @cache
 def version() -> int:
     """Return the version of the bundled script, which is given in its second line."""
-    match = _VERSION.search(script_text())
+    match = _VERSION_PATTERN.search(script_text())
     assert match is not None
     return int(match[1])
 

@@ -20,7 +20,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.threads import AdaptiveSemaphore, Deadline, DeadlineExceeded
 from nasclustergui.core.units import duration
 from nasclustergui.remote.ssh.tunnel import (
-    CHUNK,
+    CHUNK_BYTES,
     CommandTunnel,
     Tunnel,
     current_deadline,
@@ -42,8 +42,8 @@ MAX_CONCURRENT_REQUESTS = 16
 # Seconds before retrying a socket that sshd could not open, since it logs an error each time.
 SOCKET_RETRY_DELAY = 600.0
 _LOG_HINT = N_("Check the Docker log on the node: journalctl -u docker")
-_MISSING = re.compile(r"docker: (?:command )?not found")
-_DOWN = re.compile(r"connection refused|no such file|Is the docker daemon running", re.IGNORECASE)
+_NOT_INSTALLED_MESSAGE = re.compile(r"docker: (?:command )?not found")
+_NOT_RUNNING_MESSAGE = re.compile(r"connection refused|no such file|Is the docker daemon running", re.IGNORECASE)
 
 
 _IMPORT_LOCK = threading.Lock()  # docker-py has circular imports, so another thread could see half-initialized modules.
@@ -119,7 +119,7 @@ class DockerNode:
                 if response.status != 200:
                     message = json.loads(response.read())["message"]
                     raise CommandFailed(self.node.name, f"GET {path}", response.status, message)
-                while data := response.read1(CHUNK):
+                while data := response.read1(CHUNK_BYTES):
                     yield data
                     if "follow" not in params:
                         current_deadline.get().renew(DEFAULT_TIMEOUT)
@@ -200,9 +200,9 @@ class DockerNode:
             self._use_dial_stdio_until = time.monotonic() + SOCKET_RETRY_DELAY
         elif "podman" in result.stderr.lower():
             raise PodmanInstead(name)
-        elif _MISSING.search(result.stderr):
+        elif _NOT_INSTALLED_MESSAGE.search(result.stderr):
             raise DockerNotInstalled(_("Docker is not installed on {node}.").format(node=name), details=result.stderr)
-        elif _DOWN.search(result.stderr):
+        elif _NOT_RUNNING_MESSAGE.search(result.stderr):
             self._is_installed = True
             hint = _("Start it on the node: systemctl start docker")
             raise ServiceDown(_("Docker is not running on {node}.").format(node=name), hint=hint, details=result.stderr)

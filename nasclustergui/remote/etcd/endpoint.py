@@ -10,9 +10,9 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.text import printable
 
-_SCHEME = re.compile(r"^([A-Za-z][A-Za-z0-9+.-]*):/+")
-_LABEL = re.compile(r"^(?!-)[A-Za-z0-9_-]{1,63}(?<!-)$")
-_NUMBERS = re.compile(r"^[0-9.]+$")
+_SCHEME_PATTERN = re.compile(r"^([A-Za-z][A-Za-z0-9+.-]*):/+")
+_DNS_LABEL = re.compile(r"^(?!-)[A-Za-z0-9_-]{1,63}(?<!-)$")
+_DIGITS_AND_DOTS = re.compile(r"^[0-9.]+$")
 
 
 @dataclass(frozen=True, slots=True)
@@ -52,7 +52,7 @@ def _parse(text: str, tls: bool) -> Endpoint:
     if any(ord(char) < 33 or ord(char) == 127 for char in text):
         raise ValueError(_("it contains spaces or control characters"))
     rest = text
-    if match := _SCHEME.match(text):
+    if match := _SCHEME_PATTERN.match(text):
         scheme = match.group(1).lower()
         if scheme not in ("http", "https") or not text[len(scheme) :].startswith("://"):
             raise ValueError(_("it must begin with https://, http:// or the host"))
@@ -80,11 +80,11 @@ def _parse_host(host: str) -> str:
             raise ValueError(_("the text in brackets is not an IPv6 address")) from error
     if ":" in host:
         raise ValueError(_("an IPv6 address must be in square brackets"))
-    if _NUMBERS.match(host):
+    if _DIGITS_AND_DOTS.match(host):
         try:
             return str(ipaddress.IPv4Address(host))
         except ValueError as error:
             raise ValueError(_("the address is not a valid IPv4 address")) from error
-    if len(host) > 253 or not all(_LABEL.match(label) for label in host.removesuffix(".").split(".")):
+    if len(host) > 253 or not all(_DNS_LABEL.match(label) for label in host.removesuffix(".").split(".")):
         raise ValueError(_("the host name is not valid"))
     return host.lower()

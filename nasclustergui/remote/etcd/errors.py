@@ -27,7 +27,7 @@ _NEVER_SENT = (
     "not supported for learner",
     *_LOGIN_TEXTS,
 )
-_LEADERLESS = ("no leader", "leader changed", "request timed out", "context deadline exceeded")
+_NO_LEADER_MESSAGES = ("no leader", "leader changed", "request timed out", "context deadline exceeded")
 _TLS_TEXTS = ("handshake failed", "unwrap failed", "verification", "ssl")
 _BROKEN_TEXTS = ("socket closed", "connection reset", "goaway", "broken pipe")
 
@@ -126,7 +126,7 @@ def to_store_error(failures: Sequence[RpcFailed], context: CallContext, *, maybe
     elif all(failure.is_connection_failure for failure in failures):
         message = _("No etcd endpoint is reachable.")
         hint = _("Check that etcd is running on the manager nodes and that this workstation can reach its client port.")
-    elif any(failure.mentions(_LEADERLESS) for failure in failures):  # The members responded.
+    elif any(failure.mentions(_NO_LEADER_MESSAGES) for failure in failures):  # The members responded.
         message = _("etcd has no leader. Consistent reads and changes are not possible.")
         hint = _(
             "A quorum needs more than half of the members to be running and connected to each other. "
@@ -181,7 +181,7 @@ def _permission_denied_texts(context: CallContext) -> tuple[str, str]:
     if context.subject:
         return _("This etcd user does not have permission to read {key}.").format(key=context.subject), hint
     hint = _(
-        "This requires the etcd user root. Sign in as root under etcd, Access, or use --as root on the command line."
+        "This requires the etcd user root. Log in as root under etcd, Access, or use --as root on the command line."
     )
     if context.user:
         return _("The etcd user {user} does not have permission for this operation.").format(user=context.user), hint

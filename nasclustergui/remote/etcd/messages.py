@@ -24,13 +24,13 @@ from nasclustergui.remote.etcd.types import (
     to_bytes,
 )
 
-_TARGETS = {  # (enum value, field name)
+_COMPARE_TARGETS = {  # (enum value, field name)
     CompareTarget.CREATE_REVISION: (1, "create_revision"),
     CompareTarget.MOD_REVISION: (2, "mod_revision"),
     CompareTarget.VALUE: (3, "value"),
     CompareTarget.LEASE: (4, "lease"),
 }
-_ALARMS = {1: "NOSPACE", 2: "CORRUPT"}
+_ALARM_NAMES = {1: "NOSPACE", 2: "CORRUPT"}
 # Field numbers in rpc.proto.
 _STATUS_ERRORS = 8
 _STATUS_IN_USE = 9
@@ -68,7 +68,7 @@ def txn_request(compare: tuple[Compare, ...], success: tuple[Operation, ...], fa
 
 def _compare(condition: Compare) -> Any:
     key, _end = key_range(condition.key, prefix=False)
-    number, field = _TARGETS[condition.target]
+    number, field = _COMPARE_TARGETS[condition.target]
     return messages().Compare(key=key, target=number, **{field: condition.operand})
 
 
@@ -164,10 +164,10 @@ def member_status(endpoint: str, reply: Any, seconds: float | None = None) -> Me
 
 def alarms(reply: Any) -> tuple[Alarm, ...]:
     return tuple(
-        Alarm(int(alarm.memberID), _ALARMS.get(int(alarm.alarm), str(int(alarm.alarm)))) for alarm in reply.alarms
+        Alarm(int(alarm.memberID), _ALARM_NAMES.get(int(alarm.alarm), str(int(alarm.alarm)))) for alarm in reply.alarms
     )
 
 
 def disarm_request(alarm: Alarm) -> Any:
-    kind = next(number for number, name in _ALARMS.items() if name == alarm.kind)
+    kind = next(number for number, name in _ALARM_NAMES.items() if name == alarm.kind)
     return messages().AlarmRequest(action=2, memberID=alarm.member_id, alarm=kind)

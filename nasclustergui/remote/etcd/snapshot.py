@@ -23,7 +23,7 @@ from nasclustergui.core.os_errors import os_error_text
 from nasclustergui.core.units import size
 from nasclustergui.local.files import open_regular
 
-_MAGIC = b"\xed\xda\x0c\xed"
+_BOLT_MAGIC_NUMBER = b"\xed\xda\x0c\xed"
 _MAGIC_OFFSET = 16
 _DIGEST_SIZE = hashlib.sha256().digest_size
 _CHUNK_SIZE = 1 << 20
@@ -114,7 +114,7 @@ def _verify_file(path: Path) -> SnapshotInfo:
         stored = file.read(_DIGEST_SIZE)
     if remaining != 0 or len(stored) != _DIGEST_SIZE or stored != digest.digest():
         raise _damaged_error(_("its checksum does not match"), total)
-    if first[_MAGIC_OFFSET : _MAGIC_OFFSET + 4] != _MAGIC:
+    if first[_MAGIC_OFFSET : _MAGIC_OFFSET + 4] != _BOLT_MAGIC_NUMBER:
         raise _damaged_error(_("it is not an etcd database"), total)
     return SnapshotInfo(path, total, digest.hexdigest())
 

@@ -17,11 +17,11 @@ from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.remote.etcd.types import Compare, CompareTarget, Delete, Put, to_bytes
 
 KEYS_WRITTEN = "keys.written"
-_TEXT = r'("(?:[ !#-\[\]-~]|\\(?:["\\nrt]|x[0-9a-f]{2}))*")'
-_COMPARE = re.compile(rf"({'|'.join(CompareTarget)})\({_TEXT}\) = {_TEXT}")
-_PUT = re.compile(rf"put (?:--lease=([0-9a-f]+) )?-- {_TEXT} {_TEXT}")
-_DELETE = re.compile(rf"del (--prefix )?-- {_TEXT}")
-_PARTS = re.compile(r"((?:.+\n)*)\n((?:.+\n)*)\n\n")
+_QUOTED_STRING = r'("(?:[ !#-\[\]-~]|\\(?:["\\nrt]|x[0-9a-f]{2}))*")'
+_COMPARE_PATTERN = re.compile(rf"({'|'.join(CompareTarget)})\({_QUOTED_STRING}\) = {_QUOTED_STRING}")
+_PUT_PATTERN = re.compile(rf"put (?:--lease=([0-9a-f]+) )?-- {_QUOTED_STRING} {_QUOTED_STRING}")
+_DELETE_LINE = re.compile(rf"del (--prefix )?-- {_QUOTED_STRING}")
+_TRANSACTION_SECTIONS = re.compile(r"((?:.+\n)*)\n((?:.+\n)*)\n\n")
 
 
 class Txn(NamedTuple):
@@ -45,7 +45,7 @@ def keys_written() -> Postcondition:
 
 def parse_txn(text: str) -> Txn:
     """Parse the input that `txn` builds. Raises InvalidInput."""
-    if (parts := _PARTS.fullmatch(text)) is None:
+    if (parts := _TRANSACTION_SECTIONS.fullmatch(text)) is None:
         raise _invalid_txn(text)
     compare, success = (part.splitlines() for part in parts.groups())
     return Txn(tuple(map(_parse_compare, compare)), tuple(map(_parse_operation, success)))
@@ -69,7 +69,7 @@ def _format_operation(operation: Put | Delete) -> str:
 
 
 def _parse_compare(line: str) -> Compare:
-    if (match := _COMPARE.fullmatch(line)) is None:
+    if (match := _COMPARE_PATTERN.fullmatch(line)) is None:
         raise _invalid_txn(line)
     target = CompareTarget(match[1])
     operand = unquoted(match[3])
@@ -78,9 +78,9 @@ def _parse_compare(line: str) -> Compare:
 
 
 def _parse_operation(line: str) -> Put | Delete:
-    if match := _PUT.fullmatch(line):
+    if match := _PUT_PATTERN.fullmatch(line):
         return Put(unquoted(match[2]), unquoted(match[3]), int(match[1], 16) if match[1] else 0)
-    if match := _DELETE.fullmatch(line):
+    if match := _DELETE_LINE.fullmatch(line):
         return Delete(unquoted(match[2]), bool(match[1]))
     raise _invalid_txn(line)
 
@@ -93,7 +93,7 @@ def quoted(text: str | bytes) -> str:
 
 def unquoted(text: str) -> bytes:
     """Reverse `quoted`. Raises InvalidInput for any other text."""
-    if re.fullmatch(_TEXT, text) is None:
+    if re.fullmatch(_QUOTED_STRING, text) is None:
         raise InvalidInput(_("Expected a double-quoted string: {text}").format(text=text))
     return text[1:-1].encode("ascii").decode("unicode_escape").encode("latin-1")
 

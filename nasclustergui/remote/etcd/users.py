@@ -124,7 +124,7 @@ def log_in(client: EtcdClient, user: str, password: Secret, job: Job | None = No
         _authenticate(client, user, password, job)
     except StoreError as error:
         if _AUTH_DISABLED_TEXT in error.details:
-            text = _("Authentication is disabled in etcd, so there is no need to sign in.")
+            text = _("Authentication is disabled in etcd, so there is no need to log in.")
             hint = _("Anyone who can reach etcd has full access.")
             raise StoreError(text, hint=hint, details=error.details) from error
         if error.login_failed:
@@ -178,7 +178,7 @@ def readable_ranges(client: EtcdClient, *, job: Job | None = None) -> frozenset[
 
 
 class SecondaryLogin:
-    """An optional second etcd login, initially signed out. Thread-safe.
+    """An optional second etcd login, initially logged out. Thread-safe.
 
     `create_client` builds a client from a profile and its user's password.
     """
@@ -191,18 +191,18 @@ class SecondaryLogin:
 
     @property
     def user(self) -> str:
-        """The signed-in user, or ""."""
+        """The logged-in user, or ""."""
         client = self._client
         return client.profile.user if client is not None else ""
 
     def client(self, endpoints: Sequence[str]) -> EtcdClient | None:
-        """Return the signed-in user's client, set to these endpoints, or None if signed out."""
+        """Return the logged-in user's client, set to these endpoints, or None if logged out."""
         client = self._client
         if client is not None and tuple(endpoints) != client.profile.endpoints:
             client.use_endpoints(endpoints)
         return client
 
-    def sign_in(self, profile: EtcdProfile, user: str, password: Secret, job: Job | None = None) -> None:
+    def log_in(self, profile: EtcdProfile, user: str, password: Secret, job: Job | None = None) -> None:
         """Test the login and replace the current one with it. If StoreError is raised, the current one remains."""
         client = self._create_client(replace(profile, user=user), password)
         try:
@@ -212,8 +212,8 @@ class SecondaryLogin:
             raise
         self._replace_client(client)
 
-    def sign_out(self) -> None:
-        """Sign out, cancelling running calls."""
+    def log_out(self) -> None:
+        """Log out, cancelling running calls."""
         self._replace_client(None)
 
     def use_password(self, user: str, password: Secret) -> None:

@@ -18,11 +18,11 @@ REPLY_TIMEOUT = 5.0
 SIGN_TIMEOUT = 110.0  # Signing may wait for a touch or a confirmation; sshd's LoginGraceTime is 120 s.
 MAX_REPLY_BYTES = 1 << 20
 
-_LIST = 11
-_LISTED = 12
-_SIGN = 13
-_SIGNED = 14
-_FLAGS = {"rsa-sha2-256": 2, "rsa-sha2-512": 4}
+_AGENTC_REQUEST_IDENTITIES = 11
+_AGENT_IDENTITIES_ANSWER = 12
+_AGENTC_SIGN_REQUEST = 13
+_AGENT_SIGN_RESPONSE = 14
+_SIGNATURE_FLAGS = {"rsa-sha2-256": 2, "rsa-sha2-512": 4}
 
 
 class SshAgent:
@@ -42,8 +42,8 @@ class SshAgent:
         try:
             self._connection = self._connect()
             if self._connection is not None:
-                kind, reply = self._request(Message().add_byte(bytes([_LIST])))
-                if kind != _LISTED:
+                kind, reply = self._request(Message().add_byte(bytes([_AGENTC_REQUEST_IDENTITIES])))
+                if kind != _AGENT_IDENTITIES_ANSWER:
                     raise ValueError(kind)
                 self.keys = {reply.get_binary(): _text(reply.get_binary()) for _key in range(reply.get_int())}
         except BaseException as error:
@@ -93,15 +93,15 @@ class SshAgent:
 
     def sign(self, key: bytes, data: bytes, algorithm: str) -> bytes:
         """Have the agent sign the data, which may wait for the user. Raises KeyProblem."""
-        request = Message().add_byte(bytes([_SIGN])).add_string(key).add_string(data)
-        request.add_int(_FLAGS.get(algorithm.removesuffix("-cert-v01@openssh.com"), 0))
+        request = Message().add_byte(bytes([_AGENTC_SIGN_REQUEST])).add_string(key).add_string(data)
+        request.add_int(_SIGNATURE_FLAGS.get(algorithm.removesuffix("-cert-v01@openssh.com"), 0))
         try:
             if isinstance(self._connection, socket.socket):
                 self._connection.settimeout(SIGN_TIMEOUT)
             kind, reply = self._request(request)
         except (OSError, ValueError) as error:
             raise self._problem(error, SIGN_TIMEOUT) from error
-        if kind != _SIGNED:
+        if kind != _AGENT_SIGN_RESPONSE:
             hint = _("The agent may be locked, or waiting for a touch or a confirmation. Reconnect when it is ready.")
             message = _("the SSH agent refused to sign with the key “{key}”")
             raise KeyProblem(message, hint, secret=True, key=self.keys.get(key, ""))

@@ -17,7 +17,7 @@ from nasclustergui.remote.ssh.login_output import PRINT_MARKER, LoginOutputFilte
 from nasclustergui.remote.ssh.sudo import PromptRepeated, StderrPrompt
 from nasclustergui.remote.ssh.transport import SshChannel, SshTransport
 
-CHUNK = 1 << 16
+CHUNK_BYTES = 1 << 16
 STDERR_KEPT = 1 << 16  # Bytes kept for a long-running command.
 PID_TIMEOUT = 0.3  # Seconds to wait for the PID of a command that is being aborted.
 # Runs "$@" with the C locale and with the sbin directories, which many login PATHs lack. It first prints its PID, which
@@ -116,10 +116,10 @@ class ChannelCommand:
 
     def _drain(self) -> None:
         while self._channel.recv_ready():
-            if data := self._login_filter.strip(self._channel.recv(CHUNK)):
+            if data := self._login_filter.strip(self._channel.recv(CHUNK_BYTES)):
                 self._received(data)
         while self._channel.recv_stderr_ready():
-            self._err += self._channel.recv_stderr(CHUNK)
+            self._err += self._channel.recv_stderr(CHUNK_BYTES)
         if self.pid is None and (match := _PID.search(self._err)):
             self.pid = int(match[1])
             del self._err[: match.end()]  # Also drops the output of login scripts.
@@ -147,7 +147,7 @@ class ChannelCommand:
         while self._stdin:
             if not self._channel.send_ready():
                 return False
-            sent = self._channel.send(bytes(self._stdin[:CHUNK]))
+            sent = self._channel.send(bytes(self._stdin[:CHUNK_BYTES]))
             if sent == 0:  # The command has closed its input.
                 break
             self._stdin = self._stdin[sent:]
@@ -197,7 +197,7 @@ class StreamingCommand(ChannelCommand):
         if not self._prompt_answered:
             return
         waiting = bytes(self._stdin) + self._handler.to_send()
-        sent = self._channel.send(waiting[:CHUNK]) if waiting and self._channel.send_ready() else 0
+        sent = self._channel.send(waiting[:CHUNK_BYTES]) if waiting and self._channel.send_ready() else 0
         self._stdin = memoryview(waiting[sent:])
 
 

@@ -24,11 +24,11 @@ _FILE_COST = 20  # Extra lines charged for each included file.
 Stamp = tuple[tuple[str, int, int], ...]
 # Write permission bits.
 _GROUP = 0o020
-_OTHERS = 0o002
+_WRITABLE_BY_OTHERS = 0o002
 
 _BLANKS = " \t\r\n"
 # A word that ends with whitespace, a single "=" or a quoted part.
-_WORD = re.compile(r'([^ \t\r\n"=]*)(?:"([^"]*)"[ \t\r\n]*|[ \t\r\n]*=[ \t\r\n]*|[ \t\r\n]+|$)')
+_WORD_PATTERN = re.compile(r'([^ \t\r\n"=]*)(?:"([^"]*)"[ \t\r\n]*|[ \t\r\n]*=[ \t\r\n]*|[ \t\r\n]+|$)')
 
 
 @dataclass(frozen=True)
@@ -48,7 +48,7 @@ class ConfigLine:
 
 def next_word(text: str) -> tuple[str, str]:
     """Split off the first word of "Keyword=value …" or "host=a user b". Raises ValueError for an unclosed quote."""
-    match = _WORD.match(text)
+    match = _WORD_PATTERN.match(text)
     if match is None:
         raise ValueError(text)
     return match[1] + (match[2] or ""), text[match.end() :]
@@ -119,7 +119,7 @@ def _is_safe(status: os.stat_result) -> bool:
     import grp
     import pwd
 
-    if status.st_uid not in (0, os.getuid()) or status.st_mode & _OTHERS:
+    if status.st_uid not in (0, os.getuid()) or status.st_mode & _WRITABLE_BY_OTHERS:
         return False
     if not status.st_mode & _GROUP:
         return True

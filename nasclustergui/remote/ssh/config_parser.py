@@ -18,7 +18,7 @@ from nasclustergui.remote.ssh.host_config import HostConfig, expand, local_user
 from nasclustergui.remote.ssh.host_keys import matches_patterns
 
 EXEC_TIMEOUT = 3.0
-_CUMULATIVE = ("identityfile", "certificatefile")
+_CUMULATIVE_OPTIONS = ("identityfile", "certificatefile")
 _MULTI_VALUE = ("userknownhostsfile", "globalknownhostsfile", "canonicaldomains")
 _SINGLE_VALUE = (
     *("hostname", "user", "port", "hostkeyalias", "identitiesonly", "identityagent", "pubkeyauthentication"),
@@ -100,7 +100,7 @@ class _HostConfigParser:
         """Apply a line. The first value of a setting wins, except for cumulative settings."""
         keyword = line.keyword
         words = line.arguments
-        if keyword in _CUMULATIVE:
+        if keyword in _CUMULATIVE_OPTIONS:
             self.options[keyword] = tuple(dict.fromkeys((*self.options.get(keyword, ()), words[0])))
         elif keyword in _PROXY:
             if not any(known in self.options for known in _PROXY):  # Whichever comes first wins.

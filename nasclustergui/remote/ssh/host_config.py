@@ -19,7 +19,7 @@ DEFAULT_KEYS = tuple(
     f"~/.ssh/id_{kind}" for kind in ("rsa", "ecdsa", "ecdsa_sk", "ed25519", "ed25519_sk", "xmss", "dsa")
 )
 DEFAULT_KNOWN_HOSTS = ("~/.ssh/known_hosts", "~/.ssh/known_hosts2")
-_TOKEN = re.compile(r"%(.)|\$\{(\w+)\}")
+_TOKEN_PATTERN = re.compile(r"%(.)|\$\{(\w+)\}")
 _SPACE_BEFORE_PATH = re.compile(r"\s+(?=[/~]|[A-Za-z]:[\\/])")
 
 
@@ -42,7 +42,7 @@ def expand(text: str, tokens: Mapping[str, str]) -> str:
         replacement = os.environ.get(match[2]) if match[2] else tokens.get(match[1])
         return match[0] if replacement is None else replacement
 
-    return _TOKEN.sub(value, text)
+    return _TOKEN_PATTERN.sub(value, text)
 
 
 @dataclass(frozen=True)

@@ -22,7 +22,7 @@ from nasclustergui.local.paths import config_dir
 SSH_PORT = 22
 MAX_SIZE = 16 * 2**20  # In bytes, per known_hosts file.
 SYSTEM_KNOWN_HOSTS = Path("/etc/ssh/ssh_known_hosts")
-_FILES = {"ssh-rsa": "rsa", "ssh-dss": "dsa", "ssh-ed25519": "ed25519"}
+_KEY_FILE_TYPES = {"ssh-rsa": "rsa", "ssh-dss": "dsa", "ssh-ed25519": "ed25519"}
 
 
 def own_known_hosts_file() -> Path:
@@ -41,7 +41,7 @@ def fingerprint(key: bytes) -> str:
 
 def console_command(key_type: str) -> str:
     """Return the command that prints the fingerprint of a host key of this type on the node itself."""
-    kind = _FILES.get(key_type, "ecdsa" if key_type.startswith("ecdsa-") else "*")
+    kind = _KEY_FILE_TYPES.get(key_type, "ecdsa" if key_type.startswith("ecdsa-") else "*")
     if kind == "*":
         return "for key in /etc/ssh/ssh_host_*_key.pub; do ssh-keygen -lf $key; done"
     return str(Command(("ssh-keygen", "-lf", f"/etc/ssh/ssh_host_{kind}_key.pub")))

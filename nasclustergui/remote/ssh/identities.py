@@ -21,11 +21,11 @@ from nasclustergui.remote.ssh.keys import KeyFiles, KeyProblem
 from nasclustergui.remote.ssh.route import Hop
 
 MAX_KEY_FILE_BYTES = 1 << 20  # No key file is this large.
-_CERTIFICATE = "-cert-v01@openssh.com"
+_CERTIFICATE_SUFFIX = "-cert-v01@openssh.com"
 # The number of key fields in a certificate, by key type.
 _FIELDS = {"ssh-ed25519": 1, "ssh-rsa": 2, "ecdsa": 2, "sk-ssh-ed25519": 2, "sk-ecdsa": 3}
 _USER_CERTIFICATE = 1
-_MAGIC = b"openssh-key-v1\0"
+_OPENSSH_KEY_HEADER = b"openssh-key-v1\0"
 _BEGIN = b"-----BEGIN OPENSSH PRIVATE KEY-----"
 _END = b"-----END OPENSSH PRIVATE KEY-----"
 
@@ -182,10 +182,10 @@ def _embedded_public_key(data: bytes) -> bytes:
         inner = base64.b64decode(data.removeprefix(_BEGIN).partition(_END)[0])
     except binascii.Error:
         return b""
-    message = Message(inner.removeprefix(_MAGIC))
+    message = Message(inner.removeprefix(_OPENSSH_KEY_HEADER))
     for _cipher_and_its_key in range(3):
         message.get_binary()
-    return message.get_binary() if inner.startswith(_MAGIC) and message.get_int() else b""
+    return message.get_binary() if inner.startswith(_OPENSSH_KEY_HEADER) and message.get_int() else b""
 
 
 def is_public_file(path: Path) -> bool:
@@ -215,7 +215,7 @@ class UserCertificate:
     def parse(blob: bytes) -> UserCertificate | None:
         """Parse a certificate. Return None for a plain key or a host certificate."""
         message = Message(blob)
-        plain, mark, _rest = message.get_binary().decode("ascii", "replace").partition(_CERTIFICATE)
+        plain, mark, _rest = message.get_binary().decode("ascii", "replace").partition(_CERTIFICATE_SUFFIX)
         fields = next((count for name, count in _FIELDS.items() if plain.startswith(name)), 0)
         if not mark or not fields:
             return None

@@ -27,7 +27,7 @@ if TYPE_CHECKING:
 TERM = "xterm-256color"
 # The receive window. It limits both our buffering and the output that still arrives after Ctrl-C.
 WINDOW = 1 << 17
-CHUNK = 1 << 15
+CHUNK_BYTES = 1 << 15
 OPEN_TIMEOUT = 20.0
 MAX_REPLY_BYTES = 1 << 16
 
@@ -52,17 +52,17 @@ class LoginShell:
         self._channel.request_shell(TERM, columns, lines, {"LC_CTYPE": "C.UTF-8", "COLORTERM": "truecolor"})
 
     def read(self) -> bytes:
-        """Return up to `CHUNK` bytes of available output, without blocking."""
+        """Return up to `CHUNK_BYTES` bytes of available output, without blocking."""
         if not self._channel.recv_ready():
             return b""
-        return self._channel.recv(CHUNK)
+        return self._channel.recv(CHUNK_BYTES)
 
     def write(self, data: bytes) -> int:
         """Send as much as the peer accepts now, and return the number of bytes sent."""
         if not data or not self._channel.send_ready():
             return 0
         with suppress(OSError):
-            return self._channel.send(data[:CHUNK])
+            return self._channel.send(data[:CHUNK_BYTES])
         return 0
 
     def resize(self, columns: int, lines: int) -> None:
@@ -169,7 +169,7 @@ class ProcessProbe:
     def poll_reply(self) -> str | None:
         """Return the reply once it is complete, otherwise None."""
         while self._started and self._channel.recv_ready():
-            self._data += self._login_output.strip(self._channel.recv(CHUNK))
+            self._data += self._login_output.strip(self._channel.recv(CHUNK_BYTES))
         if not self._data.endswith(END):
             if len(self._data) > MAX_REPLY_BYTES:
                 self._channel.close()

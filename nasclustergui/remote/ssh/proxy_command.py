@@ -13,7 +13,7 @@ from contextlib import suppress
 
 from nasclustergui.local.processes import signal_group
 
-CHUNK = 1 << 16
+CHUNK_BYTES = 1 << 16
 STDERR_KEPT = 2000  # Bytes of stderr that are kept.
 EXIT_TIMEOUT = 0.3  # Seconds for it to exit after its connection is closed. `ssh -W` does; `nc` may not.
 HANGUP_TIMEOUT = 1.0  # Seconds for it to exit after SIGHUP.
@@ -59,7 +59,7 @@ class ProxyCommand(socket.socket):
         """Keep the end of the program's stderr for error reports, then reap it."""
         assert self._process.stderr is not None
         with self._process.stderr as stream:
-            while data := stream.read(CHUNK):
+            while data := stream.read(CHUNK_BYTES):
                 self._stderr = (self._stderr + data)[-STDERR_KEPT:]
         self._process.wait()
         _running.discard(self)
@@ -128,7 +128,7 @@ def _start(line: str, channel: int) -> subprocess.Popen[bytes]:
 def _relay_input(relay_end: socket.socket, process: subprocess.Popen[bytes]) -> None:
     assert process.stdin is not None
     with suppress(OSError), process.stdin as stream:
-        while data := relay_end.recv(CHUNK):
+        while data := relay_end.recv(CHUNK_BYTES):
             while data:
                 data = data[stream.write(data) :]
 
@@ -136,7 +136,7 @@ def _relay_input(relay_end: socket.socket, process: subprocess.Popen[bytes]) -> 
 def _relay_output(relay_end: socket.socket, process: subprocess.Popen[bytes]) -> None:
     assert process.stdout is not None
     with suppress(OSError), process.stdout as stream:
-        while data := stream.read(CHUNK):
+        while data := stream.read(CHUNK_BYTES):
             relay_end.sendall(data)
     with suppress(OSError):
         relay_end.shutdown(socket.SHUT_RDWR)  # Also wakes the other relay thread.

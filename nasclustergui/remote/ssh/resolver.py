@@ -21,8 +21,8 @@ USER_CONFIG = Path("~/.ssh/config")
 SSH_TIMEOUT = 10.0
 CACHE_SECONDS = 30.0  # For results that also depend on a command or on DNS.
 _DYNAMIC_KEYWORDS = {"match exec", "canonicalizehostname"}
-_UNSAFE = re.compile(r"Bad owner or permissions on (.+)")
-_PATHS = ("userknownhostsfile", "globalknownhostsfile")
+_BAD_PERMISSIONS_MESSAGE = re.compile(r"Bad owner or permissions on (.+)")
+_PATH_OPTIONS = ("userknownhostsfile", "globalknownhostsfile")
 
 
 @dataclass(frozen=True)
@@ -99,7 +99,7 @@ class HostResolver:
             return parse_host_config(self._files, *target)
         if result.status == 0:
             return HostConfig(host, _parse(result.stdout))
-        if refused := _UNSAFE.search(result.stderr):
+        if refused := _BAD_PERMISSIONS_MESSAGE.search(result.stderr):
             raise WritableByOthers(refused[1])
         parsed = parse_host_config(self._files, *target)
         if result.status is None:
@@ -142,7 +142,7 @@ def _parse(text: str) -> dict[str, tuple[str, ...]]:
     home = os.path.expanduser("~")
     for line in text.splitlines():
         keyword, _blank, value = line.partition(" ")
-        values = split_paths(value) if keyword in _PATHS else (value,)
+        values = split_paths(value) if keyword in _PATH_OPTIONS else (value,)
         if account != home:
             values = tuple(
                 home + item.removeprefix(account) if item.startswith(account + os.sep) else item for item in values

@@ -20,7 +20,7 @@ from nasclustergui.remote.ssh.resolver import HostResolver
 
 DEFAULT_NODE_USER = "root"  # Used if neither the profile nor ssh_config sets a user.
 MAX_JUMPS = 8
-_DESTINATION = re.compile(
+_DESTINATION_PATTERN = re.compile(
     r"(?:ssh://)?(?:(?P<user>\S+)@)?(?:\[(?P<ip6>[^]\s]+)\]|(?P<host>[^:@/\s]+))(?::(?P<port>\d{1,5}))?/?"
 )
 
@@ -82,7 +82,7 @@ class Route:
 
 def parse_destination(destination: str) -> NodeProfile:
     """Parse a destination such as "host", "user@host:port" or "ssh://user@host"."""
-    match = _DESTINATION.fullmatch(destination)
+    match = _DESTINATION_PATTERN.fullmatch(destination)
     if match is None:  # An IPv6 address without brackets, or invalid input.
         user, _at, host = destination.rpartition("@")
         return NodeProfile(destination, host, user)
@@ -177,7 +177,7 @@ class _RouteBuilder:
 
     def parse_jump(self, spec: str) -> tuple[str, str, int]:
         """Parse "user@host:port" into (host, user, port), with "" and 0 for missing parts."""
-        match = _DESTINATION.fullmatch(spec.strip())
+        match = _DESTINATION_PATTERN.fullmatch(spec.strip())
         if match is None:
             hint = _("Use the format user@host:port, and separate several jump hosts with commas.")
             raise Unreachable(self.name, _("“{jump}” is not a valid jump host").format(jump=spec), hint=hint)

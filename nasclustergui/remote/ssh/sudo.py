@@ -17,12 +17,12 @@ from nasclustergui.local.credentials import CredentialCache
 
 MAX_REMEMBERED_COMMANDS = 512  # Command lines that are remembered as needing the password.
 _NEEDS_PASSWORD = re.compile(r"a password is required|interactive authentication is required|terminal is required")
-_TTY = re.compile(r"must have a tty")
+_TTY_PATTERN = re.compile(r"must have a tty")
 _WRONG_PASSWORD = re.compile(
     r"incorrect password attempt|Authentication failed|no password was provided|Maximum \d+ incorrect"
 )
 _NOT_ALLOWED = re.compile(r"not in the sudoers file|is not allowed to|may not run sudo|I'm sorry .*\. I'm afraid")
-_BROKEN = re.compile(
+_BROKEN_SUDO_MESSAGE = re.compile(
     r"must be owned by uid 0|no new privileges|effective uid is not 0|unable to initialize|no valid sudoers"
 )
 
@@ -128,13 +128,13 @@ class Sudo:
             return result
         if _WRONG_PASSWORD.search(sudo_error):
             raise self._wrong_password_error(user, host, sudo_error)
-        if _TTY.search(sudo_error):
+        if _TTY_PATTERN.search(sudo_error):
             message = _("sudo requires a terminal")
             hint = _("Remove “requiretty” for {user} from the node's sudoers file.").format(user=user)
         elif _NOT_ALLOWED.search(sudo_error):
             message = _("{user} is not allowed to run commands as root").format(user=user)
             hint = _("Allow it in the node's sudoers file, or log in as another user.")
-        elif _BROKEN.search(sudo_error):
+        elif _BROKEN_SUDO_MESSAGE.search(sudo_error):
             message = _("sudo is not working")
             hint = _("Check the sudo installation on the node.")
         else:
@@ -162,7 +162,7 @@ def _sudo_error_text(result: Result) -> str:
         return "unable to initialize: " + result.stderr.strip()
     if result.status != 1 or result.stdout:
         return ""
-    patterns = (_NEEDS_PASSWORD, _TTY, _WRONG_PASSWORD, _NOT_ALLOWED, _BROKEN)
+    patterns = (_NEEDS_PASSWORD, _TTY_PATTERN, _WRONG_PASSWORD, _NOT_ALLOWED, _BROKEN_SUDO_MESSAGE)
     stderr_lines = result.stderr.splitlines()
     lines = [line for line in stderr_lines if line.startswith(("sudo:", "Sorry, user ")) or _is_denial(line)]
     return "\n".join(line for line in lines if any(pattern.search(line) for pattern in patterns))

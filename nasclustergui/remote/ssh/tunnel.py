@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from nasclustergui.remote.ssh.node import SshNode
     from nasclustergui.remote.ssh.transport import SshChannel
 
-CHUNK = 1 << 16
+CHUNK_BYTES = 1 << 16
 
 current_deadline: ContextVar[Deadline] = ContextVar("call")  # The deadline of this thread's request.
 
@@ -63,7 +63,7 @@ class Tunnel(ABC):
 
     def makefile(self, *_args: object) -> io.BufferedReader:
         self._ref_count += 1
-        return io.BufferedReader(_TunnelReader(self), CHUNK)
+        return io.BufferedReader(_TunnelReader(self), CHUNK_BYTES)
 
     def settimeout(self, _seconds: float | None) -> None:  # noqa: B027
         """Do nothing: the current deadline applies."""
@@ -109,7 +109,7 @@ class ForwardedTunnel(Tunnel):
         self._channel.listen(deadline.wakeup)
         while remaining:
             deadline.wait_until(self._channel.send_ready)
-            remaining = remaining[self._channel.send(bytes(remaining[:CHUNK])) :]
+            remaining = remaining[self._channel.send(bytes(remaining[:CHUNK_BYTES])) :]
 
     def receive(self, max_bytes: int) -> bytes:
         channel = self._channel

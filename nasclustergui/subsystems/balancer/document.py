@@ -20,10 +20,10 @@ SECTION_KEYWORDS = re.compile(
 FILE_MARKER = ".file"  # starts each additional file if HAProxy loads several
 MAX_CONFIG_BYTES = 8 << 20  # for all files together; must match talk.pl
 MAX_NESTING = 50  # for `.if` and for `defaults … from`
-_VARIABLE = re.compile(r"\$\{(\w+)(?:-([^}$]*))?\}|\$(\w+)")
+_VARIABLE_PATTERN = re.compile(r"\$\{(\w+)(?:-([^}$]*))?\}|\$(\w+)")
 _SPACE = r"[ \t\r\v\f]"
-_WORD = re.compile(_SPACE + r"""*((?:\\[^\r\n]|'[^']*'|"(?:\\.|[^"\\])*"|[^ \t\r\n\v\f#])+)""")
-_QUOTED = re.compile(r"""'([^']*)'|"((?:\\.|[^"\\])*)"|\\([ #"'\\])""")
+_WORD_PATTERN = re.compile(_SPACE + r"""*((?:\\[^\r\n]|'[^']*'|"(?:\\.|[^"\\])*"|[^ \t\r\n\v\f#])+)""")
+_QUOTED_PATTERN = re.compile(r"""'([^']*)'|"((?:\\.|[^"\\])*)"|\\([ #"'\\])""")
 
 
 class ConfigLine(NamedTuple):
@@ -195,7 +195,7 @@ def expand_variables(word: str, variables: Mapping[str, str]) -> str:
         default = match[0] if match[2] is None else match[2]
         return variables.get(match[1] or match[3], default)
 
-    return _VARIABLE.sub(value, word)
+    return _VARIABLE_PATTERN.sub(value, word)
 
 
 def _nesting_error(line: ConfigLine) -> InvalidInput:
@@ -207,7 +207,7 @@ def _nesting_error(line: ConfigLine) -> InvalidInput:
 def parse_line(text: str) -> ConfigLine:
     matches = []
     end = 0
-    while match := _WORD.match(text, end):
+    while match := _WORD_PATTERN.match(text, end):
         matches.append(match)
         end = match.end()
     return ConfigLine(text, tuple(unquote(match[1]) for match in matches), tuple(match.span(1) for match in matches))
@@ -220,7 +220,7 @@ def last_value(lines: Iterable[ConfigLine], *key: str) -> str:
 
 def unquote(word: str) -> str:
     """Remove the quotes and escapes that only serve to keep a word together."""
-    return _QUOTED.sub(lambda match: match[1] or match[2] or match[3] or "", word)
+    return _QUOTED_PATTERN.sub(lambda match: match[1] or match[2] or match[3] or "", word)
 
 
 def _active_lines(lines: Iterable[ConfigLine]) -> Iterator[ConfigLine]:

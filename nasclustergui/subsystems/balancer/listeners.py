@@ -11,7 +11,7 @@ from ipaddress import ip_address
 from nasclustergui.subsystems.balancer.document import HaproxyConfig, expand_variables
 from nasclustergui.subsystems.balancer.model import BalancerState, VirtualIp
 
-_ADDRESS = re.compile(r"(?:(?:ipv|tcp)([46]?)@)?([^@/]*):(\d{1,5})(?:-(\d{1,5}))?")
+_ADDRESS_PATTERN = re.compile(r"(?:(?:ipv|tcp)([46]?)@)?([^@/]*):(\d{1,5})(?:-(\d{1,5}))?")
 ANY_IPV4 = "0.0.0.0"
 ANY_IPV6 = "::"
 
@@ -52,7 +52,7 @@ class Listener:
 
 def parse_listener(address: str, *, v6only: bool = False, owner: str = "") -> Listener | None:
     """Parse an address in `bind` syntax. Return None if it is not a TCP address."""
-    match = _ADDRESS.fullmatch(address)
+    match = _ADDRESS_PATTERN.fullmatch(address)
     if match is None:
         return None
     family, host, low, high = match.groups()

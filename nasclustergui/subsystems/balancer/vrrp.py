@@ -15,7 +15,7 @@ from nasclustergui.subsystems.balancer.vrrp_source import effective_lines
 
 TRACK_SCRIPT = "nas_haproxy"  # the track script for new virtual IPs
 FAILURE_PRIORITY_DROP = 100  # how far the priority drops while HAProxy is down; exceeds the spread of all priorities
-_WORD = re.compile(r"""[{}]|"[^"]*"?|'[^']*'?|[#!].*|[^\s"'#!{}]+""")
+_WORD_PATTERN = re.compile(r"""[{}]|"[^"]*"?|'[^']*'?|[#!].*|[^\s"'#!{}]+""")
 _TRACKER_BLOCKS = ("vrrp_script", "vrrp_track_process", "vrrp_track_file", "track_file")
 _TRACK_OPTIONS = ("track_script", "track_process", "track_file")
 _GLOBAL_DEFS = """\
@@ -115,7 +115,7 @@ def parse(raw: bytes) -> KeepalivedBlock:
 
 def _words(line: str) -> Iterator[str]:
     """Yield the words of a line, without quotes and comments."""
-    for match in _WORD.finditer(line):
+    for match in _WORD_PATTERN.finditer(line):
         if match[0][0] in "#!":
             return
         yield match[0].strip("\"'") or '""'

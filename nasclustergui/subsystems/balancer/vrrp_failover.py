@@ -22,7 +22,7 @@ LEAD_SECONDS = 2
 TRAIL_SECONDS = 4
 # keepalived then notices the missing addresses and reclaims them
 _RESUME_KEEPALIVED = "systemctl kill --signal=CONT keepalived"
-_UNIT = "nascluster-drill"
+_FAILOVER_TEST_UNIT = "nascluster-drill"
 _FAILURE_SCRIPT = f"""\
 sleep {LEAD_SECONDS}
 systemctl kill --signal=STOP keepalived
@@ -69,7 +69,7 @@ def plan_failover_test(state: BalancerState, name: str, cluster: str) -> Plan:
         "systemd-run",
         "--quiet",
         "--collect",
-        f"--unit={_UNIT}",
+        f"--unit={_FAILOVER_TEST_UNIT}",
         resume_option,
         "sh",
         "-c",
@@ -83,7 +83,7 @@ def plan_failover_test(state: BalancerState, name: str, cluster: str) -> Plan:
         driver="balancer",
         risk=Risk.CAUTION,
         undo_text=_("Ends automatically"),
-        undo=Command(("sh", "-c", f"systemctl stop {_UNIT} 2>/dev/null; {_RESUME_KEEPALIVED}")),
+        undo=Command(("sh", "-c", f"systemctl stop {_FAILOVER_TEST_UNIT} 2>/dev/null; {_RESUME_KEEPALIVED}")),
         check="reached",
         follow="drill",
         args={"name": name, "address": address, "port": port, "path": path, "seconds": str(seconds)},

@@ -22,7 +22,7 @@ from nasclustergui.subsystems.balancer.model import VirtualIp, VrrpRouter
 from nasclustergui.subsystems.balancer.vrrp import instances
 from nasclustergui.subsystems.balancer.vrrp_source import with_config_id, without_config_id
 
-_STATES = {1: "backup", 2: "master", 3: "fault"}
+_VRRP_STATES = {1: "backup", 2: "master", 3: "fault"}
 _FILE_SCRIPTS = ("service.pl", "keepalived.pl", "keepalived_files.pl")
 
 
@@ -114,7 +114,7 @@ def _parse_dump(dump: bytes) -> tuple[dict[str, tuple[str, int]], tuple[VirtualI
     for data in (entry["data"] for entry in _json_objects(dump, "data")):
         with suppress(KeyError, TypeError, ValueError, IndexError, AttributeError):
             name = str(data["iname"])
-            routers[name] = (_STATES.get(data["state"], ""), int(data["effective_priority"]))
+            routers[name] = (_VRRP_STATES.get(data["state"], ""), int(data["effective_priority"]))
             addresses = tuple(line.split()[0] for line in (*data.get("vips", ()), *data.get("evips", ())))
             router = VrrpRouter(
                 "", base_priority=int(data["base_priority"]), instance=name, nopreempt=bool(data.get("nopreempt"))

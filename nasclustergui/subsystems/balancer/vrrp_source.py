@@ -15,12 +15,12 @@ from nasclustergui.core.i18n import _
 MAX_DEPTH = 20  # for nested parameters
 MAX_EXPANSION = 1 << 20  # characters that parameters and sequences may add
 _ID_MARKER = "#>>> config-id "
-_INCLUDE = re.compile(r"\s*include[rmwba]?\s")
-_DEFINITION = re.compile(r"\$([A-Za-z_]\w*)=(.*)", re.DOTALL)
-_CONDITION = re.compile(r"@(\^?)(\S+)\s*(.*)", re.DOTALL)
-_REPETITION = re.compile(r"~(SEQx?|LST)\(([^)]*)\)\s*(.*)", re.DOTALL)
-_REFERENCE = re.compile(r"\$(?:\{(\w+)\}|(\w+)(?=\s|$))")
-_CODE = re.compile(r"""(?:"[^"]*"?|'[^']*'?|[^"'#!]+)*""")
+_INCLUDE_PATTERN = re.compile(r"\s*include[rmwba]?\s")
+_PARAMETER_DEFINITION = re.compile(r"\$([A-Za-z_]\w*)=(.*)", re.DOTALL)
+_CONDITION_PATTERN = re.compile(r"@(\^?)(\S+)\s*(.*)", re.DOTALL)
+_REPETITION_PATTERN = re.compile(r"~(SEQx?|LST)\(([^)]*)\)\s*(.*)", re.DOTALL)
+_PARAMETER_REFERENCE = re.compile(r"\$(?:\{(\w+)\}|(\w+)(?=\s|$))")
+_TEXT_BEFORE_COMMENT = re.compile(r"""(?:"[^"]*"?|'[^']*'?|[^"'#!]+)*""")
 
 
 def with_config_id(raw: bytes, config_id: str) -> bytes:
@@ -43,13 +43,13 @@ def effective_lines(lines: Sequence[str]) -> Iterator[tuple[int, str]]:
     expander = _Expander(lines[0].removeprefix(_ID_MARKER).strip() if has_id else None)
     continued: list[str] = []
     for number, line in enumerate(lines):
-        if _INCLUDE.match(line):
+        if _INCLUDE_PATTERN.match(line):
             continue
         if not continued and "$" not in line and not line.lstrip().startswith(("@", "~")):
             yield number, line
             continue
-        code = _CODE.findall(line)[0].strip()
-        if code.endswith("\\") and (continued or _DEFINITION.search(code)):
+        code = _TEXT_BEFORE_COMMENT.findall(line)[0].strip()
+        if code.endswith("\\") and (continued or _PARAMETER_DEFINITION.search(code)):
             continued.append(code[:-1].strip())
             continue
         statement = "\n".join([*continued, code])
@@ -67,19 +67,19 @@ class _Expander:
         if depth > MAX_DEPTH:
             raise _limit_error()
         line = line.strip()
-        if match := _CONDITION.fullmatch(line):
+        if match := _CONDITION_PATTERN.fullmatch(line):
             negated, name, rest = match.groups()
             if self._config_id is None or (name == self._config_id) != bool(negated):
                 yield from self.expand(rest, depth + 1)
-        elif match := _DEFINITION.fullmatch(line):
+        elif match := _PARAMETER_DEFINITION.fullmatch(line):
             self._parameters[match[1]] = match[2].strip()
-        elif match := _REPETITION.fullmatch(line):
+        elif match := _REPETITION_PATTERN.fullmatch(line):
             kind, arguments, rest = match.groups()
-            for values in _repetitions(kind, _REFERENCE.sub(self._value, arguments)):
+            for values in _repetitions(kind, _PARAMETER_REFERENCE.sub(self._value, arguments)):
                 self._count_characters(len(rest) + 10)
                 self._parameters |= values
                 yield from self.expand(rest, depth + 1)
-        elif (replaced := _REFERENCE.sub(self._value, line)) != line:
+        elif (replaced := _PARAMETER_REFERENCE.sub(self._value, line)) != line:
             for part in replaced.split("\n"):
                 yield from self.expand(part, depth + 1)
         else:

@@ -24,7 +24,7 @@ BILLION = 10**9  # the API uses nanoseconds and billionths of a CPU
 NO_HEALTHCHECK = "none"  # as a health check: disables even the image's own
 FlagValues = str | Iterable[str]  # one normalized value, or several
 _PORT = r"(?:(\d{1,5})(?:-(\d{1,5}))?:)?(\d{1,5})(?:-(\d{1,5}))?(?:/(tcp|udp|sctp))?"
-_DURATION = re.compile(r"(\d+\.?\d*)(ms|[hms])", re.ASCII)
+_DURATION_PATTERN = re.compile(r"(\d+\.?\d*)(ms|[hms])", re.ASCII)
 _DEFAULT_MONITOR_SECONDS = 5.0  # Docker uses this for a monitor period of 0
 _UNIT_SECONDS = {"h": 3600.0, "m": 60.0, "s": 1.0, "ms": 0.001}
 _SHORT_MOUNT = re.compile(
@@ -78,9 +78,9 @@ def _parse_number(text: str) -> float:
 
 def parse_seconds(text: str) -> float:
     """Parse a Go duration such as "1m30s" into seconds. A bare number means seconds."""
-    if _DURATION.sub("", text):
+    if _DURATION_PATTERN.sub("", text):
         return _parse_number(text)
-    return sum(float(number) * _UNIT_SECONDS[unit] for number, unit in _DURATION.findall(text))
+    return sum(float(number) * _UNIT_SECONDS[unit] for number, unit in _DURATION_PATTERN.findall(text))
 
 
 def split_options(text: str, default_key: str, *known: str) -> tuple[dict[str, str], list[str]]:

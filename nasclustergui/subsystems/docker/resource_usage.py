@@ -12,7 +12,7 @@ from nasclustergui.core.resources import resource_text
 from nasclustergui.subsystems.docker.model import Container
 
 SAMPLE_INTERVAL = 10.0  # time between two samples of a node
-_LINE = re.compile(r"^([0-9a-f]{64}) ([\d.]+) ([\d.]+) (\d+)$", re.MULTILINE)
+_LINE_PATTERN = re.compile(r"^([0-9a-f]{64}) ([\d.]+) ([\d.]+) (\d+)$", re.MULTILINE)
 
 
 class UsageSample(NamedTuple):
@@ -35,7 +35,7 @@ def usage_query() -> Query[UsageSamples]:
 
 
 def _parse(result: Result) -> UsageSamples:
-    matches = _LINE.findall(result.stdout)
+    matches = _LINE_PATTERN.findall(result.stdout)
     return {id_: UsageSample(float(at), float(cpu_time), int(memory)) for id_, at, cpu_time, memory in matches}
 
 

@@ -26,7 +26,7 @@ from nasclustergui.subsystems.docker.flags import (
 from nasclustergui.subsystems.docker.model import STACK_LABEL, ServiceSpec
 
 # an option pasted from a command line
-_PASTED = re.compile(r"(?:-\w|--(?:publish|env|mount|volume|label))[ =]\s*(.+?)\s*\\?")
+_PASTED_PATTERN = re.compile(r"(?:-\w|--(?:publish|env|mount|volume|label))[ =]\s*(.+?)\s*\\?")
 # for these flags, an entry with the same key must be removed first
 _REMOVE_BEFORE_ADD = ("publish", "network", "secret", "config", "placement-pref")
 
@@ -263,7 +263,7 @@ def _parse_line(flag: str, text: str, line: int) -> Sequence[str]:
     try:
         if flag == "env" and "***" in text:
             raise InvalidInput(_("*** stands for a masked secret. To change this line, enter the secret again."))
-        pasted = _PASTED.fullmatch(text) if FORM_FLAGS[flag].key is not None else None
+        pasted = _PASTED_PATTERN.fullmatch(text) if FORM_FLAGS[flag].key is not None else None
         return [*FORM_FLAGS[flag].parse(" ".join(shlex.split(pasted[1])) if pasted else text)]
     except (ValueError, KeyError, InvalidInput) as error:
         reason = error if isinstance(error, InvalidInput) else reason

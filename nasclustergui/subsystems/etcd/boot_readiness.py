@@ -27,7 +27,7 @@ from nasclustergui.subsystems.etcd.model import Member
 Options = Mapping[str, str]  # by flag name
 
 _TLS_FILES = ("cert-file", "key-file", "trusted-ca-file", "peer-cert-file", "peer-key-file", "peer-trusted-ca-file")
-_LISTENERS = {"listen-peer-urls": "http://localhost:2380", "listen-client-urls": "http://localhost:2379"}
+_DEFAULT_LISTEN_URLS = {"listen-peer-urls": "http://localhost:2380", "listen-client-urls": "http://localhost:2379"}
 _ANY_ADDRESS = ("0.0.0.0", "::")
 _LOOPBACK = ("localhost", "127.0.0.1", "::1")
 
@@ -132,7 +132,11 @@ def _listening_addresses(node: Node, daemon: Daemon, job: Job) -> list[str]:
 
 def listener_faults(options: Options, listening: Sequence[str], addresses: Collection[str]) -> Iterator[str]:
     """Compare the listen URLs of the next start with the running process's sockets and the node's addresses."""
-    urls = [url.strip() for name, default in _LISTENERS.items() for url in (options.get(name) or default).split(",")]
+    urls = [
+        url.strip()
+        for name, default in _DEFAULT_LISTEN_URLS.items()
+        for url in (options.get(name) or default).split(",")
+    ]
     for name in ("listen-metrics-urls", "listen-client-http-urls"):
         urls += filter(None, options.get(name, "").split(","))
     bound = [

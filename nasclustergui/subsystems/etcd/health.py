@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from nasclustergui.core.events import Action, Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.units import short_time
-from nasclustergui.subsystems.etcd.model import Drain, EtcdState, Member, MemberAlarm, sign_in_hint
+from nasclustergui.subsystems.etcd.model import Drain, EtcdState, Member, MemberAlarm, login_hint
 
 if TYPE_CHECKING:  # imports a library that is not needed at startup
     from nasclustergui.local.certificates import Certificate
@@ -116,14 +116,14 @@ def _alarm_problems(state: EtcdState) -> Iterator[Problem]:
     if state.alarms_hidden:
         title = _("Only root may see etcd alarms")
         text = _("A full or inconsistent database would not be reported here.")
-        sign_in = Action("config.access", "sign-in", _("Sign in…"))
+        log_in = Action("config.access", "sign-in", _("Log in…"))
         yield Problem(
             key="etcd/alarms",
             severity=Severity.INFO,
             title=title,
             text=text,
-            todo=(sign_in_hint(),),
-            action=sign_in,
+            todo=(login_hint(),),
+            action=log_in,
             subject="etcd",
         )
 

@@ -7,7 +7,7 @@ from dataclasses import replace
 
 from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.core.impact import Effect, FailureScenario, Harm, quorum_breaking_sets
-from nasclustergui.subsystems.etcd.model import EtcdState, count_quorum, hidden_info_text, sign_in_hint
+from nasclustergui.subsystems.etcd.model import EtcdState, count_quorum, hidden_info_text, login_hint
 
 
 def impact(state: EtcdState, scenario: FailureScenario) -> Iterator[Effect]:
@@ -18,7 +18,7 @@ def impact(state: EtcdState, scenario: FailureScenario) -> Iterator[Effect]:
     """
     if state.members_hidden:
         yield Effect(
-            Harm.UNKNOWN, _("It is unknown whether etcd would keep quorum"), hidden_info_text(state), sign_in_hint()
+            Harm.UNKNOWN, _("It is unknown whether etcd would keep quorum"), hidden_info_text(state), login_hint()
         )
         return
     voters = [member for member in state.members if not member.learner]

@@ -194,8 +194,8 @@ def hidden_info_text(state: EtcdState) -> str:
     return ""
 
 
-def sign_in_hint() -> str:
-    return _("Sign in as root under etcd, Access (on the command line: --as root).")
+def login_hint() -> str:
+    return _("Log in as root under etcd, Access (on the command line: --as root).")
 
 
 def unknown_leader_reason(state: EtcdState) -> str:
@@ -203,7 +203,7 @@ def unknown_leader_reason(state: EtcdState) -> str:
     if state.leader is not None:
         return ""
     if state.has_leader:
-        return f"{hidden_info_text(state)} {sign_in_hint()}"
+        return f"{hidden_info_text(state)} {login_hint()}"
     return _("etcd currently has no leader.")
 
 

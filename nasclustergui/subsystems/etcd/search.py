@@ -42,7 +42,7 @@ def search_items(state: EtcdState) -> Iterator[SearchItem]:
         (_("Compact…"), "config.members:action:compact", "combine", "compact", no_leader),
         (_("Defragment all members…"), "config.members:action:defragment", "combine", "defragment", no_leader),
         (_("Save snapshot…"), "config.members:action:snapshot", "download", "save snapshot backup", ""),
-        (_("Sign in…"), "config.access:sign-in", "log-in", "sign in login", ""),
+        (_("Log in…"), "config.access:sign-in", "log-in", "sign in log in login", ""),
     ):
         yield SearchItem(
             title=title,

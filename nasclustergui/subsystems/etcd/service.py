@@ -48,7 +48,7 @@ class EtcdService(Manager[EtcdState]):
         self._has_password = self._login_refused = self._needs_reconnect = self._closed = False
         self._lock = threading.Lock()
         self._connection: tuple[EtcdClient, EtcdManager] | None = None
-        self._second_login: SecondaryLogin | None = None  # stays signed in when the client is recreated
+        self._second_login: SecondaryLogin | None = None  # stays logged in when the client is recreated
 
     def read(self, job: Job) -> EtcdState:
         """Read the state of etcd. Raises StoreError, or InvalidInput for an invalid endpoint or file."""

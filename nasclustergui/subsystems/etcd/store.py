@@ -37,9 +37,9 @@ class Store:
             return self.client
         return self.admin_login.client(self.client.profile.endpoints) or self.client
 
-    def sign_in(self, user: str, password: Secret, job: Job | None = None) -> None:
+    def log_in(self, user: str, password: Secret, job: Job | None = None) -> None:
         """Use this user for administration from now on. Raises StoreError, with `.login` set for a wrong password."""
-        self.admin_login.sign_in(self.client.profile, user, password, job)
+        self.admin_login.log_in(self.client.profile, user, password, job)
 
 
 # Performs an `etcdctl …` command. Raises CommandFailed if etcd rejects it, StoreError or OutcomeUnknown.

@@ -74,7 +74,7 @@ class Etcd(Subsystem[EtcdState, EtcdService]):
     def error_action(self, error: Exception) -> Action | None:
         if not isinstance(error, StoreError) or not error.permission_denied:
             return None
-        return Action("config.access", "sign-in", _("Sign in…"))
+        return Action("config.access", "sign-in", _("Log in…"))
 
     def node_components(self, state: EtcdState, profile: Profile) -> Iterator[NodeComponent]:
         """Yield the members and the drain markers stored in etcd."""

@@ -16,7 +16,7 @@ from nasclustergui.subsystems.scaling.model import ScalingEngine
 UNIT = "nascluster-scaling"
 INSTALL_DIR = f"/usr/local/lib/{UNIT}"
 UNIT_PATH = f"/etc/systemd/system/{UNIT}.service"
-_VERSION = re.compile(r"^# nascluster-scaling (\d+)$", re.MULTILINE)
+_VERSION_PATTERN = re.compile(r"^# nascluster-scaling (\d+)$", re.MULTILINE)
 
 # The etcd login is the one that resources/scaling/nascluster-scaling.service refers to.
 STATUS_SCRIPT = r"""folder=$1; unit=$2; name=$3; heartbeat=/etc/nascluster/heartbeat.env
@@ -82,7 +82,7 @@ def is_removed() -> Postcondition:
 @cache
 def shipped_version() -> int:
     """Return the version of the shipped engine, from the second line of its script."""
-    match = _VERSION.search(resource_text("scaling", "engine.py"))
+    match = _VERSION_PATTERN.search(resource_text("scaling", "engine.py"))
     assert match is not None
     return int(match[1])
 

@@ -11,7 +11,7 @@ from nasclustergui.subsystems.scaling.model import ScheduledLimits
 
 DAYS = ("Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun")  # systemd's abbreviations, never translated
 SCHEDULE_EXAMPLE = "Mon-Fri 08:00-18:00 2-6"
-_LINE = re.compile(r"(?:([A-Za-z,-]+)\s+)?(\d\d?):(\d\d)-(\d\d?):(\d\d)\s+(\d{1,6})-(\d{1,6})", re.ASCII)
+_LINE_PATTERN = re.compile(r"(?:([A-Za-z,-]+)\s+)?(\d\d?):(\d\d)-(\d\d?):(\d\d)\s+(\d{1,6})-(\d{1,6})", re.ASCII)
 
 
 def parse_schedule(lines: Iterable[str]) -> tuple[ScheduledLimits, ...]:
@@ -21,7 +21,7 @@ def parse_schedule(lines: Iterable[str]) -> tuple[ScheduledLimits, ...]:
 
 def _parse_line(line: str) -> ScheduledLimits:
     try:
-        if (match := _LINE.fullmatch(line)) is None:
+        if (match := _LINE_PATTERN.fullmatch(line)) is None:
             raise ValueError(line)
         start_hour, start_minute, end_hour, end_minute, minimum, maximum = map(int, match.groups()[1:])
         if (

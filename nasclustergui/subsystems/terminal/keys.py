@@ -97,7 +97,7 @@ RIGHT = 2
 NO_BUTTON = 3
 WHEEL_UP = 64
 WHEEL_DOWN = 65
-_DRAG = 32
+_MOUSE_MOTION_FLAG = 32
 
 
 def wants_mouse(modes: Set[int]) -> bool:
@@ -115,7 +115,7 @@ def encode_mouse(kind: str, button: int, column: int, line: int, modifiers: int,
         return b""
     code = button | (modifiers & SHIFT) << 2 | (8 if modifiers & ALT else 0) | (16 if modifiers & CONTROL else 0)
     if kind == "move":
-        code |= _DRAG
+        code |= _MOUSE_MOTION_FLAG
     if screen.MOUSE_SGR in modes:
         return f"\x1b[<{code};{column + 1};{line + 1}{'m' if kind == 'release' else 'M'}".encode()
     if kind == "release":

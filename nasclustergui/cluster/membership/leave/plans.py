@@ -32,7 +32,7 @@ from nasclustergui.subsystems.etcd import registration as etcd_registration
 from nasclustergui.subsystems.etcd.drain import sanitize_line
 from nasclustergui.subsystems.etcd.health import drain_note
 from nasclustergui.subsystems.etcd.members.plans import MEMBERS_RESOURCE
-from nasclustergui.subsystems.etcd.model import Drain, Member, hidden_info_text, sign_in_hint
+from nasclustergui.subsystems.etcd.model import Drain, Member, hidden_info_text, login_hint
 from nasclustergui.subsystems.etcd.node_roles import steps as role_steps
 from nasclustergui.subsystems.etcd.node_roles.model import PreflightFinding
 from nasclustergui.subsystems.etcd.node_roles.plans import plan_demote
@@ -115,7 +115,7 @@ def _obstacles(facts: NodeRemovalFacts, profile: Profile) -> Iterator[PreflightF
             possible_match, _("If this is the same machine, enter that name as its host in the cluster settings.")
         )
     if facts.demotion is not None and facts.demotion.state.members_hidden:
-        yield critical_finding(hidden_info_text(facts.demotion.state), sign_in_hint())
+        yield critical_finding(hidden_info_text(facts.demotion.state), login_hint())
     elif facts.demotion is not None and not facts.demotion.state.has_leader:
         yield critical_finding(
             _("etcd has no leader, so nothing can be written to it."), _("Bring the missing members back online first.")

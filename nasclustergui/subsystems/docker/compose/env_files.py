@@ -14,11 +14,11 @@ from nasclustergui.subsystems.docker.compose.interpolation import interpolate
 from nasclustergui.subsystems.docker.compose.limits import ExpansionBudget
 
 _SPACE = " \t\v\f\r\x85\xa0"
-_GAP = re.compile(r"\s*+(?:#[^\n]*+\s*+)*+")
-_NAME = re.compile(rf"(?:export[ \t]++(?=\w))?([\w.\[\]-]++)[{_SPACE}]*+(?:([=:])[{_SPACE}]*+|(?=\n)|\Z)")
+_BLANKS_AND_COMMENTS = re.compile(r"\s*+(?:#[^\n]*+\s*+)*+")
+_NAME_PATTERN = re.compile(rf"(?:export[ \t]++(?=\w))?([\w.\[\]-]++)[{_SPACE}]*+(?:([=:])[{_SPACE}]*+|(?=\n)|\Z)")
 _QUOTED = {quote: re.compile(rf"{quote}((?:[^{quote}\\]++|\\.)*+){quote}", re.DOTALL) for quote in "'\""}
-_ESCAPE = re.compile(r"\\(0[0-3][0-7]{2}|.)", re.DOTALL)
-_ESCAPED = {
+_ESCAPE_PATTERN = re.compile(r"\\(0[0-3][0-7]{2}|.)", re.DOTALL)
+_ESCAPED_CHARACTERS = {
     "a": "\a",
     "b": "\b",
     "f": "\f",
@@ -63,7 +63,7 @@ def parse_dotenv(text: str, external: Mapping[str, str], budget: ExpansionBudget
     position = 0
     while (start := _skip_gap(text, position)) < len(text):
         try:
-            head = _NAME.match(text, start)
+            head = _NAME_PATTERN.match(text, start)
             if head is None:
                 raise ValueError(_("Expected NAME=value."))
             name = head[1]
@@ -80,7 +80,7 @@ def parse_dotenv(text: str, external: Mapping[str, str], budget: ExpansionBudget
 
 def _skip_gap(text: str, position: int) -> int:
     """Skip whitespace and comments."""
-    gap = _GAP.match(text, position)
+    gap = _BLANKS_AND_COMMENTS.match(text, position)
     assert gap is not None
     return gap.end()
 
@@ -98,13 +98,13 @@ def _read_value(text: str, start: int) -> tuple[str, int]:
         raise ValueError(_("The closing quote is missing."))
     if quote == "'":
         return quoted[1].replace("\\'", "'").replace("$", "$$"), quoted.end()
-    return _ESCAPE.sub(_unescape, quoted[1]), quoted.end()
+    return _ESCAPE_PATTERN.sub(_unescape, quoted[1]), quoted.end()
 
 
 def _unescape(escape: re.Match[str]) -> str:
     if len(escape[1]) > 1:
         return chr(int(escape[1], 8))
-    return _ESCAPED.get(escape[1], escape[0])
+    return _ESCAPED_CHARACTERS.get(escape[1], escape[0])
 
 
 def _assign(

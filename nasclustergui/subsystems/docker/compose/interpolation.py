@@ -11,9 +11,9 @@ from nasclustergui.subsystems.docker.compose.limits import MAX_NESTING, Expansio
 Lookup = Callable[[str, bool], str | None]
 """The value of a variable, or None. The second argument says whether the reference has a fallback."""
 
-_REFERENCE = re.compile(r"\$(?:(\$)|([A-Za-z_]\w*)|(\{))", re.ASCII)
-_BRACED = re.compile(r"([A-Za-z_]\w*)(\}|:?[-+?])", re.ASCII)
-_BRACE = re.compile(r"[{}]")
+_VARIABLE_REFERENCE = re.compile(r"\$(?:(\$)|([A-Za-z_]\w*)|(\{))", re.ASCII)
+_BRACED_VARIABLE = re.compile(r"([A-Za-z_]\w*)(\}|:?[-+?])", re.ASCII)
+_BRACE_PATTERN = re.compile(r"[{}]")
 
 
 class InterpolationError(ValueError):
@@ -28,7 +28,7 @@ def interpolate(template: str, lookup: Lookup, budget: ExpansionBudget, depth: i
         raise InterpolationError(_("Variables are nested more than {n} levels deep.").format(n=MAX_NESTING))
     pieces = []
     position = 0
-    while reference := _REFERENCE.search(template, position):
+    while reference := _VARIABLE_REFERENCE.search(template, position):
         pieces.append(template[position : reference.start()])
         position = reference.end()
         if reference[1]:
@@ -45,7 +45,7 @@ def interpolate(template: str, lookup: Lookup, budget: ExpansionBudget, depth: i
 
 def _expand_braces(template: str, start: int, lookup: Lookup, budget: ExpansionBudget, depth: int) -> tuple[str, int]:
     """Expand the reference whose name starts at `start`. Return its value and its end position."""
-    head = _BRACED.match(template, start)
+    head = _BRACED_VARIABLE.match(template, start)
     if head is None:
         raise _malformed_error()
     name, operator = head.groups()
@@ -68,7 +68,7 @@ def _expand_braces(template: str, start: int, lookup: Lookup, budget: ExpansionB
 
 def _closing_brace(template: str, start: int) -> int:
     open_braces = 1
-    for brace in _BRACE.finditer(template, start):
+    for brace in _BRACE_PATTERN.finditer(template, start):
         open_braces += 1 if brace[0] == "{" else -1
         if open_braces == 0:
             return brace.start()

@@ -16,7 +16,7 @@ OnIgnored = Callable[[Path], None]
 
 _REPLACED_LISTS = ("command", "entrypoint", "test", "aliases")
 _ZERO_OVERRIDES = ("replicas", "parallelism", "retries", "max_attempts")  # any other 0 counts as "not set"
-_IDENTITIES: dict[str, Callable[[dict[str, Any]], Hashable]] = {
+_MERGE_KEYS: dict[str, Callable[[dict[str, Any]], Hashable]] = {
     "ports": lambda port: (port.get("published") or -port["target"], port.get("protocol", "tcp")),
     "volumes": lambda mount: mount["target"],
     "secrets": lambda secret: secret["source"],
@@ -57,9 +57,9 @@ def _merge_values(base: Any, override: Any, path: Path, on_ignored: OnIgnored) -
         if len(path) == 4 and path[2] == "ulimits":
             return override
         return _merge_mappings(base, override, path, on_ignored)
-    if isinstance(base, list) and key in _IDENTITIES:
-        replaced = {_IDENTITIES[key](entry) for entry in override}
-        return [entry for entry in base if _IDENTITIES[key](entry) not in replaced] + override
+    if isinstance(base, list) and key in _MERGE_KEYS:
+        replaced = {_MERGE_KEYS[key](entry) for entry in override}
+        return [entry for entry in base if _MERGE_KEYS[key](entry) not in replaced] + override
     if _is_unset(override, key):
         if not _is_unset(base, key):
             on_ignored(path)

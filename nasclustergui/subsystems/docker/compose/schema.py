@@ -25,11 +25,12 @@ from nasclustergui.subsystems.docker.flags import VALUE_KINDS, parse_ports
 _PORT_COST = 1024  # bytes of the expansion budget charged for each port of a range
 _MAX_NUMBER_LENGTH = 64  # characters
 _MAX_SUGGESTIONS = 20  # searching for a similar key is slow
-_INTEGER = re.compile(r"[-+]?(?:0[xX][0-9a-fA-F]+|0[oO][0-7]+|0[bB][01]+|[0-9]+)")
-_FLOAT = re.compile(r"[-+]?(?:\.[0-9]+|[0-9]+(?:\.[0-9]*)?)(?:[eE][-+]?[0-9]+)?")
-_COMMENT = re.compile(r"""(\\.|"(?:\\.|[^"\\])*+"?|'[^']*+'?)|(?<!\S)#.*""")
+_INTEGER_PATTERN = re.compile(r"[-+]?(?:0[xX][0-9a-fA-F]+|0[oO][0-7]+|0[bB][01]+|[0-9]+)")
+_FLOAT_PATTERN = re.compile(r"[-+]?(?:\.[0-9]+|[0-9]+(?:\.[0-9]*)?)(?:[eE][-+]?[0-9]+)?")
+_COMMENT_PATTERN = re.compile(r"""(\\.|"(?:\\.|[^"\\])*+"?|'[^']*+'?)|(?<!\S)#.*""")
 _NAME = r"([a-z_]\w*)(?:(:?[-?])([^}]*))?"
-_VARIABLE = re.compile(rf"\$(?:(\$)|{_NAME}|\{{{_NAME}\}}|)", re.IGNORECASE | re.ASCII)  # "$A-b" also has a default
+# "$A-b" also has a default
+_VARIABLE_PATTERN = re.compile(rf"\$(?:(\$)|{_NAME}|\{{{_NAME}\}}|)", re.IGNORECASE | re.ASCII)
 _BOOLEAN_WORDS = {
     "yes": True,
     "true": True,
@@ -99,7 +100,7 @@ class ComposeText(YamlLines):
                 return number if kind in ("int", "float") else UntypedScalar(text)
         if "$" not in text:
             return text
-        filled = _VARIABLE.sub(lambda match: self._substitute(match, path), text)
+        filled = _VARIABLE_PATTERN.sub(lambda match: self._substitute(match, path), text)
         if self._compose_value(text) not in (None, filled):
             remark = _(
                 "“docker compose” would give this line a different value. "
@@ -150,9 +151,9 @@ def _number(text: str) -> int | float | None:
     """Parse a variable's value as a number. A leading zero does not make it octal."""
     if len(text) > _MAX_NUMBER_LENGTH:
         return None
-    if _INTEGER.fullmatch(text):
+    if _INTEGER_PATTERN.fullmatch(text):
         return int(text, 10 if text.lstrip("+-").isdecimal() else 0)
-    if _FLOAT.fullmatch(text) and math.isfinite(float(text)):
+    if _FLOAT_PATTERN.fullmatch(text) and math.isfinite(float(text)):
         return float(text)
     return None
 
@@ -194,7 +195,7 @@ def _command_words(value: Any) -> list[str]:
     if len(value) > MAX_COMMAND_LENGTH:
         raise ValueError(N_("shorter than 128 KiB"))
     try:
-        return shlex.split(_COMMENT.sub(r"\1", value))
+        return shlex.split(_COMMENT_PATTERN.sub(r"\1", value))
     except ValueError:
         raise ValueError(N_("a command with balanced quotes")) from None
 

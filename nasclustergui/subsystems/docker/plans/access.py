@@ -19,7 +19,7 @@ from nasclustergui.subsystems.docker.plans import command_node, docker_plan, doc
 
 LOGIN_TIMEOUT = 60.0  # seconds
 UNLOCK_TIMEOUT = 15.0  # seconds
-_REGISTRY = re.compile(r"(?:[A-Za-z0-9][\w.-]*|\[[0-9A-Fa-f:]+\])(?::\d{1,5})?", re.ASCII)
+_REGISTRY_PATTERN = re.compile(r"(?:[A-Za-z0-9][\w.-]*|\[[0-9A-Fa-f:]+\])(?::\d{1,5})?", re.ASCII)
 _UNLOCK_KEY = re.compile(r"SWMKEY-1-[A-Za-z0-9+/]{43}")
 
 
@@ -33,7 +33,7 @@ def plan_login(
     state: DockerState, registry: str, username: str, password: Secret, nodes: Collection[str], cluster: str
 ) -> Plan:
     """Plan `docker login` on these nodes, or on `default_login_nodes`. The password is passed on standard input."""
-    if not _REGISTRY.fullmatch(registry):
+    if not _REGISTRY_PATTERN.fullmatch(registry):
         text = _("Enter the registry as HOST or HOST:PORT, or docker.io for Docker Hub.")
         raise InvalidInput(text, field="registry")
     if not username or not username.isprintable():

@@ -1,4 +1,4 @@
-"""Runs the `etcdctl user`, `role` and `auth` commands as the user signed in for administration."""
+"""Runs the `etcdctl user`, `role` and `auth` commands as the user logged in for administration."""
 
 from __future__ import annotations
 
@@ -86,7 +86,7 @@ def _auth_enable(store: Store, command: Command, job: Job) -> Result:
 def _log_in(root: SecondaryLogin, store: Store, password: Secret, job: Job) -> None:
     for attempts_left in range(_LOGIN_ATTEMPTS - 1, -1, -1):
         try:
-            return root.sign_in(store.client.profile, ROOT, password, job)
+            return root.log_in(store.client.profile, ROOT, password, job)
         except StoreError:
             if not attempts_left:
                 raise

@@ -42,7 +42,7 @@ class AccessState:
     users: tuple[EtcdUser, ...] = ()  # empty if `error` is set
     roles: tuple[EtcdRole, ...] = ()  # empty if `error` is set
     profile_user: str = ""  # the profile's user, or the common name of its certificate; "" if there is neither
-    admin_user: str = ""  # the user signed in for administration, or ""
+    admin_user: str = ""  # the user logged in for administration, or ""
     by_certificate: bool = False  # the profile has no user, so the certificate's common name applies
     error: StoreError | None = None
     read_at: float = 0.0  # Unix time

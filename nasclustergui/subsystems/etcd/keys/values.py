@@ -24,8 +24,8 @@ MAX_LINE_LENGTH = 20_000  # characters; Qt lays out whole lines and needs minute
 MAX_LIVE_CHECK_LENGTH = 64 << 10  # JSON and YAML up to this many characters are validated while typing
 MAX_VALUE_BYTES = 1 << 20  # etcd's default request limit is 1.5 MiB
 # Characters that the editor does not preserve.
-_CONTROL = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\x7f\u0085\u2028\u2029\ufdd0\ufdd1\ufffe\uffff]")
-_TOKEN = re.compile(r'"(?:[^"\\]|\\.)*"|[{}\[\],:]|[^\s{}\[\],:"]+')
+_CONTROL_PATTERN = re.compile(r"[\x00-\x08\x0b\x0c\x0e-\x1f\x7f\u0085\u2028\u2029\ufdd0\ufdd1\ufffe\uffff]")
+_TOKEN_PATTERN = re.compile(r'"(?:[^"\\]|\\.)*"|[{}\[\],:]|[^\s{}\[\],:"]+')
 _JSON_SEPARATORS = ((",", ":"), (", ", ": "))  # common separators of single-line JSON
 _HEX_LINE = re.compile(r"^((?:[0-9a-fA-F]{2}\s*)*)(?:\|.*)?$")
 _INDENT = "  "
@@ -66,7 +66,7 @@ def as_text(value: bytes) -> str | None:
         text = value.decode("utf-8")
     except UnicodeDecodeError:
         return None
-    if _CONTROL.search(text) or text.startswith("\ufeff"):  # the editor would drop a byte order mark
+    if _CONTROL_PATTERN.search(text) or text.startswith("\ufeff"):  # the editor would drop a byte order mark
         return None
     unified = text.replace("\r\n", "\n")
     if "\r" in unified or ("\r\n" in text and text.count("\n") != text.count("\r\n")):
@@ -158,14 +158,14 @@ def json_compact(text: str, json_separators: tuple[str, str] = _JSON_SEPARATORS[
     """Format valid JSON as one line. Strings and numbers are copied verbatim, without rounding or re-escaping."""
     comma, colon = json_separators
     separators = {",": comma, ":": colon}
-    return "".join(separators.get(token, token) for token in _TOKEN.findall(text))
+    return "".join(separators.get(token, token) for token in _TOKEN_PATTERN.findall(text))
 
 
 def json_pretty(text: str) -> str:
     """Format valid JSON with one member per line and an indent of two. Strings and numbers are copied verbatim."""
     parts: list[str] = []
     depth = 0
-    tokens = _TOKEN.findall(text)
+    tokens = _TOKEN_PATTERN.findall(text)
     for before, token in zip(["", *tokens], tokens, strict=False):
         if token in ("}", "]"):
             depth -= 1

@@ -19,7 +19,7 @@ from nasclustergui.session.session import Session
 from nasclustergui.subsystems.etcd.cli.helpers import Handler, plan_handler, read_etcd
 from nasclustergui.subsystems.etcd.members import plans, recovery
 from nasclustergui.subsystems.etcd.members.driver import raft_lag
-from nasclustergui.subsystems.etcd.model import EtcdState, Member, hidden_info_text, sign_in_hint
+from nasclustergui.subsystems.etcd.model import EtcdState, Member, hidden_info_text, login_hint
 
 
 def _read_state(session: Session) -> EtcdState:
@@ -36,7 +36,7 @@ def members(session: Session, options: Namespace) -> Exit:
         return code
     if hidden := hidden_info_text(state):
         print_line(hidden)
-        print_line(sign_in_hint())
+        print_line(login_hint())
     rows = [(_("Member"), _("Status"), _("Version"), _("Database"), _("Used"), _("Lag"), _("Endpoint"))]
     for member in state.members:
         sizes = (size(member.db_size), size(member.db_in_use)) if member.healthy else (DASH, DASH)

@@ -9,7 +9,7 @@ from nasclustergui.core.errors import PlanOutdated
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.remote.etcd.types import MemberInfo
-from nasclustergui.subsystems.etcd.model import Member, QuorumCounts, count_quorum, sign_in_hint
+from nasclustergui.subsystems.etcd.model import Member, QuorumCounts, count_quorum, login_hint
 
 
 @dataclass(frozen=True)
@@ -96,7 +96,7 @@ def _refusal(members: tuple[Member, ...], before: QuorumCounts) -> QuorumAssessm
     """Return a refusal if the membership cannot be changed now or by this user, else None."""
     if any(member.hidden for member in members):
         text = _("Only root may change the etcd membership.")
-        return QuorumAssessment(before, before, Severity.CRITICAL, f"{text} {sign_in_hint()}", refused=True)
+        return QuorumAssessment(before, before, Severity.CRITICAL, f"{text} {login_hint()}", refused=True)
     return None if before.has_quorum else _no_quorum_refusal(before)
 
 

@@ -21,7 +21,7 @@ EtcdSettings = Mapping[str, str]
 _URL_SETTINGS = ("LISTEN_PEER_URLS", "LISTEN_CLIENT_URLS", "ADVERTISE_CLIENT_URLS", "INITIAL_ADVERTISE_PEER_URLS")
 _METRICS_SETTING = "LISTEN_METRICS_URLS"
 _NOT_COPIED = re.compile(r"ETCD_(NAME|FORCE_NEW_CLUSTER|DISCOVERY\w*|INITIAL_CLUSTER|INITIAL_CLUSTER_STATE)")
-_VARIABLE = re.compile(r"(?:export\s+)?([A-Za-z_]\w*)=(.*)")
+_VARIABLE_PATTERN = re.compile(r"(?:export\s+)?([A-Za-z_]\w*)=(.*)")
 _NEEDS_NO_QUOTES = re.compile(r"[\w@%+=:,./\[\]-]*")
 _LOCAL_HOSTS = ("127.0.0.1", "localhost", "0.0.0.0", "::", "::1")
 
@@ -54,7 +54,7 @@ def parse_environment_file(text: str) -> dict[str, str]:
     """Parse the ETCD_ variables of a systemd EnvironmentFile, ignoring all other lines."""
     settings = {}
     for line in text.splitlines():
-        if (match := _VARIABLE.fullmatch(line.strip())) is None or not match[1].startswith("ETCD_"):
+        if (match := _VARIABLE_PATTERN.fullmatch(line.strip())) is None or not match[1].startswith("ETCD_"):
             continue
         try:
             words = shlex.split(match[2])

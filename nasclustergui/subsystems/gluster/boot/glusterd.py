@@ -21,7 +21,7 @@ from nasclustergui.machines.scripts import parse_tagged_lines, unexpected_output
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.pool import Pool, query_each, shell_command
 
-_VOLFILE = re.compile(r"volume \S+\n(?:(?:type \S+|option \S+ .+)\n)+end-volume\n")
+_VOLFILE_PATTERN = re.compile(r"volume \S+\n(?:(?:type \S+|option \S+ .+)\n)+end-volume\n")
 _DEFAULT_CERTIFICATE = "/etc/ssl/glusterfs.pem"
 _TRUE_VALUES = ("on", "yes", "true", "enable", "1")
 
@@ -93,7 +93,7 @@ def parse_store(node: str, result: Result) -> GlusterdStore:
             uuid=tags["uuid"][0],
             directory=tags["store"][0],
             volfile=tags["volfile"][0],
-            volfile_is_valid=bool(_VOLFILE.fullmatch(volfile)) and "type mgmt/glusterd\n" in volfile,
+            volfile_is_valid=bool(_VOLFILE_PATTERN.fullmatch(volfile)) and "type mgmt/glusterd\n" in volfile,
             disk_is_full=tags["free_blocks"][0] == "0",
             peer_uuids=frozenset(tags.get("peer", ())),
             volumes={name: (version, digest) for name, version, digest in map(str.split, tags.get("volume", ()))},

@@ -169,7 +169,7 @@ GROUPS_DIRECTORY = "/var/lib/glusterd/groups"
 SMALL_FILES = "small-files"  # the application's name for two gluster groups that belong together
 
 _INVALIDATION = {"features.cache-invalidation": "on", "features.cache-invalidation-timeout": "600"}
-_METADATA = {
+_METADATA_CACHE_OPTIONS = {
     "performance.stat-prefetch": "on",
     "performance.cache-invalidation": "on",
     "performance.md-cache-timeout": "600",
@@ -204,12 +204,12 @@ BUILT_IN_GROUPS: Mapping[str, Mapping[str, str]] = {  # as shipped with GlusterF
         "server.keepalive-count": "5",
         "cluster.lookup-optimize": "off",
     },
-    "metadata-cache": _INVALIDATION | _METADATA,
+    "metadata-cache": _INVALIDATION | _METADATA_CACHE_OPTIONS,
     "nl-cache": _INVALIDATION | _NEGATIVE_LOOKUP | {"network.inode-lru-limit": "200000"},
     "samba": {
         **_INVALIDATION,
         "performance.cache-samba-metadata": "on",
-        **_METADATA,
+        **_METADATA_CACHE_OPTIONS,
         **_NEGATIVE_LOOKUP,
         "performance.readdir-ahead": "on",
         "performance.parallel-readdir": "on",

@@ -72,8 +72,8 @@ RANGES: Mapping[str, tuple[int, int]] = {  # taken from gluster's error messages
 _PERCENT_OPTIONS = frozenset(
     {"storage.reserve", "cluster.min-free-disk", "cluster.min-free-inodes", "cluster.server-quorum-ratio"}
 )
-_SIZE = re.compile(r"\d+(\.\d+)? ?(B|[KMGTP]i?B)", re.IGNORECASE)
-_RANGE = re.compile(r"[Mm]inimum value is (-?\d+),? (?:and )?maximum value is (-?\d+)")
+_SIZE_PATTERN = re.compile(r"\d+(\.\d+)? ?(B|[KMGTP]i?B)", re.IGNORECASE)
+_RANGE_PATTERN = re.compile(r"[Mm]inimum value is (-?\d+),? (?:and )?maximum value is (-?\d+)")
 
 
 def infer_value_type(option: VolumeOption) -> ValueType:
@@ -91,7 +91,7 @@ def infer_value_type(option: VolumeOption) -> ValueType:
         index = TRUE_VALUES.index(word) if word in TRUE_VALUES else FALSE_VALUES.index(word)
         # the pair of words that this option uses
         return ValueType(ValueKind.SWITCH, (TRUE_VALUES[index], FALSE_VALUES[index]))
-    if _SIZE.fullmatch(default):
+    if _SIZE_PATTERN.fullmatch(default):
         return ValueType(ValueKind.SIZE)
     if re.fullmatch(r"-?\d+", default):
         return ValueType(ValueKind.NUMBER, (), low, high)
@@ -132,7 +132,9 @@ def _number_warning(value_type: ValueType, text: str) -> str:
     try:
         number = float(text.removesuffix("%")) if value_type.kind is ValueKind.PERCENT else int(text)
     except ValueError:
-        return "" if value_type.kind is ValueKind.PERCENT and _SIZE.fullmatch(text) else _("This is not a number.")
+        return (
+            "" if value_type.kind is ValueKind.PERCENT and _SIZE_PATTERN.fullmatch(text) else _("This is not a number.")
+        )
     if value_type.low is not None and value_type.high is not None and not value_type.low <= number <= value_type.high:
         return _("The value should be between {low} and {high}.").format(low=value_type.low, high=value_type.high)
     return ""
@@ -145,5 +147,5 @@ def is_on(value: str) -> bool:
 def _range(option: VolumeOption) -> tuple[int | None, int | None]:
     if option.name in RANGES:
         return RANGES[option.name]
-    match = _RANGE.search(option.description)
+    match = _RANGE_PATTERN.search(option.description)
     return (int(match[1]), int(match[2])) if match else (None, None)

@@ -159,8 +159,10 @@ class ScheduleStatus:
         return max(decisive, key=lambda node: node.last_run_at or 0.0, default=None)
 
 
-_CALENDAR = re.compile(r"(?:(?P<day>Mon|Tue|Wed|Thu|Fri|Sat|Sun) )?\*-\*-\* (?P<hour>\d{2}|\*):(?P<minute>\d{2}):00")
-_UNIT = re.compile(rf"{UNIT_PREFIX}(?P<volume>[\w-]+)-(?P<period>hourly|daily|weekly)", re.ASCII)
+_ON_CALENDAR_VALUE = re.compile(
+    r"(?:(?P<day>Mon|Tue|Wed|Thu|Fri|Sat|Sun) )?\*-\*-\* (?P<hour>\d{2}|\*):(?P<minute>\d{2}):00"
+)
+_UNIT_PATTERN = re.compile(rf"{UNIT_PREFIX}(?P<volume>[\w-]+)-(?P<period>hourly|daily|weekly)", re.ASCII)
 OUTCOMES = (RunOutcome.CREATED, RunOutcome.SKIPPED, RunOutcome.FAILED)
 
 
@@ -171,7 +173,7 @@ def parse_schedules(node: str, result: Result) -> tuple[NodeSchedule, ...]:
         text = _("{node}: cannot read the snapshot schedules").format(node=node)
         raise UnexpectedOutput(text, details=result.stdout + result.stderr)
     blocks = (part.splitlines() for part in re.split(r"^unit ", "\n".join(lines[:-1]), flags=re.MULTILINE)[1:])
-    units = ((_UNIT.fullmatch(name), block) for name, *block in blocks)
+    units = ((_UNIT_PATTERN.fullmatch(name), block) for name, *block in blocks)
     return tuple(_parse_node_schedule(node, unit, block) for unit, block in units if unit)
 
 
@@ -201,7 +203,7 @@ def _parse_node_schedule(node: str, unit: re.Match[str], block: Sequence[str]) -
 
 def _parse_schedule(volume: str, period: SchedulePeriod, argv: Sequence[str], calendar: str) -> SnapshotSchedule | None:
     """Parse the schedule from its units. Return None if they differ from what the application writes."""
-    match = _CALENDAR.fullmatch(calendar.strip())
+    match = _ON_CALENDAR_VALUE.fullmatch(calendar.strip())
     if match is None or len(argv) < 5 or argv[:3] != [SCRIPT_PATH, volume, period.value] or not argv[3].isdigit():
         return None
     hour = 0 if match["hour"] == "*" else int(match["hour"])

@@ -17,7 +17,7 @@ from nasclustergui.subsystems.gluster.snapshots.schedule import SCHEDULED_PREFIX
 
 MAX_NAME_LENGTH = 128  # gluster allows 254, but the name becomes part of paths
 MAX_DESCRIPTION_BYTES = 1000  # from 1,025 bytes on, gluster truncates it and has trouble deleting the snapshot
-_NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_-]*")
+_NAME_PATTERN = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_-]*")
 _RESERVED = frozenset({"all", "volume"})
 
 
@@ -25,7 +25,7 @@ def check_name(name: str) -> None:
     """Raise InvalidInput for names that gluster rejects, and for "" and a leading hyphen, which it wrongly accepts."""
     if not name:
         raise InvalidInput(_("The snapshot needs a name."), field="snapshot")
-    if not _NAME.fullmatch(name) or name in _RESERVED:
+    if not _NAME_PATTERN.fullmatch(name) or name in _RESERVED:
         hint = _(
             "Use letters, digits, - and _, and do not start with -. "
             "The names “all” and “volume” are reserved by gluster."

@@ -23,7 +23,7 @@ POLL_INTERVAL = 0.2  # seconds
 REORDER_WINDOW = 1.0
 _RELATIVE_TIME = re.compile(r"(\d+)\s*([smhd])")
 _UNIT_SECONDS = {"s": 1, "m": 60, "h": 3600, "d": 86400}
-_FORMATS = ("%Y-%m-%d %H:%M:%S", "%Y-%m-%d %H:%M", "%Y-%m-%dT%H:%M:%S", "%Y-%m-%d")
+_TIME_FORMATS = ("%Y-%m-%d %H:%M:%S", "%Y-%m-%d %H:%M", "%Y-%m-%dT%H:%M:%S", "%Y-%m-%d")
 EntryFilter = Callable[[LogEntry], bool]
 
 
@@ -42,7 +42,7 @@ def parse_time(text: str, field: str, now: float | None = None) -> int | None:
         text = f"{today} {text}"
     if re.fullmatch(r"@?\d{9,}(\.\d+)?", text):
         return round(float(text.lstrip("@")) * 1e6)
-    for time_format in _FORMATS:
+    for time_format in _TIME_FORMATS:
         try:
             return round(time.mktime(time.strptime(text, time_format)) * 1e6)
         except (ValueError, OverflowError):

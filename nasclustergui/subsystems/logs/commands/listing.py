@@ -10,7 +10,7 @@ from nasclustergui.subsystems.logs.model import JOURNAL, LogPosition, LogSource,
 
 LOG_DIRECTORY = "/var/log/"
 COLLECTED_DIRECTORY = "/var/log/nascluster/"  # on the log collector, with one subdirectory per node
-_SYSLOGS = ("syslog", "messages")
+_SYSLOG_FILES = ("syslog", "messages")
 _COLLECTED_JOURNAL = "journal.log"  # another node's journal, in journalctl's JSON format
 # In /proc/net/tcp, 0C1C is Loki's port 3100 and 0A is a listening socket. Probing the port instead would leave an error
 # in the sshd log. The last journal cursor is where following starts if a page is empty. If the user cannot read the
@@ -114,7 +114,7 @@ def _parse_file(rest: str, directory: str) -> tuple[LogSource, LogPosition] | No
     size = int(words[2])
     name = path.removeprefix(directory)
     reason = "" if words[0] == "y" else _("the login user is not allowed to read this file")
-    kind = SourceKind.SYSLOG if name in _SYSLOGS else SourceKind.GLUSTER
+    kind = SourceKind.SYSLOG if name in _SYSLOG_FILES else SourceKind.GLUSTER
     if name == _COLLECTED_JOURNAL:
         name = JOURNAL
         kind = SourceKind.JOURNAL

@@ -21,7 +21,7 @@ _GLUSTER_LINE = re.compile(
     re.DOTALL,
 )
 _LEVEL_LETTERS = ("DT", "I", "N", "W", "E", "CAM")
-_LEVELS = {
+_SEVERITY_BY_LETTER = {
     letter: severity for severity, letters in zip(LogSeverity, _LEVEL_LETTERS, strict=True) for letter in letters
 }
 # GlusterFS writes these without a time or level: a crash dump, and the volfile at start-up.
@@ -73,7 +73,7 @@ def parse_gluster_header(line: str) -> EntryHeader | None:
     if timestamp_us is None:
         return None
     failed = not level and re.search(r" : FAILED( : |$)", text.rstrip())  # cmd_history.log
-    severity = LogSeverity.ERROR if failed else _LEVELS[level or "I"]
+    severity = LogSeverity.ERROR if failed else _SEVERITY_BY_LETTER[level or "I"]
     text = f"{text.rstrip()}\n{call_stack}" if call_stack else text.rstrip()  # the call stack from gf_log_callingfn
     return EntryHeader(
         timestamp_us=timestamp_us,

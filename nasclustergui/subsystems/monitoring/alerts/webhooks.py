@@ -13,8 +13,8 @@ from nasclustergui.core.command import Secret
 from nasclustergui.subsystems.monitoring.model import Receivers
 
 LEGACY_ORIGIN = "stored"  # The origin of URLs that earlier releases wrote to etcd
-_URL = re.compile(r"(?P<scheme>\w+://)?(?P<login>[^/?#]*@)?(?P<host>[^/?#]*)(?P<rest>.*)", re.DOTALL)
-_REFERENCE = re.compile(r"https?://[^/]*/\*\*\*#([0-9a-f]{8})")
+_URL_PATTERN = re.compile(r"(?P<scheme>\w+://)?(?P<login>[^/?#]*@)?(?P<host>[^/?#]*)(?P<rest>.*)", re.DOTALL)
+_REFERENCE_PATTERN = re.compile(r"https?://[^/]*/\*\*\*#([0-9a-f]{8})")
 
 
 class PendingWebhook(str):
@@ -28,13 +28,13 @@ class PendingWebhook(str):
 
 def file_name(hook: str) -> str:
     """Return the name of the file that a reference stands for, or "" for a plain URL."""
-    match = _REFERENCE.fullmatch(hook)
+    match = _REFERENCE_PATTERN.fullmatch(hook)
     return match[1] if match else ""
 
 
 def mask_url(url: str) -> str:
     """Return the URL without anything that may be secret. It need not be valid."""
-    parts = _URL.fullmatch(url)
+    parts = _URL_PATTERN.fullmatch(url)
     assert parts is not None
     if not parts["login"] and parts["rest"] in ("", "/"):
         return parts.string[:]

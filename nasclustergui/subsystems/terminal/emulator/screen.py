@@ -37,7 +37,7 @@ _MOUSE_KINDS = (MOUSE_CLICKS, MOUSE_DRAGS, MOUSE_MOVES)
 MAX_TITLE_LENGTH = 200
 MAX_COLUMNS = 1000
 MAX_LINES = 500
-_UNPRINTABLE = re.compile(r"[\x00-\x1f\x7f-\x9f\u200e\u200f\u202a-\u202e\u2066-\u2069]")
+_UNPRINTABLE_PATTERN = re.compile(r"[\x00-\x1f\x7f-\x9f\u200e\u200f\u202a-\u202e\u2066-\u2069]")
 
 
 class SavedCursor(NamedTuple):
@@ -268,7 +268,7 @@ class TerminalScreen(CellGrid):
 
     def set_title(self, param: str) -> None:
         """OSC 0 and 2: set the window title."""
-        self.title = _UNPRINTABLE.sub("", param[: 4 * MAX_TITLE_LENGTH])[:MAX_TITLE_LENGTH]
+        self.title = _UNPRINTABLE_PATTERN.sub("", param[: 4 * MAX_TITLE_LENGTH])[:MAX_TITLE_LENGTH]
 
     def set_directory(self, param: str) -> None:
         """OSC 7: set the working directory from file://host/path."""

@@ -22,16 +22,16 @@ MAX_STRING_LENGTH = 4096  # characters of an OSC string that are kept
 MAX_SEQUENCE_LENGTH = 256
 MAX_PARAMETERS = 16
 
-_TEXT = re.compile("[^\x00-\x1f\x7f-\x9f]+")
-_BULK = re.compile("(?:[ -~]*\r\n)+")
-_CSI = re.compile("\x1b\\[([0-?\x00-\x17\x19\x1c-\x1f\x7f]*)([ -/]*)([@-~])")
+_PRINTABLE_TEXT = re.compile("[^\x00-\x1f\x7f-\x9f]+")
+_COMPLETE_ASCII_LINES = re.compile("(?:[ -~]*\r\n)+")
+_CONTROL_SEQUENCE = re.compile("\x1b\\[([0-?\x00-\x17\x19\x1c-\x1f\x7f]*)([ -/]*)([@-~])")
 _CSI_START = re.compile("\x1b\\[[0-?\x00-\x17\x19\x1c-\x1f\x7f]*[ -/]*")
-_ESC = re.compile("\x1b([ -/]*)([0-~])")
+_ESCAPE_SEQUENCE = re.compile("\x1b([ -/]*)([0-~])")
 _ESC_START = re.compile("\x1b[ -/]*")
-_C1 = re.compile("[\x80-\x9f]")
+_C1_CONTROL_CHARACTER = re.compile("[\x80-\x9f]")
 _STRING_END = re.compile("[\x07\x18\x1a\x1b]")
-_STRINGS = "]P_^Xk"
-_CANCEL = "\x18\x1a"
+_STRING_INTRODUCERS = "]P_^Xk"
+_CANCEL_CHARACTERS = "\x18\x1a"
 
 # final byte → screen method: pyte's table plus the sequences that it lacks
 _CONTROL = pyte.Stream.csi | {
@@ -40,8 +40,8 @@ _CONTROL = pyte.Stream.csi | {
 }  # fmt: skip
 # default: one parameter
 _PARAMETER_COUNTS = {"H": 2, "f": 2, "r": 2, "h": MAX_PARAMETERS, "l": MAX_PARAMETERS, "s": 0, "u": 0}
-_PRIVATE = {"h": "set_mode", "l": "reset_mode", "n": "report_device_status"}
-_ESCAPES = pyte.Stream.escape | {"E": "next_line"}
+_PRIVATE_MODE_HANDLERS = {"h": "set_mode", "l": "reset_mode", "n": "report_device_status"}
+_ESCAPE_HANDLERS = pyte.Stream.escape | {"E": "next_line"}
 
 
 class TerminalStream(pyte.ByteStream):
@@ -54,7 +54,7 @@ class TerminalStream(pyte.ByteStream):
         self._string_length = 0
         super().__init__(screen, strict=False)
         self._basic = {key: getattr(screen, name) for key, name in pyte.Stream.basic.items()}
-        self._escapes = {key: getattr(screen, name) for key, name in _ESCAPES.items()}
+        self._escapes = {key: getattr(screen, name) for key, name in _ESCAPE_HANDLERS.items()}
         self._control = {key: (getattr(screen, name), _PARAMETER_COUNTS.get(key, 1)) for key, name in _CONTROL.items()}
 
     def attach(self, screen: Any) -> None:
@@ -65,7 +65,7 @@ class TerminalStream(pyte.ByteStream):
         """Process bytes. A character or sequence may be split across calls."""
         text = self.utf8_decoder.decode(data) if self.use_utf8 else data.decode("latin-1")
         if not text.isascii():
-            text = _C1.sub(lambda match: "\x1b" + chr(ord(match[0]) - 0x40), text)
+            text = _C1_CONTROL_CHARACTER.sub(lambda match: "\x1b" + chr(ord(match[0]) - 0x40), text)
         text = self._pending + text
         self._pending = ""
         offset = 0
@@ -75,7 +75,7 @@ class TerminalStream(pyte.ByteStream):
 
     def _process_next(self, text: str, offset: int) -> int:
         """Process the text or sequence at `offset` and return the offset after it."""
-        match = _TEXT.match(text, offset)
+        match = _PRINTABLE_TEXT.match(text, offset)
         if match is not None:
             self.screen.draw(match[0])
             offset = match.end()
@@ -94,7 +94,7 @@ class TerminalStream(pyte.ByteStream):
 
     def _draw_plain_lines(self, text: str, offset: int) -> int:
         """Draw consecutive plain lines in bulk, since they account for most of a terminal's processing time."""
-        match = _BULK.match(text, offset)
+        match = _COMPLETE_ASCII_LINES.match(text, offset)
         if match is None or not self.screen.can_draw_bulk():
             return offset
         self.screen.draw_bulk(match[0].split("\r\n")[:-1])
@@ -106,12 +106,12 @@ class TerminalStream(pyte.ByteStream):
         kind = text[offset + 1 : offset + 2]
         if kind == "[":
             return self._parse_csi(text, offset)
-        if kind and kind in _STRINGS:
+        if kind and kind in _STRING_INTRODUCERS:
             self._string = [kind]
             self._string_length = 0
             return offset + 2
         self.screen.last_drawn = ""
-        match = _ESC.match(text, offset)
+        match = _ESCAPE_SEQUENCE.match(text, offset)
         if match is None:
             return self._handle_incomplete(text, offset, _ESC_START)
         self._dispatch_escape(match[1], match[2])
@@ -138,12 +138,12 @@ class TerminalStream(pyte.ByteStream):
         end = match.end()
         if end == len(text):
             self._pending = text[offset:] if end - offset <= MAX_SEQUENCE_LENGTH else "\x1b["
-        elif text[end] in _CANCEL:
+        elif text[end] in _CANCEL_CHARACTERS:
             return end + 1
         return end
 
     def _parse_csi(self, text: str, offset: int) -> int:
-        match = _CSI.match(text, offset)
+        match = _CONTROL_SEQUENCE.match(text, offset)
         if match is None:
             return self._handle_incomplete(text, offset, _CSI_START)
         parameters = match[1]
@@ -171,8 +171,8 @@ class TerminalStream(pyte.ByteStream):
         values = parse_parameters(rest)
         screen = self.screen
         if prefix == "?" and not intermediates:
-            if final in _PRIVATE:
-                handler: Callable[..., None] = getattr(screen, _PRIVATE[final])
+            if final in _PRIVATE_MODE_HANDLERS:
+                handler: Callable[..., None] = getattr(screen, _PRIVATE_MODE_HANDLERS[final])
                 handler(*(values if final != "n" else values[:1]), private=True)
             elif final in "JK":
                 self._control[final][0](values[0])
@@ -208,7 +208,7 @@ class TerminalStream(pyte.ByteStream):
             done = text[end] == "\\"
             self._finish_string()
             return end + 1 if done else end
-        if match[0] in _CANCEL:
+        if match[0] in _CANCEL_CHARACTERS:
             self._string = None
         else:
             self._finish_string()

@@ -185,7 +185,7 @@ def test_disk_that_receives_several_bricks_gives_a_warning() -> None:
     assert "node4:/bricks/d1 receives 2 bricks: data, more" in [line.title for line in plan.consequences]
 
 
-def test_given_destinations_are_assigned_in_brick_order() -> None:
+def test_given_destinations_are_aslogged_in_brick_order() -> None:
     facts = leaving(DATA, volume(name="more"))
     wanted = facts.bricks[0].destinations[1]
     assert assign_destinations(facts, [wanted])[BRICK] == wanted

@@ -98,7 +98,7 @@ def test_members_are_listed_if_only_the_status_is_restricted(guard: RestrictingP
     assert visibility(state) == (True, False, "Only root may see the leader and the database sizes.")
     assert [(m.healthy, m.hidden, m.version) for m in state.members] == [(True, True, "")]
     assert problems(state) == ()  # alarms are listed separately, and there are none
-    etcd.store.sign_in("root", Secret("root-pw"))
+    etcd.store.log_in("root", Secret("root-pw"))
     assert visibility(etcd.read()) == (True, True, "")
 
 
@@ -112,7 +112,7 @@ def test_registrations_are_read_if_the_member_list_is_restricted(guard: Restrict
     assert [each.name for each in state.registrations] == ["node1"]
     (said,) = problems(state)
     assert said.title == "Only root may see etcd alarms"
-    etcd.store.sign_in("root", Secret("root-pw"))
+    etcd.store.log_in("root", Secret("root-pw"))
     assert visibility(etcd.read()) == (True, True, "")
 
 
@@ -149,7 +149,7 @@ def test_locks_are_shown_if_leases_may_not_be_listed(guard: RestrictingProxy, lo
     assert [(queue.name, queue.contenders[0].lease) for queue in seen.queues] == [("/cluster/locks/backup", held.lease)]
     life = next(life for life in seen.leases if life.id == held.lease)
     assert (life.granted_ttl, life.keys) == (30, (held.key,))
-    etcd.store.sign_in("root", Secret("root-pw"))
+    etcd.store.log_in("root", Secret("root-pw"))
     seen = read_coordination(etcd.store, job)
     assert not seen.is_partial
     assert {held.lease, foreign.lease} <= {life.id for life in seen.leases}

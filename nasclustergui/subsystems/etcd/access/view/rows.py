@@ -37,7 +37,7 @@ class RoleRow(NamedTuple):
 def user_columns(access: AccessState) -> list[Column[EtcdUser]]:
     def name(user: EtcdUser) -> Cell:
         notes = [_("the application")] if user.name == access.profile_user else []
-        notes += [_("signed in")] if user.name == access.admin_user else []
+        notes += [_("logged in")] if user.name == access.admin_user else []
         return Cell(user.name, CellKind.NAME, "crown" if ROOT in user.roles else "user", ", ".join(notes), strong=True)
 
     return [

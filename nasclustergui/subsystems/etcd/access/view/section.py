@@ -136,7 +136,7 @@ class AccessSection(EtcdSection):
         """Handle "sign-in", "users", "roles", "certificates" or "users:NAME"."""
         name, _colon, subject = key.partition(":")
         if name == "sign-in":
-            self.sign_in()
+            self.log_in()
         elif name in _VIEW_IDS:
             self.view_selector.setCurrentIndex(_VIEW_IDS.index(name))
             if subject:
@@ -208,18 +208,18 @@ class AccessSection(EtcdSection):
         is_role = selected is None or selected.permission is None
         self.remove_button.set_text(_("Delete role…") if is_role else _("Revoke permission…"))
 
-    def sign_in(self) -> None:
-        def signed_in(user: str) -> None:
-            self.notice.emit(DisplayState.OK, _("Signed in to etcd as {user}").format(user=user))
+    def log_in(self) -> None:
+        def logged_in(user: str) -> None:
+            self.notice.emit(DisplayState.OK, _("Logged in to etcd as {user}").format(user=user))
             self.reader.changed.emit()  # the permissions have changed for all sections
 
-        self.show_dialog(SignInDialog(self.reader, self.window(), signed_in))
+        self.show_dialog(AdminLoginDialog(self.reader, self.window(), logged_in))
 
-    def sign_out(self) -> None:
+    def log_out(self) -> None:
         """End the admin login, so that the profile's user applies again."""
 
         def work(store: Store, _job: Job) -> None:
-            store.admin_login.sign_out()
+            store.admin_login.log_out()
 
         self.reader.read(self, work, lambda _nothing: self.reader.changed.emit(), self.report_error)
 
@@ -270,28 +270,28 @@ class AccessSection(EtcdSection):
         self.propose(lambda: make_plan(self.access, self.reader.cluster, *args) if self.access is not None else None)
 
 
-class SignInDialog(DialogFrame):
+class AdminLoginDialog(DialogFrame):
     """Asks for an admin login. Stays open until etcd accepts it."""
 
-    def __init__(self, reader: EtcdReader, parent: QWidget, signed_in: Callable[[str], None]) -> None:
+    def __init__(self, reader: EtcdReader, parent: QWidget, logged_in: Callable[[str], None]) -> None:
         subtitle = _("Used to manage members, maintenance, users and roles, but not to access keys.")
-        super().__init__(_("Sign in to etcd"), subtitle, reader.profile, QSize(560, 380), parent=parent)
+        super().__init__(_("Log in to etcd"), subtitle, reader.profile, QSize(560, 380), parent=parent)
         self._reader = reader
         self._busy = False
-        self._signed_in = signed_in
+        self._logged_in = logged_in
         self.user = QLineEdit(ROOT)
         self.password = password_edit()
         self.banner = Banner(DisplayState.CRITICAL, title="")
         self.banner.hide()
-        hint = _("Kept in memory only, until you sign out or leave the cluster.")
+        hint = _("Kept in memory only, until you log out or leave the cluster.")
         user = Field(_("User"), self.user)
         password = Field(_("Password"), self.password, hint)
         self._note = ElidedLabel("", "body", "text2")
         self.cancel_button = button(_("Cancel"), on_click=self.reject)
-        self.sign_in_button = button(_("Sign in"), "primary", "log-in", on_click=self.accept)
-        self.sign_in_button.setDefault(True)
+        self.login_button = button(_("Log in"), "primary", "log-in", on_click=self.accept)
+        self.login_button.setDefault(True)
         body = col(self.banner, user, password, None, gap=12, margins=(24, 16, 24, 16))
-        footer = row((self._note, 100), None, self.cancel_button, self.sign_in_button, gap=8, margins=(24, 12, 24, 12))
+        footer = row((self._note, 100), None, self.cancel_button, self.login_button, gap=8, margins=(24, 12, 24, 12))
         self.compose(body, footer)
         for edit in (self.user, self.password):
             edit.textChanged.connect(self._refresh)
@@ -301,8 +301,8 @@ class SignInDialog(DialogFrame):
     def _refresh(self) -> None:
         blocker = "" if self.user.text().strip() else _("Enter the user name.")
         blocker = blocker or ("" if self.password.text() else _("Enter the password."))
-        self._note.set_text(_("Signing in…") if self._busy else blocker)
-        self.sign_in_button.set_enabled(not (blocker or self._busy), blocker)
+        self._note.set_text(_("Logging in…") if self._busy else blocker)
+        self.login_button.set_enabled(not (blocker or self._busy), blocker)
 
     def accept(self) -> None:
         user = self.user.text().strip()
@@ -313,14 +313,14 @@ class SignInDialog(DialogFrame):
         self._refresh()
 
         def work(store: Store, job: Job) -> None:
-            store.sign_in(user, password, job)
+            store.log_in(user, password, job)
 
         self._reader.read(self, work, lambda _nothing: self._done(user), self._failed)
 
     def _done(self, user: str) -> None:
         self.password.clear()
         super().accept()
-        self._signed_in(user)
+        self._logged_in(user)
 
     def _failed(self, error: NasError) -> None:
         self._busy = False
@@ -339,11 +339,11 @@ class AccessHeader(QWidget):
         self.login_label: Label = label("", wrap=True)
         self.badge = Badge(DisplayState.STALE, _("Unknown"))
         self.auth_label: Label = label("", "body", "text2", wrap=True)
-        self.sign_in_button = button(_("Sign in as…"), "normal", "log-in", small=True, on_click=section.sign_in)
-        self.sign_out_button = button(_("Sign out"), icon="log-out", small=True, on_click=section.sign_out)
+        self.login_button = button(_("Log in as…"), "normal", "log-in", small=True, on_click=section.log_in)
+        self.logout_button = button(_("Log out"), icon="log-out", small=True, on_click=section.log_out)
         self.toggle_button = button(_("Enable…"), icon="shield", small=True, on_click=section.toggle_auth)
-        self.sign_out_button.hide()
-        top = row((self.login_label, 1), self.sign_out_button, self.sign_in_button, gap=8)
+        self.logout_button.hide()
+        top = row((self.login_label, 1), self.logout_button, self.login_button, gap=8)
         bottom = row(self.badge, (self.auth_label, 1), self.toggle_button, gap=8)
         self.setLayout(col(bottom, top, gap=8, margins=(16, 8, 12, 8)))
 
@@ -359,10 +359,10 @@ class AccessHeader(QWidget):
             text = _("Anyone who can reach etcd can read and change every key.")
         self.badge.set_state(DisplayState.STALE if error else state, status_text)
         self.auth_label.set_text(text)
-        self.sign_in_button.set_enabled(
-            access.auth_enabled and not error, error or _("Authentication is disabled, so there is no need to sign in.")
+        self.login_button.set_enabled(
+            access.auth_enabled and not error, error or _("Authentication is disabled, so there is no need to log in.")
         )
-        self.sign_out_button.setVisible(bool(access.admin_user))
+        self.logout_button.setVisible(bool(access.admin_user))
         self.toggle_button.set_text(_("Disable…") if access.auth_enabled else _("Enable…"))
         self.toggle_button.set_icon("lock-open" if access.auth_enabled else "shield")
         blocker = error or denied_text(access)
@@ -371,14 +371,14 @@ class AccessHeader(QWidget):
 
 def login_text(access: AccessState) -> str:
     if not access.auth_enabled and access.admin_user:
-        return _("{admin} remains signed in, but etcd currently requires no login.").format(admin=access.admin_user)
+        return _("{admin} remains logged in, but etcd currently requires no login.").format(admin=access.admin_user)
     if not access.auth_enabled:
-        return _("Not signed in: etcd requires no login.")
+        return _("Not logged in: etcd requires no login.")
     own = access.profile_user or _("nobody")
     method = _("by certificate") if access.by_certificate else _("by password")
     if access.admin_user:
         text = _(
-            "Signed in as {admin} for administration, until you sign out or leave the cluster. "
+            "Logged in as {admin} for administration, until you log out or leave the cluster. "
             "Keys are accessed as {user} ({method})."
         )
         return text.format(admin=access.admin_user, user=own, method=method)
@@ -389,7 +389,7 @@ def denied_text(access: AccessState) -> str:
     if (error := access.error) is None:
         return ""
     if error.permission_denied:
-        return _("{user} is not allowed to administer etcd: sign in as root.").format(
+        return _("{user} is not allowed to administer etcd: log in as root.").format(
             user=access.acting_user or _("This user")
         )
     return error.with_hint

@@ -8,7 +8,7 @@ from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import DASH, NBSP, count, size
 from nasclustergui.subsystems.etcd.members.driver import raft_lag
 from nasclustergui.subsystems.etcd.members.plans import is_worth_defragmenting, reclaimable_bytes
-from nasclustergui.subsystems.etcd.model import EtcdState, Member, hidden_info_text, sign_in_hint
+from nasclustergui.subsystems.etcd.model import EtcdState, Member, hidden_info_text, login_hint
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row, natural_sort_key
 from nasclustergui.ui.tables.columns import Column, ColumnKind, build_rows
 from nasclustergui.ui.widgets.parts import state_column_width
@@ -129,13 +129,13 @@ def card_facts(member: Member, state: EtcdState) -> tuple[tuple[str, str], ...]:
 
 
 class ProblemBanner(NamedTuple):
-    """The contents of the banner, and which buttons it offers: freeing up space, or signing in as root."""
+    """The contents of the banner, and which buttons it offers: freeing up space, or logging in as root."""
 
     state: str
     title: str
     text: str
     offer_free_space: bool = False
-    offer_sign_in: bool = False
+    offer_login: bool = False
 
 
 def problem_banner(state: EtcdState, survivor: Member | None) -> ProblemBanner | None:
@@ -161,7 +161,7 @@ def problem_banner(state: EtcdState, survivor: Member | None) -> ProblemBanner |
         text = _("Start {members}, or recover it if its data is lost.").format(members=", ".join(offline))
         return ProblemBanner("warn", _("One more failure would block all writes to etcd"), text)
     hidden = hidden_info_text(state)
-    return ProblemBanner("info", hidden, sign_in_hint(), offer_sign_in=True) if hidden else None
+    return ProblemBanner("info", hidden, login_hint(), offer_login=True) if hidden else None
 
 
 def _no_leader_banner(state: EtcdState, survivor: Member | None) -> ProblemBanner:

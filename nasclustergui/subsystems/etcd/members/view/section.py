@@ -102,8 +102,8 @@ class MembersSection(EtcdSection):
         self.disarm_button = tool_button(
             _("Disarm only…"), icon="", callback=lambda: self.propose_from_state(plans.plan_disarm)
         )
-        self.sign_in_button = tool_button(
-            _("Sign in…"), icon="", callback=lambda: self.command.emit("config.access:sign-in")
+        self.login_button = tool_button(
+            _("Log in…"), icon="", callback=lambda: self.command.emit("config.access:sign-in")
         )
 
     # ---- Called by the page
@@ -162,7 +162,7 @@ class MembersSection(EtcdSection):
         if problem is not None:
             self.banner.set_message(problem.state, problem.title, problem.text)
             full = [self.disarm_button, self.nospace_button] if problem.offer_free_space and not blocker else []
-            self.banner.set_buttons([self.sign_in_button] if problem.offer_sign_in else full)
+            self.banner.set_buttons([self.login_button] if problem.offer_login else full)
         self._show_card()
 
     def _refresh_error(self) -> str:

@@ -24,7 +24,7 @@ from nasclustergui.subsystems.etcd.access.dialogs import (
 from nasclustergui.subsystems.etcd.access.model import AccessState, EtcdRole, EtcdUser, build_permission
 from nasclustergui.subsystems.etcd.access.read import TlsState
 from nasclustergui.subsystems.etcd.access.view.rows import certificate_rows
-from nasclustergui.subsystems.etcd.access.view.section import AccessSection, SignInDialog
+from nasclustergui.subsystems.etcd.access.view.section import AccessSection, AdminLoginDialog
 from nasclustergui.subsystems.etcd.health import SECONDS_PER_DAY
 from nasclustergui.subsystems.etcd.page.section import EtcdReader
 from nasclustergui.ui.dialogs.errors import ErrorDialog
@@ -65,19 +65,19 @@ def visible_text(section: AccessSection) -> str:
 def test_unreadable_users_are_not_shown_as_empty(section: AccessSection) -> None:
     section.access_query._on_value(AccessState(True, profile_user="nasadmin", error=DENIED, read_at=1e9))
     assert "The users are unavailable" in visible_text(section)
-    assert "sign in as root" in visible_text(section)
+    assert "log in as root" in visible_text(section)
     assert "has no users" not in visible_text(section)
     assert not section.add_button.isEnabled()
     assert not section.header.toggle_button.isEnabled()
-    assert section.header.sign_in_button.isEnabled()
+    assert section.header.login_button.isEnabled()
     section.access_query._on_value(AccessState(False, profile_user="nasadmin", read_at=1e9))
     assert "etcd has no users" in visible_text(section)
     assert section.header.toggle_button.isEnabled()
-    assert not section.header.sign_in_button.isEnabled()
-    assert "Not signed in" in section.header.login_label.text()
+    assert not section.header.login_button.isEnabled()
+    assert "Not logged in" in section.header.login_label.text()
     section.access_query._on_value(AccessState(False, profile_user="nasadmin", admin_user="root", read_at=1e9))
-    assert "root remains signed in" in section.header.login_label.text()
-    assert section.header.sign_out_button.isVisible()
+    assert "root remains logged in" in section.header.login_label.text()
+    assert section.header.logout_button.isVisible()
 
 
 def test_stale_data_is_marked_and_disables_changes(section: AccessSection) -> None:
@@ -146,14 +146,14 @@ def test_auth_toggle_depends_on_current_state(section: AccessSection) -> None:
     assert proposed.pop().steps[-1].command.argv == ("etcdctl", "auth", "enable")
 
 
-def test_failed_sign_in_shows_error_and_clears_password(section: AccessSection) -> None:
+def test_failed_login_shows_error_and_clears_password(section: AccessSection) -> None:
     section.access_query._on_value(ACCESS)
-    section.sign_in()
+    section.log_in()
     dialog = section.dialog
-    assert isinstance(dialog, SignInDialog)
-    assert not dialog.sign_in_button.isEnabled()
+    assert isinstance(dialog, AdminLoginDialog)
+    assert not dialog.login_button.isEnabled()
     dialog.password.setText("x")
-    dialog.sign_in_button.click()  # fails: there is no connection
+    dialog.login_button.click()  # fails: there is no connection
     assert dialog.isVisible()
     assert dialog.banner.isVisible()
     assert dialog.password.text() == ""

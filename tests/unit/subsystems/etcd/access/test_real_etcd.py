@@ -68,17 +68,17 @@ def test_enable_auth_with_certificate_login_causes_no_lockout(cluster: EtcdClust
             (),
         )
         with pytest.raises(StoreError, match="Authentication is disabled in etcd"):
-            etcd.store.sign_in("root", ROOT_PASSWORD)
+            etcd.store.log_in("root", ROOT_PASSWORD)
         run_plan(etcd, plan_enable_auth(access, "lab", AuthPasswords(ROOT_PASSWORD)))
         access = current_access(etcd)
         assert access.auth_enabled
         assert access.error is not None
         assert access.error.permission_denied
         with pytest.raises(StoreError, match="rejected the user root") as refused:
-            etcd.store.sign_in("root", Secret("wrong"))
+            etcd.store.log_in("root", Secret("wrong"))
         assert refused.value.login_failed
         assert etcd.store.admin_login.user == ""
-        etcd.store.sign_in("root", ROOT_PASSWORD)
+        etcd.store.log_in("root", ROOT_PASSWORD)
         access = current_access(etcd)
         assert [(user.name, user.roles) for user in access.users] == [("nasadmin", ("nasadmin",)), ("root", ("root",))]
         etcd.store.client.put("/cluster/x", "1")
@@ -105,7 +105,7 @@ def test_auth_is_disabled_again_if_the_profile_password_is_wrong(cluster: EtcdCl
         etcd.store.client.use_password(Secret("right"))
         run_plan(etcd, plan_enable_auth(current_access(etcd), "lab", AuthPasswords(ROOT_PASSWORD)))
         etcd.store.client.put("/cluster/x", "1")
-        etcd.store.sign_in("root", ROOT_PASSWORD)
+        etcd.store.log_in("root", ROOT_PASSWORD)
         run_plan(etcd, plans.plan_change_password(current_access(etcd), "lab", "nas", Secret("newer")))
         etcd.store.client.put("/cluster/x", "2")
     finally:
