@@ -41,6 +41,9 @@ def _monitoring() -> Iterator[Plan]:
     yield plan_sync_rules(state, "node1", CLUSTER)
     yield alerts.plan_save_rule(state, rule, CLUSTER)
     yield alerts.plan_delete_rule(replace(state, rules=(rule,)), rule.name, CLUSTER)
+    yield alerts.plan_enable_rules(
+        replace(state, rules=tuple(replace(item, enabled=False) for item in state.rules)), CLUSTER
+    )
     yield alerts.plan_silence(state, silence, CLUSTER)
     yield alerts.plan_end_silence(state, "1", CLUSTER)
     yield alerts.plan_end_silence(replace(state, silences=(silence._replace(id="7", external=True),)), "7", CLUSTER)

@@ -145,8 +145,8 @@ class EventHistory(QObject):
             other_periods = ((segment.since, segment.until) for segment in self._other_windows)
             *earlier_periods, (watching_since, _heartbeat) = self.writer.periods
             self.unwatched = unwatched_periods((*other_periods, *earlier_periods, (watching_since, math.inf)))
-        days = RETENTION_DAYS if self._is_live else HISTORY_HOURS // 24
-        parts = [ngettext("Last {n} day", "Last {n} days", days).format(n=days)]
+        kept = ngettext("Events are kept for {n} day", "Events are kept for {n} days", RETENTION_DAYS)
+        parts = [kept.format(n=RETENTION_DAYS) if self._is_live else _("Up to the time shown")]
         if len(self.events) == MAX_EVENTS:
             parts = [_("Since {time}").format(time=exact_time(self.events[-1].at))]
         if self.writer.error:

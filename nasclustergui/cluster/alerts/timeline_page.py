@@ -224,12 +224,14 @@ class TimelinePage(Page):
                 widget.setVisible(bool(text))
 
     def _incident_description(self) -> str:
-        """Describe the size and duration of the selected incident, or return "" for a single event."""
+        """Describe the size and duration of the selected incident, or return "" if it has no duration."""
         selected = self.tree.current_row()
         if selected is None or not selected.children:
             return ""
         first = _row_time(selected.children[0])
         last = _row_time(selected.children[-1])
+        if last - first < 1:
+            return ""
         text = _("{n} events in {duration}, from {first} to {last}.")
         return text.format(
             n=len(selected.children),

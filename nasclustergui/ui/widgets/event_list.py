@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Sequence
 from typing import Any
 
@@ -17,6 +18,10 @@ from nasclustergui.ui.theme import manager as theme
 Index = QModelIndex | QPersistentModelIndex
 _ALIGN_VCENTER = Qt.AlignmentFlag.AlignVCenter
 _HOVERED_OR_FOCUSED = QStyle.StateFlag.State_MouseOver | QStyle.StateFlag.State_HasFocus
+_LEFT_MARGIN = 16
+_RIGHT_MARGIN = 10
+_TIME_WIDTH = 42
+_LINE_HEIGHT = 18
 EVENT_ROLE = Qt.ItemDataRole.UserRole
 SEVERITY_STATES = {
     Severity.OK: "ok",
@@ -68,54 +73,55 @@ class EventModel(QAbstractListModel):
 
 
 class _EventDelegate(QStyledItemDelegate):
+    """Draws the time, the status icon, the title on up to two lines, and the detail line."""
+
+    def __init__(self, view: QListView) -> None:
+        super().__init__(view)
+        self._view = view
+
+    def _text_width(self) -> int:
+        return self._view.viewport().width() - _text_left() - _RIGHT_MARGIN
+
     def sizeHint(self, _option: QStyleOptionViewItem, index: Index) -> QSize:
         event: Event = index.data(EVENT_ROLE)
-        return QSize(100, theme.px(42 if event.text or _date_text(event.at) else 28))
+        lines = len(_title_lines(event.title, self._text_width())) + bool(event.text)
+        return QSize(100, theme.px(_LINE_HEIGHT) * max(lines, 2 if _date_text(event.at) else 1) + theme.px(10))
 
     def paint(self, painter: QPainter, option: QStyleOptionViewItem, index: Index) -> None:
         event: Event = index.data(EVENT_ROLE)
-        rect = QRectF(option.rect)
-        time_width = theme.px(58)
-        x = rect.x() + 20 + time_width + theme.px(22)
-        width = rect.right() - x - 14
+        left = option.rect.x()
+        top = option.rect.y() + theme.px(4)
+        height = theme.px(_LINE_HEIGHT)
+        painter.save()
         if option.state & _HOVERED_OR_FOCUSED:
             painter.fillRect(option.rect, theme.role_color("hover"))
-            width -= theme.px(22)
-            theme.draw_icon(
-                painter,
-                name="scroll-text",
-                color=theme.role_color("accent_text"),
-                x=x + width + 8,
-                y=rect.y() + 4,
-                size=theme.px(16),
-            )
-        painter.save()
         painter.setFont(theme.font("caption", True))
         painter.setPen(theme.role_color("text3"))
-        painter.drawText(
-            QRectF(rect.x() + 16, rect.y() + 3, time_width, theme.px(18)),
-            _ALIGN_VCENTER,
-            exact_time(event.at, event.at),
-        )
-        painter.drawText(
-            QRectF(rect.x() + 16, rect.y() + theme.px(20), time_width + 20, theme.px(18)),
-            _ALIGN_VCENTER,
-            _date_text(event.at),
-        )
+        for line, text in enumerate((time.strftime("%H:%M", time.localtime(event.at)), _date_text(event.at))):
+            time_rect = QRectF(left + _LEFT_MARGIN, top + line * height, _text_left() - _LEFT_MARGIN, height)
+            painter.drawText(time_rect, _ALIGN_VCENTER, text)
         icon, role = theme.STATES[SEVERITY_STATES[event.severity]]
-        theme.draw_icon(
-            painter,
-            name=icon,
-            color=theme.role_color(role),
-            x=rect.x() + 16 + time_width,
-            y=rect.y() + 4,
-            size=theme.px(16),
-        )
-        theme.draw_text(painter, QRectF(x, rect.y() + 2, width, theme.px(20)), event.title, elide=True)
-        if event.text:
-            detail_rect = QRectF(x, rect.y() + theme.px(20), width, theme.px(18))
-            theme.draw_text(painter, detail_rect, event.text, style="caption", role="text3", elide=True)
+        icon_left = left + _LEFT_MARGIN + theme.px(_TIME_WIDTH)
+        theme.draw_icon(painter, name=icon, color=theme.role_color(role), x=icon_left, y=top + 1, size=theme.px(16))
+        line_rect = QRectF(left + _text_left(), top, self._text_width(), height)
+        for text in _title_lines(event.title, self._text_width()):
+            theme.draw_text(painter, line_rect, text, elide=True)
+            line_rect.translate(0, height)
+        theme.draw_text(painter, line_rect, event.text, style="caption", role="text3", elide=True)
         painter.restore()
+
+
+def _text_left() -> int:
+    return _LEFT_MARGIN + theme.px(_TIME_WIDTH + 24)
+
+
+def _title_lines(title: str, width: int) -> tuple[str, ...]:
+    """Break a title that is too wide after the last word that fits. The second line may still be too wide."""
+    words = title.split(" ")
+    fitting = len(words)
+    while fitting > 1 and theme.text_width(" ".join(words[:fitting])) > width:
+        fitting -= 1
+    return (title,) if fitting == len(words) else (" ".join(words[:fitting]), " ".join(words[fitting:]))
 
 
 def _date_text(at: float) -> str:
@@ -141,6 +147,7 @@ class EventList(QListView):
         self.setSelectionMode(QListView.SelectionMode.NoSelection)
         self.setVerticalScrollMode(QListView.ScrollMode.ScrollPerPixel)
         self.setHorizontalScrollBarPolicy(Qt.ScrollBarPolicy.ScrollBarAlwaysOff)
+        self.setResizeMode(QListView.ResizeMode.Adjust)  # titles wrap with the width
         self.setAccessibleName(_("Events"))
         self.setMouseTracking(True)
         self.viewport().setCursor(Qt.CursorShape.PointingHandCursor)
@@ -153,4 +160,10 @@ class EventList(QListView):
             super().keyPressEvent(event)
 
     def show_events(self, events: Sequence[Event]) -> None:
+        """Show the events, newest first, and keep the current row and the scroll position."""
+        current_row = self.currentIndex().row()
+        position = self.verticalScrollBar().value()
         self._events.show_events(events)
+        if current_row >= 0 and not self.currentIndex().isValid():
+            self.setCurrentIndex(self._events.index(current_row))
+            self.verticalScrollBar().setValue(position)

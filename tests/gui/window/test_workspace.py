@@ -150,7 +150,7 @@ def test_timeline_includes_events_from_before_the_window_opened(qtbot: QtBot, sp
     qtbot.waitUntil(lambda: "loading" not in past.coverage_text, timeout=20000)
     jobs.close()
     assert [event.title for event in past.events] == ["Done: Stop volume data", "node1 booted"]
-    assert past.coverage_text.startswith("Last 30 days · unavailable: ")
+    assert past.coverage_text.startswith("Events are kept for 30 days · unavailable: ")
     assert "node2" in past.coverage_text
     assert "node1" not in past.coverage_text
     space.main_window.show_page("timeline")
