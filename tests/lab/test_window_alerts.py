@@ -88,7 +88,8 @@ def test_planned_reboot_is_maintenance_for_both_administrators(cluster: Lab, out
         save_screenshot(app, "alerts", output / "alerts-maintenance.png")
         app.wait(observe, "the end of the maintenance", 300)
         app.finish(job)
-        assert verdicts == {("maint", (), 0)}
+        # GlusterFS may be unable to report its bricks for a moment while the node rejoins
+        assert {verdict for verdict in verdicts if verdict[0] != "unknown"} == {("maint", (), 0)}
         wait_until_healthy(app)
         save_screenshot(app, "timeline", output / "timeline-maintenance.png")
 

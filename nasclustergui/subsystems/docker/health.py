@@ -316,7 +316,14 @@ def _member_problems(state: DockerState, member: SwarmNode) -> Iterator[Problem]
         title = _("Swarm node {node} is drained: it runs no tasks") if member.availability == "drain" else paused
         activate = Action("docker.activate", name, _("Activate…"))
         yield Problem(
-            key=key, severity=INFO, title=title.format(node=name), text=text, todo=(), action=activate, subject=name
+            key=key,
+            severity=INFO,
+            title=title.format(node=name),
+            text=text,
+            todo=(),
+            action=activate,
+            subject=name,
+            caused_by_nodes=(member.node or name,),
         )
 
 
