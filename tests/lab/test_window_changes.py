@@ -265,7 +265,7 @@ def test_export_delete_and_import_a_large_prefix(
     view.ask_export_file = lambda _suggested: str(file)  # type: ignore[method-assign]
     app.click(view.export_button)
     app.wait(lambda: file.exists() and view.stats is not None, "the file")
-    app.click(view.delete_button)
+    view.delete_button.click()
     dialog = app.plan()
     assert dialog.plan.confirmation_name == prefix
     take_screenshots(app, output, "changes-ranges")
@@ -279,7 +279,7 @@ def test_export_delete_and_import_a_large_prefix(
     told = [line for _at, _node, line in job.output if "keys deleted" in line]
     gone = f"{LARGE_KEY_COUNT + 1 - left:,} of {LARGE_KEY_COUNT + 1:,} keys deleted."
     assert any(gone in line for line in told), (gone, told)
-    app.click(view.delete_button)
+    view.delete_button.click()
     app.finish(app.agree(app.plan()))
     assert other.count(prefix)[0] == 0
     assert "20,001 keys" in audit_file().read_text()

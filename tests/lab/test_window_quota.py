@@ -301,7 +301,7 @@ def test_limits_can_be_changed_while_a_node_is_offline(app: App, cluster: Lab, s
 
 def test_disable_quotas_and_stop_the_volume(app: App, cluster: Lab, section: QuotaSection) -> None:
     app.wait(lambda: section.stack.showing() == "content", "the limits")
-    app.click(section.disable_button)
+    section.disable_button.click()
     dialog = app.plan()
     assert dialog.plan.prompts == ("Disabling quota will delete all the quota configuration. Do you want to continue?",)
     app.finish(app.agree(dialog))
