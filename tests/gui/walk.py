@@ -10,6 +10,7 @@ from PySide6.QtCore import Qt
 from PySide6.QtWidgets import QAbstractButton, QApplication, QDialog, QMenu, QTabBar, QWidget
 from shiboken6 import isValid
 
+from nasclustergui.ui.pages.view_switcher import ViewSwitcher
 from nasclustergui.ui.search.palette import SearchPalette
 from nasclustergui.ui.widgets.parts import Tree
 from nasclustergui.window.main_window import MainWindow
@@ -41,6 +42,7 @@ class Walk:
         self.dialogs: set[type[QWidget]] = set()
         self._open_windows: list[QWidget] = []  # the stack of open windows
         self._bars: set[QTabBar] = set()
+        self._switchers: set[ViewSwitcher] = set()
         self._triggered: set[tuple[str, str, str]] = set()
 
     def visit_all_pages(self) -> None:
@@ -59,6 +61,12 @@ class Walk:
                 if bar.isTabVisible(n) and bar.isTabEnabled(n):
                     bar.setCurrentIndex(n)
                     self._visit(window, f"{path} › {bar.tabText(n)}")
+        for switcher in [found for found in visible_widgets(window, ViewSwitcher) if found not in self._switchers]:
+            self._switchers.add(switcher)
+            for n in range(switcher.selector.count()):
+                if isValid(switcher) and switcher.isVisible():
+                    switcher.selector.setCurrentIndex(n)
+                    self._visit(window, f"{path} › {switcher.selector.itemText(n)}")
         if window is self.frame:
             self._try_all(path)
 
