@@ -230,7 +230,8 @@ class StoragePage(ServicePage):
         elif verb == "show":
             self._select_volume(volume.name)
         elif verb in set(VolumeAction):
-            if self.volume() is not volume or (self.page_layout.detail is None and self.tabs.current_id != VOLUMES_TAB):
+            is_shown = self.volume() is volume and self.tabs.current_id == VOLUMES_TAB
+            if not is_shown:
                 self._select_volume(volume.name)
             self._run_volume_action(VolumeAction(verb), volume)
         else:

@@ -36,7 +36,7 @@ READ_TIMEOUT_MS = 90_000  # while a node is offline, gluster takes ten seconds f
 
 
 class QuotaSection(StorageSection):
-    filter_hint = N_("Filter directories")
+    filter_hint = N_("Filter")
 
     def __init__(self, context: StorageContext) -> None:
         super().__init__(context)

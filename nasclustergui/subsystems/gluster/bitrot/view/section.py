@@ -34,7 +34,7 @@ CopiesByFile = Mapping[str, Sequence[FileCopy]]
 class BitrotSection(StorageSection):
     """Shows the scrub status and a card with all copies of the selected file, or a button to enable detection."""
 
-    filter_hint = N_("Filter nodes and files")
+    filter_hint = N_("Filter")
 
     def __init__(self, context: StorageContext) -> None:
         super().__init__(context)

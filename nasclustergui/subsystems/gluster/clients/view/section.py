@@ -23,7 +23,7 @@ MAX_AGE_SECONDS = 20.0  # seconds after which opening the section reads the clie
 
 
 class ClientsSection(StorageSection):
-    filter_hint = N_("Filter clients")
+    filter_hint = N_("Filter")
 
     def __init__(self, context: StorageContext) -> None:
         super().__init__(context)

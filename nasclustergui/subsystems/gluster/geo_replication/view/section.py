@@ -46,7 +46,7 @@ PLANNERS = {
 class GeoReplicationSection(StorageSection):
     """Shows the sessions and a card for the selected one, or an introduction if there are none."""
 
-    filter_hint = N_("Filter sessions and bricks")
+    filter_hint = N_("Filter")
 
     def __init__(self, context: StorageContext) -> None:
         super().__init__(context)

@@ -41,7 +41,7 @@ class SplitBrainSection(StorageSection):
         decisions: The resolution of each entry under the selected policy, by item.
     """
 
-    filter_hint = N_("Filter entries")
+    filter_hint = N_("Filter")
 
     def __init__(self, context: StorageContext) -> None:
         super().__init__(context)
