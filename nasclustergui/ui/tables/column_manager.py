@@ -57,7 +57,7 @@ class _MeasuredWidths:
 
 
 class ColumnManager(QObject):
-    """The columns of one view. The view calls `restyle`, `fit`, `measure` and `load_choices` as events arrive.
+    """The columns of one view. The view calls `restyle`, `fit`, `measure` and `on_shown` as events arrive.
 
     Columns only grow with their content, and only when it would be cut off, so that polls do not move them about.
 
@@ -153,10 +153,13 @@ class ColumnManager(QObject):
                 self._header.resizeSection(column, widths[column])
         self._is_resizing = was_resizing
 
-    def load_choices(self) -> None:
+    def on_shown(self) -> None:
+        """Apply the stored choices, and catch up with the rows that arrived while the view was hidden."""
         storage = storage_for(self._view)
         if storage is not None and self.table_id and not self._save_timer.isActive():
             self.choices = storage.choices(self.table_id)
+        self.measure()
+        self.fit()
 
     # ---- The user's choices
 

@@ -2,28 +2,23 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-
 from PySide6.QtCore import Qt
+from PySide6.QtGui import QResizeEvent, QShowEvent
 from PySide6.QtWidgets import QAbstractItemView, QFrame, QHeaderView, QTableView, QWidget
 
+from nasclustergui.ui.tables.column_manager import ColumnManager
 from nasclustergui.ui.theme import manager as theme
-from nasclustergui.ui.theme.style import size_columns, use_fusion
+from nasclustergui.ui.theme.style import use_fusion
 
 
 class FlatTable(QTableView):
-    """A table view without a hierarchy. Set a model and a delegate, then call `restyle`.
+    """A table view without a hierarchy. Set a model, a delegate and `columns`, then call `restyle`."""
 
-    Attributes:
-        widths: Column widths in pixels before text scaling; -1 takes the remaining space.
-        title_indent: Pixels before the first column's title.
-    """
+    columns: ColumnManager
 
-    def __init__(self, widths: Sequence[int], parent: QWidget | None = None) -> None:
+    def __init__(self, parent: QWidget | None = None) -> None:
         super().__init__(parent)
         use_fusion(self)
-        self.widths = tuple(widths)
-        self.title_indent = 0
         self.setFrameShape(QFrame.Shape.NoFrame)
         self.setShowGrid(False)
         self.setMouseTracking(True)
@@ -38,11 +33,20 @@ class FlatTable(QTableView):
         self.horizontalHeader().setHighlightSections(False)
         self.horizontalHeader().setSectionsClickable(False)
 
-    def restyle(self) -> None:
-        self.set_row_height()
-        size_columns(self.horizontalHeader(), self.widths, self.title_indent)
+    def title_indent(self) -> int:
+        """Return the pixels before the first column's title."""
+        return 0
 
-    def set_row_height(self) -> None:
+    def restyle(self) -> None:
         height = theme.size("row")
         self.verticalHeader().setMinimumSectionSize(height)
         self.verticalHeader().setDefaultSectionSize(height)
+        self.columns.restyle(self.title_indent())
+
+    def showEvent(self, event: QShowEvent) -> None:
+        super().showEvent(event)
+        self.columns.on_shown()
+
+    def resizeEvent(self, event: QResizeEvent) -> None:
+        super().resizeEvent(event)
+        self.columns.fit()

@@ -259,9 +259,7 @@ class Tree(QTreeView):
 
     def showEvent(self, event: QShowEvent) -> None:
         super().showEvent(event)
-        self.columns.load_choices()
-        self.columns.measure()
-        self.columns.fit()
+        self.columns.on_shown()
 
     def resizeEvent(self, event: QResizeEvent) -> None:
         self.columns.fit()

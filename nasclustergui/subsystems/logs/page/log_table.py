@@ -15,7 +15,6 @@ from PySide6.QtGui import (
     QPainter,
     QPaintEvent,
     QResizeEvent,
-    QShowEvent,
 )
 from PySide6.QtWidgets import QAbstractItemView, QStyleOptionViewItem
 
@@ -73,7 +72,7 @@ class LogTable(FlatTable):
     current_entry_changed = Signal(object)
 
     def __init__(self, model: LogModel) -> None:
-        super().__init__(_WIDTHS)
+        super().__init__()
         self.log_model = model
         self.hovered_row = -1
         self.placeholder = ""  # Shown while the text filter hides all entries
@@ -97,16 +96,6 @@ class LogTable(FlatTable):
         self.restyle()
 
     # ---- Columns
-
-    def restyle(self) -> None:
-        self.set_row_height()
-        self.columns.restyle(title_indent=0)
-
-    def showEvent(self, event: QShowEvent) -> None:
-        super().showEvent(event)
-        self.columns.load_choices()
-        self.columns.measure()
-        self.columns.fit()
 
     def _sample_rows(self) -> Iterator[SampledRow]:
         first = max(0, self.rowAt(0))
@@ -199,9 +188,8 @@ class LogTable(FlatTable):
         self._hover(-1)
 
     def resizeEvent(self, event: QResizeEvent) -> None:
-        """Hide the least important columns if there is no room, and keep the end in view."""
+        """Keep the end in view."""
         was_at_end = self.at_end
         super().resizeEvent(event)
-        self.columns.fit()
         if was_at_end:
             self.scrollToBottom()

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from typing import cast
 
 from PySide6.QtCore import QItemSelectionModel, QModelIndex, QPersistentModelIndex, QPoint, QRect, Qt, Signal
-from PySide6.QtGui import QContextMenuEvent, QGuiApplication, QKeyEvent, QKeySequence, QMouseEvent, QPainter, QShowEvent
+from PySide6.QtGui import QContextMenuEvent, QGuiApplication, QKeyEvent, QKeySequence, QMouseEvent, QPainter
 from PySide6.QtWidgets import QAbstractItemView, QStyleOptionViewItem, QWidget
 
 from nasclustergui.core.i18n import _
@@ -84,7 +84,7 @@ class KeyTable(FlatTable):
     visible_rows_changed = Signal()  # scrolled or resized
 
     def __init__(self, model: KeyTableModel, parent: QWidget | None = None) -> None:
-        super().__init__(_WIDTHS, parent=parent)
+        super().__init__(parent)
         self.key_model = model
         self.hovered_row = -1
         self.setModel(model)
@@ -107,14 +107,8 @@ class KeyTable(FlatTable):
         self.table_menu = TableMenu(self, header, self.columns, export_rows=model.exported_rows)
         self.restyle()
 
-    def restyle(self) -> None:
-        self.set_row_height()
-        self.columns.restyle(title_indent=theme.size("indent") - 6)
-
-    def showEvent(self, event: QShowEvent) -> None:
-        super().showEvent(event)
-        self.columns.load_choices()
-        self.columns.fit()
+    def title_indent(self) -> int:
+        return theme.size("indent") - 6
 
     def _sample_rows(self) -> Iterator[SampledRow]:
         for entry in self.visible_items():
@@ -243,5 +237,4 @@ class KeyTable(FlatTable):
 
     def resizeEvent(self, event: object) -> None:
         super().resizeEvent(event)  # type: ignore[arg-type]  # a QResizeEvent
-        self.columns.fit()
         self.visible_rows_changed.emit()
