@@ -75,12 +75,12 @@ class Unreachable(NodeError):
 
 
 class Unresponsive(Unreachable):
-    """The node accepts TCP connections but sends nothing. `place` names the host or address in the message."""
+    """The node accepts TCP connections but sends nothing. `address` names the host in the message."""
 
-    def __init__(self, node: str, place: str) -> None:
+    def __init__(self, node: str, address: str) -> None:
         hint = _("Check the node's console. If that is frozen too, reset the machine.")
         super().__init__(
-            node, _("{address} accepts the connection but does not respond").format(address=place), hint=hint
+            node, _("{address} accepts the connection but does not respond").format(address=address), hint=hint
         )
 
 
@@ -154,12 +154,12 @@ class CommandFailed(NasError):
         message: str = "",
         hint: str = "",
         stdout: str = "",
-        about: str = "",
+        affected_node: str = "",
     ) -> None:
-        """`about` is the node that `message` refers to, if the command ran on a different one."""
+        """`affected_node` is the node that `message` refers to, if the command ran on a different one."""
         last_line = next((line.strip() for line in reversed(stderr.splitlines()) if line.strip()), "")
         text = message or last_line or _("the command exited with status {status}").format(status=status)
-        super().__init__(f"{about or node}: {text}", hint=hint)
+        super().__init__(f"{affected_node or node}: {text}", hint=hint)
         self.node = node
         self.command = command
         self.status = status

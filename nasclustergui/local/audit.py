@@ -124,7 +124,7 @@ class AuditLog:
         self.path = path
         self._lock_seconds = lock_seconds
         self._lock = threading.Lock()
-        self._who = {"user": local_user_name(), "host": platform.node()}
+        self._author = {"user": local_user_name(), "host": platform.node()}
 
     def write(self, entry: AuditEntry) -> None:
         """Append the entry and flush it to disk. If AuditFailed is raised, nothing was added."""
@@ -176,7 +176,7 @@ class AuditLog:
     def _hashed_line(self, fields: dict[str, Any], prev: str) -> tuple[bytes, str]:
         now = datetime.now(UTC)
         stamps = {"at": now.isoformat(timespec="milliseconds"), "local": now.astimezone().isoformat(timespec="seconds")}
-        author = {**self._who, "login": fields.pop("login", "")}
+        author = {**self._author, "login": fields.pop("login", "")}
         body = {**fields, **stamps, "who": author, "prev": prev}
         hash_value = line_hash(prev, body)
         return _canonical({**body, "hash": hash_value}) + b"\n", hash_value

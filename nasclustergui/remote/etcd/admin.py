@@ -83,7 +83,7 @@ class EtcdAdmin(EtcdSession):
         self,
         endpoint: str,
         path: Path,
-        on_progress: ProgressCallback = lambda _written, _left: None,
+        on_progress: ProgressCallback = lambda _written, _remaining: None,
         *,
         job: Job | None = None,
     ) -> SnapshotInfo:

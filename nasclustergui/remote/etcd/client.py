@@ -106,7 +106,7 @@ class EtcdClient(EtcdAdmin, EtcdLeases):
         """Return the history of one key from `start_revision` on. See `watch.replay`."""
         span = wire.key_range(key, prefix=False)
 
-        def attempt(link: MemberConnection, _left: float) -> KeyHistory:
+        def attempt(link: MemberConnection, _seconds_left: float) -> KeyHistory:
             return replay(link, span, start_revision, until, newest=newest, seconds=_REPLAY_SECONDS, job=job)
 
         return self._call_any(

@@ -358,8 +358,8 @@ def service_problems(state: DockerState, service: SwarmService) -> Iterator[Prob
     key = f"docker/service/{name}"
     urgency = 2 if severity is CRITICAL and not unreachable_nodes else 0
     text = join_sentences(explain_error(reason)[0])
-    lacks_node = not paused and (not reason or reason.startswith(NO_SUITABLE_NODE))
-    lost_members = [member for member in state.members if lacks_node and not is_reachable(member)]
+    has_no_eligible_node = not paused and (not reason or reason.startswith(NO_SUITABLE_NODE))
+    lost_members = [member for member in state.members if has_no_eligible_node and not is_reachable(member)]
     yield Problem(
         key=key,
         severity=severity,

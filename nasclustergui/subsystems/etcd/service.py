@@ -219,7 +219,7 @@ class EtcdGuard:
     def __init__(self, manager: Callable[[], EtcdManager], user: str) -> None:
         """`manager` may block: it prompts for a password once."""
         self._manager = manager
-        self._who = f"{user}@{platform.node().partition('.')[0]}"
+        self._administrator = f"{user}@{platform.node().partition('.')[0]}"
         self.on_change: Callable[[], None] = lambda: None
         self.show_lock_action = "config.coordination:operation"
 
@@ -227,7 +227,7 @@ class EtcdGuard:
     def _lock(self) -> ClusterLock:
         from nasclustergui.subsystems.etcd.cluster_lock.lock import ClusterLock
 
-        return ClusterLock(lambda: self._manager().store.client, self._who)
+        return ClusterLock(lambda: self._manager().store.client, self._administrator)
 
     @cached_property
     def _observer(self) -> LockObserver:

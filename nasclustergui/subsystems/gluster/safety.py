@@ -63,7 +63,7 @@ class VolumeImpact:
     server_quorum_lost: bool = False
 
     @property
-    def unhealed_lost(self) -> bool:
+    def loses_unhealed_files(self) -> bool:
         """Whether files pending heal would be inaccessible even though their set is accessible."""
         return any(brick_set.access > brick_set.unhealed_access for brick_set in self.sets)
 

@@ -118,8 +118,8 @@ def _show_disks_action(node: str) -> Action:
 
 
 def _array_problems(node: str, array: RaidArray) -> Iterator[Problem]:
-    bad_pool = array.level == "zfs" and array.state not in ("ONLINE", "")
-    if not array.missing_members and not bad_pool and not array.state.startswith("inactive"):
+    is_faulty_zfs_pool = array.level == "zfs" and array.state not in ("ONLINE", "")
+    if not array.missing_members and not is_faulty_zfs_pool and not array.state.startswith("inactive"):
         return
     title = _("Array {array} on {node} is degraded").format(array=array.name, node=node)
     rebuild = _("Rebuild in progress: {progress}.").format(progress=array.progress) if array.progress else ""

@@ -117,7 +117,7 @@ def _compare_settings(docker_object: DockerObject, entry: Mapping[str, Any]) -> 
     actual = dict(docker_object.settings)
     if not actual:  # an old recording without these settings
         return ComparedDefinition(docker_object.kind, entry, DefinitionMatch.SAME, docker_object)
-    desired = _wanted_settings(docker_object.kind, entry)
+    desired = _desired_settings(docker_object.kind, entry)
     names = list(desired)
     if docker_object.kind == "network":
         names += [name for name in actual if name.startswith(DRIVER_OPTION_PREFIX) and name not in desired]
@@ -143,7 +143,7 @@ def _display_value(value: str | None) -> str:
     return DASH if value is None else value or '""'
 
 
-def _wanted_settings(kind: str, entry: Mapping[str, Any]) -> dict[str, str]:
+def _desired_settings(kind: str, entry: Mapping[str, Any]) -> dict[str, str]:
     """Return the settings that the entry specifies, without those that it leaves to Docker."""
     ipam = entry.get("ipam", {})
     as_created = {

@@ -134,7 +134,7 @@ def rejection_error(response: GlusterResponse, reason: str = "", errno: int = 0,
         message=refusal.message or _("GlusterFS rejected the command without giving a reason"),
         hint=refusal.hint or hint,
         stdout=_truncate(response.result.stdout),
-        about=refusal.node,
+        affected_node=refusal.node,
     )
 
 

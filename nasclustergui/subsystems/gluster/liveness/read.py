@@ -50,12 +50,12 @@ class BrickSurvey:
         configured = volume.options.get("storage.health-check-interval", "")
         interval = int(configured) if configured.isdigit() else HEALTH_CHECK_INTERVAL
 
-        def hangs(brick: Brick) -> bool:
+        def is_hung(brick: Brick) -> bool:
             wait = self.disk_waits.get(brick.name)
             overdue = wait is not None and interval > 0 and wait.health_check_age > max(3 * interval, PING_TIMEOUT)
             return overdue or self.ping_results.get(brick.name) is PingResult.TIMED_OUT
 
-        return [brick for brick in volume.bricks if hangs(brick)]
+        return [brick for brick in volume.bricks if is_hung(brick)]
 
     def all_responded(self, volume: Volume) -> bool:
         """Return whether gluster can query the volume's bricks without blocking."""

@@ -104,7 +104,7 @@ def plan_reset_all(volume: Volume, options: OptionSet, state: GlusterState, clus
     `volume reset NAME` would also drop gluster's creation defaults.
     """
     desired: dict[str, str | None] = {
-        name: None for name, value in volume.options.items() if not reason_kept(name, value)
+        name: None for name, value in volume.options.items() if not reason_not_resettable(name, value)
     }
     if not desired:
         hint = _("The options listed as set were set by gluster or belong to features such as quota.")
@@ -113,7 +113,7 @@ def plan_reset_all(volume: Volume, options: OptionSet, state: GlusterState, clus
     return plan_options(volume, desired, options=options, state=state, cluster=cluster, title=title)
 
 
-def reason_kept(name: str, value: str) -> str:
+def reason_not_resettable(name: str, value: str) -> str:
     """Return why resetting all options keeps this one, or "" if it is reset."""
     if value in CREATION_DEFAULTS.get(name, ()):
         return _("Gluster set it when the volume was created.")

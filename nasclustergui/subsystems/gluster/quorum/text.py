@@ -12,7 +12,7 @@ from nasclustergui.subsystems.gluster.safety import Availability, VolumeImpact
 
 def availability_label(impact: VolumeImpact) -> str:
     """Return a label of at most 16 characters for the volume's availability."""
-    if impact.availability is Availability.FULL and impact.unhealed_lost:
+    if impact.availability is Availability.FULL and impact.loses_unhealed_files:
         return _("Needs heal first")
     labels = {
         Availability.FULL: _("Available"),
@@ -25,7 +25,7 @@ def availability_label(impact: VolumeImpact) -> str:
 
 def availability_severity(impact: VolumeImpact) -> Severity:
     if impact.availability is Availability.FULL:
-        return Severity.WARN if impact.unhealed_lost else Severity.OK
+        return Severity.WARN if impact.loses_unhealed_files else Severity.OK
     return Severity.WARN if impact.availability is Availability.READ else Severity.CRITICAL
 
 
@@ -45,7 +45,7 @@ def availability_text(impact: VolumeImpact) -> str:
         return text.format(sets=", ".join(map(str, unavailable)))
     if impact.availability is Availability.READ:
         return _("Files can be read but not written.")
-    if impact.unhealed_lost:
+    if impact.loses_unhealed_files:
         n = sum(brick_set.pending or 0 for brick_set in impact.sets if brick_set.access > brick_set.unhealed_access)
         text = ngettext(
             "The volume stays available, but {n} entry pending heal is unavailable or stale.",

@@ -180,7 +180,7 @@ class QuorumSection(StorageSection):
         """Show a banner if a failure that appears safe is not."""
         pending = volume.heal_pending or 0
         losses = [loss for loss in status.losses if not loss.already_down and not loss.parent_node]
-        risky = [loss.name for loss in losses if loss.impact.unhealed_lost]
+        risky = [loss.name for loss in losses if loss.impact.loses_unhealed_files]
         banner = ("", "", "")
         if view.stale:
             banner = (

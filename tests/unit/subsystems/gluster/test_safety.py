@@ -141,16 +141,16 @@ def test_files_pending_heal_need_a_source_brick() -> None:
     safe = node_loss_impact(state(found), {"node3"})
     unsafe = node_loss_impact(state(found), {"node1"})
     assert safe.volumes[0].availability is Availability.FULL
-    assert not safe.volumes[0].unhealed_lost
+    assert not safe.volumes[0].loses_unhealed_files
     assert unsafe.volumes[0].availability is Availability.FULL
-    assert unsafe.volumes[0].unhealed_lost
+    assert unsafe.volumes[0].loses_unhealed_files
     assert unsafe.volumes[0].sets[0].pending == 60
 
 
 def test_arbiter_set_needs_its_up_to_date_data_brick() -> None:
     found = with_bricks(volume(VolumeType.ARBITER), {"heal_pending": 5}, {"heal_pending": 0}, {"heal_pending": 5})
-    assert node_loss_impact(state(found), {"node1"}).volumes[0].unhealed_lost
-    assert not node_loss_impact(state(found), {"node2"}).volumes[0].unhealed_lost
+    assert node_loss_impact(state(found), {"node1"}).volumes[0].loses_unhealed_files
+    assert not node_loss_impact(state(found), {"node2"}).volumes[0].loses_unhealed_files
 
 
 @pytest.mark.parametrize(

@@ -10,7 +10,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.units import DASH
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
 from nasclustergui.subsystems.gluster.options.model import DEDICATED_COMMANDS, MAX_OP_VERSION, OP_VERSION, VolumeOption
-from nasclustergui.subsystems.gluster.options.plans import reason_kept
+from nasclustergui.subsystems.gluster.options.plans import reason_not_resettable
 from nasclustergui.subsystems.gluster.options.risks import OptionChange, option_warnings
 from nasclustergui.subsystems.gluster.options.value_types import infer_value_type, input_hint, value_warning
 from nasclustergui.subsystems.gluster.options.view.edits import StagedChange
@@ -133,7 +133,9 @@ class OptionCard(Panel):
             part.setVisible(self.editable and not raising)
         if option is not None:
             reason = (
-                reason_kept(option.name, value="") if option.is_set else _("The option already has its default value.")
+                reason_not_resettable(option.name, value="")
+                if option.is_set
+                else _("The option already has its default value.")
             )
             self.reset_button.set_enabled(option.is_set and not option.is_user_defined, reason)
 
@@ -190,7 +192,7 @@ def _summary_text(option: VolumeOption) -> str:
     current = _("Current: {value}").format(value=option.value or DASH)
     default = _("default: {value}").format(value=option.default or (DASH if option.default is None else _("none")))
     facts = " · ".join((current, default, _("set") if option.is_set else _("not set")))
-    kept_reason = reason_kept(option.name, option.value) if option.is_set else ""
+    kept_reason = reason_not_resettable(option.name, option.value) if option.is_set else ""
     return f"{facts}. {kept_reason}" if kept_reason else facts
 
 

@@ -18,7 +18,12 @@ from nasclustergui.subsystems.gluster.manager import GlusterManager
 from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.options import driver, read
 from nasclustergui.subsystems.gluster.options.model import POOL, OptionSet, VolumeOption
-from nasclustergui.subsystems.gluster.options.plans import plan_op_version, plan_options, plan_reset_all, reason_kept
+from nasclustergui.subsystems.gluster.options.plans import (
+    plan_op_version,
+    plan_options,
+    plan_reset_all,
+    reason_not_resettable,
+)
 from nasclustergui.subsystems.gluster.options.value_types import ValueKind, infer_value_type, input_hint, value_warning
 from tests.recorded.fake_gluster import FakeNodes, make_response, ok, recorded, refused
 from tests.recorded.plan_text import to_json
@@ -383,8 +388,8 @@ def test_reset_all_keeps_creation_defaults() -> None:
     )
     plan = plan_reset_all(configured, options(), state(), "lab")
     assert command_lines(plan) == ["volume reset data performance.cache-size", "volume reset data cluster.quorum-type"]
-    assert "created" in reason_kept("performance.client-io-threads", "off")
-    assert reason_kept("performance.client-io-threads", "on") == ""
+    assert "created" in reason_not_resettable("performance.client-io-threads", "off")
+    assert reason_not_resettable("performance.client-io-threads", "on") == ""
     with pytest.raises(InvalidInput, match="no user-set options"):
         plan_reset_all(with_options(nfs__disable="on"), options(), state(), "lab")
 
