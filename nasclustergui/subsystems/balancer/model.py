@@ -6,6 +6,7 @@ import re
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field, fields
 from enum import StrEnum
+from operator import attrgetter
 from typing import Any
 
 from nasclustergui.core.stored import stored_as
@@ -69,7 +70,7 @@ class Traffic:
     @staticmethod
     def sum_counters(parts: Collection[Traffic]) -> dict[str, Any]:
         """Return the combined counters by field name. The response time is weighted by the number of requests."""
-        totals = {counter.name: sum(getattr(part, counter.name) for part in parts) for counter in fields(Traffic)}
+        totals = {counter.name: sum(map(attrgetter(counter.name), parts)) for counter in fields(Traffic)}
         total_response_time = sum(part.requests * part.response for part in parts)
         totals["response"] = total_response_time / max(totals["requests"], 1)
         totals["queue_peak"] = max((part.queue_peak for part in parts), default=0)

@@ -60,9 +60,13 @@ class FactGrid(QGridLayout):
         self.setVerticalSpacing(5)
         self.setColumnStretch(2, 1)
         self._rows: list[_FactRow] = []
+        self._shown: tuple[list[Fact], bool] = [], False
 
     def show_facts(self, facts: Sequence[Fact], stale: bool = False) -> None:
         """Show these facts, updating only what changed."""
+        if (list(facts), stale) == self._shown:
+            return
+        self._shown = list(facts), stale
         while len(self._rows) < len(facts):
             self._rows.append(_FactRow(self, len(self._rows)))
         for index, line in enumerate(self._rows):

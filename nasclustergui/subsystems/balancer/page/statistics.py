@@ -27,17 +27,24 @@ _PAST_STEP = 5.0
 _counts = attrgetter(*COUNTERS, "sessions", "rate")
 
 
+def _chart_values(traffic: Traffic) -> tuple[float, ...]:
+    """Return the values of `COUNTERS` and `GAUGES`. Without requests there is no response time."""
+    values: tuple[float, ...] = _counts(traffic)
+    return (*values, traffic.response if traffic.requests else math.nan)
+
+
 def record_traffic(history: MetricHistory, timestamp: float, state: BalancerState | None) -> None:
     """Record the chart values under keys like "web" and "web/node1", and under `TOTAL`. None records a gap."""
     if state is None:
         return history.add_reading(timestamp, {})
-    parts: dict[str, Traffic] = {TOTAL: Traffic(**Traffic.sum_counters(state.balancers))}
+    values = {TOTAL: _chart_values(Traffic(**Traffic.sum_counters(state.balancers)))}
+    not_loaded = ServerStatus.NOT_LOADED  # looking up an enum member is slow, and there can be thousands of servers
     for balancer in state.balancers:
         if balancer.is_loaded:
-            parts[balancer.name] = balancer
-        servers = (server for server in balancer.servers if server.status is not ServerStatus.NOT_LOADED)
-        parts |= {f"{balancer.name}/{server.name}": server for server in servers}
-    values = {name: (*_counts(part), part.response if part.requests else math.nan) for name, part in parts.items()}
+            values[balancer.name] = _chart_values(balancer)
+        for server in balancer.servers:
+            if server.status is not not_loaded:
+                values[f"{balancer.name}/{server.name}"] = _chart_values(server)
     return history.add_reading(timestamp, values, [host.node for host in state.hosts if host.load])
 
 

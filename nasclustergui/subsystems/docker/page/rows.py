@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
+import time
 from collections import defaultdict
 from collections.abc import Callable, Sequence
 from dataclasses import replace
+from functools import lru_cache
 from typing import Any, NamedTuple
 
 from nasclustergui.core.clock import wall_time
-from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.core.units import duration, exact_time
+from nasclustergui.core.i18n import _, language, summarize_names
+from nasclustergui.core.units import day, duration, exact_time
 from nasclustergui.subsystems.docker.error_messages import explain_error
 from nasclustergui.subsystems.docker.health import is_reachable, missing_task_count, task_failure_reason
 from nasclustergui.subsystems.docker.model import (
@@ -43,13 +45,22 @@ def status_cell(badge_state: str, text: str, error: str, stale: bool) -> Cell:
     return Cell(text, CellKind.STATE, state=DisplayState.STALE if stale else badge_state, sub=error, tip=error)
 
 
+def minute_text(at: float) -> str:
+    """Format a local time to the minute, such as "12 Mar 03:12"."""
+    return f"{day(at)} {time.strftime('%H:%M', time.localtime(at))}"
+
+
 def age_cell(at: float, stale: bool) -> Cell:
-    """Return a cell such as "3 h 5 min ago", with the exact time in its tooltip."""
+    """Return a cell such as "3 h 5 min ago", with the time in its tooltip."""
     if not at:
         return EMPTY_CELL
-    minutes = int(wall_time() - at) // 60
+    return _age_cell(at // 60 * 60, int(wall_time() - at) // 60, stale, language())
+
+
+@lru_cache(maxsize=4096)  # all tasks of a service get new rows whenever one of them changes
+def _age_cell(at: float, minutes: int, stale: bool, _language: str) -> Cell:
     text = _("{time} ago").format(time=duration(60 * minutes)) if minutes > 0 else _("just now")
-    return Cell(text, stale=stale, tip=exact_time(at))
+    return Cell(text, stale=stale, tip=minute_text(at))
 
 
 # ---- Services
@@ -207,6 +218,7 @@ def task_rows(state: DockerState, service: SwarmService, is_stale: bool) -> list
         row = _task_row(state, service, task, is_stale or not state.quorum, is_replaced=task.id not in newest)
         name, status, node, _image, _ports, age = row.cells
         image = Cell(task.image, CellKind.MONO, tip=task.image)
+        age = age._replace(tip=exact_time(task.since or None))
         container = Cell(task.container[:12], CellKind.MONO)
         sort = (*row.sort[:3], task.image, task.container, task.since)
         result.append(row._replace(cells=(name, status, node, image, container, age), sort=sort))

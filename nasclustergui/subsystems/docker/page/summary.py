@@ -8,10 +8,10 @@ from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QWidget
 
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
-from nasclustergui.core.units import exact_time, percent, size
+from nasclustergui.core.units import percent, size
 from nasclustergui.subsystems.docker.health import service_problems
 from nasclustergui.subsystems.docker.model import DockerState, SwarmService
-from nasclustergui.subsystems.docker.page.rows import STATUS_COLUMN
+from nasclustergui.subsystems.docker.page.rows import STATUS_COLUMN, minute_text
 from nasclustergui.ui.pages.detail_page import ObjectTitle
 from nasclustergui.ui.pages.summary import Summary, SummaryCard
 from nasclustergui.ui.tables.cell import Row, natural_sort_key
@@ -182,7 +182,7 @@ def _update_facts(service: SwarmService) -> Iterator[Fact]:
     yield Fact(_("Status"), states.get(update.state, update.state), DisplayState.WARNING if is_paused else "")
     if update.message and update.state != "completed":
         yield Fact(_("Message"), update.message)
-    yield Fact(_("Changed"), exact_time(service.updated) if service.updated else "")
+    yield Fact(_("Changed"), minute_text(service.updated) if service.updated else "")
     if service.previous_spec is not None and service.previous_spec.image != service.spec.image:
         yield Fact(_("Previous image"), service.previous_spec.image)
     yield Fact(_("On failure"), service.spec.value("update-failure-action"))
