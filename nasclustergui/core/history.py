@@ -9,6 +9,7 @@ from itertools import chain, pairwise
 from typing import NamedTuple
 
 import numpy as np
+import numpy.typing as npt
 
 from nasclustergui.core.series import Series, Times
 
@@ -76,11 +77,15 @@ class MetricHistory:
         rows = next((reading.rows for reading in reversed(readings) if reading.rows), {})
         column = self._names.index(metric)
         table = np.full((len(readings), len(rows)), np.nan)
+        positions: dict[int, npt.NDArray[np.intp]] = {}  # Where each object is in a reading, by the ID of its `rows`.
         for line, reading in zip(table, readings, strict=True):
             if reading.rows is rows:
                 line[:] = reading.values[:, column]
-            elif shared := [name for name in rows if name in reading.rows]:
-                line[[rows[name] for name in shared]] = reading.values[[reading.rows[name] for name in shared], column]
+                continue
+            if id(reading.rows) not in positions:
+                positions[id(reading.rows)] = np.array([reading.rows.get(name, -1) for name in rows], np.intp)
+            # The position -1 selects the appended NaN.
+            line[:] = np.append(reading.values[:, column], np.nan)[positions[id(reading.rows)]]
         return lambda name: tuple(table[:, rows[name]].tolist()) if name in rows else ()
 
     def replace_readings(self, other: MetricHistory) -> None:

@@ -123,7 +123,9 @@ def _assert_target_shown(space: Workspace, action: Action, opened_dialog: bool) 
             part = space.services["docker"].tabs.current_content()  # type: ignore[attr-defined]
             assert (page, part.tree.current_key()) == (space.services["docker"], subject)
         case ["scaling", "policy"]:
-            assert (page, page.policies.tree.current_key()) == (space.services["scaling"], subject)  # type: ignore[attr-defined]
+            scaling = space.services["scaling"]
+            assert page.page_layout.tabs.current_content() is scaling
+            assert scaling.policies.tree.current_key() == subject  # type: ignore[attr-defined]
         case ["nodes", "add"]:
             assert page is space.nodes
         case ["balancer" | "docker", verb] if verb != "read":
