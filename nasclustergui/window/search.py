@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from functools import cached_property, partial
 
-from PySide6.QtCore import QObject, Signal
+from PySide6.QtCore import QObject, QTimer, Signal
 
 from nasclustergui.cluster.search.index import SearchIndex, SearchResults
 from nasclustergui.cluster.search.sources import index_source, query_sources, state_sources
@@ -19,12 +19,13 @@ from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.jobs.runner import Jobs
 from nasclustergui.ui.qt_translations import native_shortcut_text
 from nasclustergui.ui.search.palette import SearchPalette
-from nasclustergui.ui.timers import repeating_timer
+from nasclustergui.ui.timers import repeating_timer, single_shot_timer
 from nasclustergui.window.commands import WindowCommand
 from nasclustergui.window.main_window import MainWindow
 from nasclustergui.window.workspace import Workspace
 
 UPDATE_INTERVAL_MS = 250  # How often newly loaded items are searched
+REPAINT_DELAY_MS = 30  # Opening and closing the palette repaints the whole window, which workers would slow down
 MAX_RECENT = 5
 
 
@@ -104,6 +105,9 @@ class IndexLoader(QObject):
         self._is_discarded = True
         for job in self._running:
             job.cancel()
+        QTimer.singleShot(REPAINT_DELAY_MS, self, self._free_index)
+
+    def _free_index(self) -> None:
         index = self.index
         self._jobs.submit(self, Job("search", quiet=True), lambda job: index.clear(Pacer(job)))
         self.deleteLater()
@@ -128,6 +132,7 @@ class SearchController(QObject):
         self._search_job: Job | None = None
         self._searched: tuple[int, bool] | None = None  # The index revision and completeness at the last search
         self._recent: list[str] = []
+        self._load_timer = single_shot_timer(self, REPAINT_DELAY_MS, self._load)
         self._update_timer = repeating_timer(self, UPDATE_INTERVAL_MS, self._update)
         window.search_requested.connect(self.toggle)
 
@@ -152,7 +157,7 @@ class SearchController(QObject):
             return
         self.palette.open()
         self.palette.set_status(_("Loading…"))
-        self._load()
+        self._load_timer.start()
 
     def _load(self) -> None:
         self._stop()
@@ -161,6 +166,7 @@ class SearchController(QObject):
         self._update_timer.start()
 
     def _stop(self) -> None:
+        self._load_timer.stop()
         self._update_timer.stop()
         self._cancel_search()
         self._searched = None

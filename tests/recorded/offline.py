@@ -61,6 +61,8 @@ class Offline:
 
     def __init__(self, patch: pytest.MonkeyPatch) -> None:
         """Patch the application until `patch` is undone. Files are written under the test's HOME."""
+        self._is_active = False
+        patch.setattr(self, "_is_active", True)
         self.examples = Examples(0)
         self._fault: BaseException | None = None
         self._meanwhile: Callable[[], object] = bool
@@ -122,6 +124,8 @@ class Offline:
     def _fake_reader(self, real: Callable[..., Any]) -> Callable[..., Any]:
         @functools.wraps(real)
         def read(*given: Any, **named: Any) -> Any:
+            if not self._is_active:  # A module that was first imported during the test has kept the fake.
+                return real(*given, **named)
             self._meanwhile()
             kind = hints(real)["return"]
             # A generic function returns what its parser argument does; without one, it only delegates.

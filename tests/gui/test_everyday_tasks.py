@@ -1,0 +1,243 @@
+"""Every everyday task takes at most four clicks from the Overview, or Ctrl+K and Enter. Form fields are not counted.
+
+Tasks that only need readings run on the demo. Those that a recording does not allow run on a fake live cluster.
+"""
+
+from __future__ import annotations
+
+import inspect
+from collections.abc import Iterator
+from dataclasses import replace
+from unittest.mock import Mock
+
+import pytest
+from PySide6.QtCore import QModelIndex, QSize, Qt
+from PySide6.QtTest import QTest
+from PySide6.QtWidgets import QApplication
+from pytestqt.qtbot import QtBot
+
+from nasclustergui.cluster.alerts.timeline_page import TimelinePage
+from nasclustergui.cluster.membership import flow as node_flow
+from nasclustergui.core.job import Job
+from nasclustergui.core.plan import Plan, required_confirmation
+from nasclustergui.core.plan_json import stored_undo
+from nasclustergui.local import profiles
+from nasclustergui.local.audit import AuditEntry
+from nasclustergui.local.audit_reader import ChangeReader
+from nasclustergui.remote.ssh import login_shell
+from nasclustergui.subsystems.etcd.keys.view.panel import KeyPanel
+from nasclustergui.subsystems.gluster.mounting.dialogs import MountDialog
+from nasclustergui.subsystems.gluster.options.view.card import OptionCard
+from nasclustergui.subsystems.gluster.volumes.dialogs import CreateVolumeDialog
+from nasclustergui.subsystems.monitoring.dialogs.notification_setup import NotificationSetupDialog
+from nasclustergui.subsystems.monitoring.dialogs.notifications import ReceiversDialog
+from nasclustergui.subsystems.terminal.page.window import TerminalWindow
+from nasclustergui.ui.plans.dialog import PlanDialog
+from nasclustergui.ui.widgets.parts import Label, Tree
+from nasclustergui.window import other_windows
+from nasclustergui.window.cluster_chooser import ClusterChooser
+from nasclustergui.window.profile_dialog import ProfileDialog
+from tests.gui.cluster.audit.test_page import SET
+from tests.gui.demo_window import DrivenWindow, demo_window
+from tests.gui.walk import visible_widgets
+from tests.gui.whole_window import open_window, settle
+from tests.recorded.docker_troubles import TROUBLES
+from tests.recorded.states import having
+from tests.support import cluster_scenes, storage_scenes
+from tests.support.fake_shell import FakeShells
+from tests.support.monitoring_states import healthy_monitoring
+
+MAX_CLICKS = 4
+
+
+@pytest.fixture(autouse=True)
+def _keep_the_application(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(QApplication, "quit", lambda: None)
+
+
+@pytest.fixture
+def demo(qtbot: QtBot) -> Iterator[DrivenWindow]:
+    with demo_window(qtbot) as window:
+        yield window
+    assert window.clicks <= MAX_CLICKS
+
+
+@pytest.fixture
+def live(qtbot: QtBot, monkeypatch: pytest.MonkeyPatch) -> Iterator[DrivenWindow]:
+    window = DrivenWindow(open_window(monkeypatch, QSize(1366, 700)), qtbot)
+    monkeypatch.setattr(window.workspace.controller, "run_plan", Mock(side_effect=lambda *_plan: Job("plan")))
+    monkeypatch.setattr(window.workspace.plan_refresher, "read", window.workspace.show_plan)
+    window.activate()
+    settle(window.opener.jobs)
+    yield window
+    window.window.close()
+    assert window.clicks <= MAX_CLICKS
+
+
+def click_row(window: DrivenWindow, tree: Tree, text: str) -> None:
+    model = tree.model()
+
+    def matching() -> list[QModelIndex]:
+        indexes = (model.index(row, column) for row in range(model.rowCount()) for column in range(model.columnCount()))
+        return [index for index in indexes if str(index.data()).startswith(text)]
+
+    window.wait(matching)
+    window.click(tree.viewport(), tree.visualRect(matching()[0]).center())
+
+
+def run_plan(window: DrivenWindow) -> Plan:
+    """Confirm the plan that is shown, and return what the window has started."""
+    dialog = window.shown(PlanDialog)
+    if dialog.confirm_field is not None:
+        QTest.keyClicks(dialog.confirm_field, required_confirmation(dialog.plan, window.workspace.session.profile))
+    window.click(dialog.run_button)
+    plan: Plan = window.workspace.controller.run_plan.call_args.args[0]  # type: ignore[attr-defined]
+    return plan
+
+
+def test_connect_to_a_cluster(live: DrivenWindow) -> None:
+    live.window.close_cluster_requested.emit()
+    assert live.opener.welcome is not None
+    settle(live.opener.jobs)
+    live.click(live.opener.welcome.new_button)
+    dialog = live.shown(ProfileDialog)
+    QTest.keyClicks(dialog.form.cluster.name, "staging")
+    live.click(dialog.form.nodes.add_button)
+    QApplication.clipboard().setText("nas1.example.org")
+    QTest.keyClick(dialog.form.nodes.table, Qt.Key.Key_V, Qt.KeyboardModifier.ControlModifier)
+    live.click(dialog.save_button)
+    live.wait(lambda: live.opener.workspace is not None)
+    assert [node.host for node in live.workspace.session.profile.nodes] == ["nas1.example.org"]
+
+
+def test_create_a_volume(live: DrivenWindow) -> None:
+    live.workspace.controller.disks = storage_scenes.disks()
+    live.workspace.refresh()
+    live.click_page("GlusterFS")
+    live.click_button("Create volume…")
+    dialog = live.shown(CreateVolumeDialog)
+    dialog.directory_inspector.inspect = None  # The fake nodes have no directories
+    QTest.keyClicks(dialog.focusWidget(), "photos")
+    QTest.keyClick(dialog.auto_assign_button, Qt.Key.Key_Space)  # Fills in the form's bricks
+    live.click_button("Review plan…", dialog)
+    assert "photos" in run_plan(live).title
+
+
+def test_see_which_volume_is_fullest(demo: DrivenWindow) -> None:
+    capacity = demo.workspace.overview.capacity.list
+    demo.wait(lambda: len(capacity.lines) > 1)
+    fractions = [line.capacity.used_fraction or 0.0 for line in capacity.lines]
+    assert fractions[0] == max(fractions)
+    assert capacity.viewport().visibleRegion().contains(capacity.visualRect(capacity.model().index(0, 0)).center())
+
+
+def test_see_what_happened_last_night(demo: DrivenWindow) -> None:
+    demo.click_page("Timeline")
+    timeline = demo.shown(TimelinePage)
+    timeline.range_filter.setFocus()
+    for key in ("Home", "Down", "Down"):
+        demo.press(key)
+    assert timeline.range_filter.currentText() == "Last 12 hours"
+    demo.wait(lambda: timeline.tree.isVisible() and timeline.tree.model().rowCount())
+
+
+def test_change_an_option(demo: DrivenWindow) -> None:
+    demo.search_and_enter("cache-size projects")
+    card = demo.shown(OptionCard)
+    demo.wait(lambda: card.option is not None and card.editor.hasFocus())
+    demo.type("96MB")
+    demo.press("Return")
+    commands = [str(step.command) for step in demo.shown(PlanDialog).plan.steps]
+    assert commands[-1].endswith("volume set projects performance.cache-size 96MB")
+
+
+def test_undo_a_change(live: DrivenWindow, monkeypatch: pytest.MonkeyPatch) -> None:
+    for name in ("read", "_read_new_lines"):  # Read the real file instead of generated examples
+        monkeypatch.setattr(ChangeReader, name, inspect.unwrap(getattr(ChangeReader, name)))
+    session = live.workspace.session
+    entry = AuditEntry("start", session.profile.name, "plan-1", SET.title, touches=SET.touches, back=stored_undo(SET))
+    session.audit.write(entry)
+    session.audit.write(AuditEntry("end", session.profile.name, "plan-1", SET.title, outcome="done"))
+    live.click_page("Audit log")
+    click_row(live, live.workspace.audit.tree, SET.title)
+    live.click_button("Undo…")
+    assert [step.command for step in run_plan(live).steps] == [SET.steps[0].undo]
+
+
+def test_find_a_key(demo: DrivenWindow) -> None:
+    demo.search_and_enter("timezone")
+    value = demo.shown(KeyPanel).value_editor.text_area
+    demo.wait(lambda: "Europe/" in value.toPlainText())
+
+
+def test_reboot_a_node(live: DrivenWindow, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(node_flow, "plan_maintenance", lambda _facts, nodes, _work: replace(SET, title=nodes[0]))
+    live.click_page("Nodes")
+    click_row(live, live.workspace.nodes.tree, "node2")
+    live.click_button("Reboot…")
+    assert run_plan(live).title == "node2"
+
+
+def test_set_up_mail_for_alerts(live: DrivenWindow) -> None:
+    live.workspace.controller.state = having(live.workspace.controller.state, monitoring=healthy_monitoring())
+    live.workspace.refresh()
+    live.click_page("Alerts")
+    live.click_button("Set up notifications…")
+    live.click_button("Email and webhooks…", live.shown(NotificationSetupDialog))
+    live.shown(ReceiversDialog)
+
+
+def test_see_why_a_service_is_down(live: DrivenWindow) -> None:
+    controller = live.workspace.controller
+    controller.state = having(cluster_scenes.healthy(), docker=TROUBLES["a service does not run"])
+    controller.set_machines({})
+    verdict = live.workspace.overview.verdict
+    live.wait(lambda: any("Exited with code 1" in label.text() for label in visible_widgets(verdict, Label)))
+    live.click_button("Open log", verdict)
+    assert live.window.sidebar.current() == "docker"
+
+
+def test_see_how_clients_mount_a_volume(demo: DrivenWindow) -> None:
+    demo.search_and_enter("mount projects")
+    assert "projects" in demo.shown(MountDialog).windowTitle()
+
+
+def test_open_a_shell_on_a_node(live: DrivenWindow, monkeypatch: pytest.MonkeyPatch) -> None:
+    shells = FakeShells()
+    monkeypatch.setattr(login_shell, "ShellOpener", lambda _nodes: shells)
+    live.click_page("Nodes")
+    click_row(live, live.workspace.nodes.tree, "node2")
+    live.click_button("Terminal")
+    assert [tab.session.node for tab in live.shown(TerminalWindow).tabs] == ["node2"]
+
+
+def test_watch_two_clusters(live: DrivenWindow, monkeypatch: pytest.MonkeyPatch) -> None:
+    started: list[list[str]] = []
+    monkeypatch.setattr(other_windows, "start_instance", started.append)
+    path = profiles.save_profile(replace(cluster_scenes.PROFILE, name="second"), None)
+    workspace = live.workspace
+    live.click(live.window.sidebar.header)
+    chooser = live.shown(ClusterChooser)
+    click_row(live, next(visible_widgets(chooser, Tree)), "second")
+    live.click_button("Open in new window", chooser)
+    live.wait(lambda: started)
+    assert str(path) in started[0]
+    assert live.workspace is workspace
+
+
+def test_search_everything(demo: DrivenWindow) -> None:
+    expected = {
+        "nas3": "node.open:nas3",
+        "projects": "gluster.open:projects",
+        "reboot nas3": "node.reboot:nas3",
+        "shell nas3": "terminal.open:nas3",
+        "create volume": "gluster.create",
+        "last night": "window:Timeline",
+    }
+    for text, command in expected.items():
+        demo.search(text)
+        assert demo.palette.results.items[0].command == command, text
+        demo.press("Esc")
+    demo.search_and_enter("nas3")
+    assert demo.window.sidebar.current() == "nodes"
+    assert demo.workspace.nodes.page_layout.detail is not None
