@@ -143,10 +143,10 @@ class OptionsSection(StorageSection):
         self._show()
 
     def set_filter(self, text: str) -> None:
-        """List the matching options and select the first, so that its value can be entered at once."""
+        """List the matching options and select the best match, so that its value can be entered at once."""
         self._filter_text = text
         self._show()
-        if text.strip() and self.tree.current_key() not in self.options():
+        if text.strip():
             names = (option.name for option in self.options().values() if option.matches(text))
             self.tree.select_key(min(names, key=lambda name: (text.strip() not in name, name), default=""))
 
