@@ -4,12 +4,15 @@ from __future__ import annotations
 
 import threading
 from collections.abc import Callable, Iterable, Iterator
+from unittest.mock import Mock
 
 import pytest
 from PySide6.QtCore import QPoint
-from PySide6.QtWidgets import QApplication
+from PySide6.QtWidgets import QApplication, QDialog, QFileDialog
 from pytestqt.qtbot import QtBot
+from shiboken6 import isValid
 
+from nasclustergui.cluster.search.sources import query_sources, state_sources
 from nasclustergui.core.errors import ServiceDown
 from nasclustergui.core.i18n import set_language
 from nasclustergui.core.job import Job
@@ -117,3 +120,26 @@ def test_english_words_find_commands_in_german_without_a_cluster(qtbot: QtBot, m
         start_page.search_and_enter("keyboard shortcuts")
         start_page.shown(ShortcutsDialog).reject()
     set_language("en")
+
+
+def test_every_kind_of_result_is_handled_and_runs_no_plan(demo: DrivenWindow, monkeypatch: pytest.MonkeyPatch) -> None:
+    workspace = demo.workspace
+    monkeypatch.setattr(workspace.controller, "run_plan", run_plan := Mock())
+    for name in ("getOpenFileName", "getSaveFileName"):
+        monkeypatch.setattr(QFileDialog, name, Mock(return_value=("", "")))
+    monkeypatch.setattr(QFileDialog, "getExistingDirectory", Mock(return_value=""))
+    state = workspace.controller.state
+    sources = [*state_sources(state), *query_sources(state, workspace.session.managers())]
+    items = [item for source in sources for item in source.load(Job("search")) if not item.unavailable_reason]
+    examples = {(item.command.partition(":")[0], item.kind): item for item in items}
+    assert len(examples) > 50
+    unhandled = []
+    for item in examples.values():
+        if not workspace.run_action(item.command):
+            unhandled.append(item.command)
+        QApplication.processEvents()
+        for dialog in demo.window.findChildren(QDialog):
+            if isValid(dialog) and dialog.isVisible():
+                dialog.reject()
+    assert unhandled == []
+    run_plan.assert_not_called()
