@@ -80,13 +80,15 @@ def checkout_of(commit: str) -> Iterator[Path]:
 
 
 @contextmanager
-def application_process(lab: Lab, source: Path, *arguments: str) -> Iterator[subprocess.Popen[str]]:
+def application_process(
+    lab: Lab, source: Path, *arguments: str, module: str = "nasclustergui"
+) -> Iterator[subprocess.Popen[str]]:
     """Run the application from this source tree on the lab's workstation, with a home directory of its own."""
     with TemporaryDirectory(prefix="nasclustergui-bench-") as home:
         environment = {name: value for name, value in os.environ.items() if name != "PYTHONDONTWRITEBYTECODE"}
         environment |= {f"XDG_{kind}_HOME": home for kind in ("CONFIG", "DATA", "STATE", "CACHE")}
         environment |= {"PYTHONPATH": str(source), "PYTHON_KEYRING_BACKEND": "keyring.backends.null.Keyring"}
-        argv = (sys.executable, "-m", "nasclustergui", "--cluster", str(lab.profile_path), *arguments)
+        argv = (sys.executable, "-m", module, "--cluster", str(lab.profile_path), *arguments)
         command = hub_command(lab.paths, argv)
         with subprocess.Popen(command, cwd=source, env=environment, stdout=subprocess.PIPE, text=True) as process:
             try:
