@@ -32,6 +32,7 @@ from nasclustergui.ui.plans.dialog import PlanDialog
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme import style
 from nasclustergui.window.main_window import MainWindow
+from nasclustergui.window.menu_bar import MenuBar
 from nasclustergui.window.workspace import Workspace
 from tests.lab.cluster import Lab
 from tests.lab.netns import on_hub
@@ -77,6 +78,7 @@ class App:
         theme.apply_theme("light")
         self.jobs = Jobs()
         self.frame = MainWindow()
+        self.menu_bar = MenuBar(self.frame)
         self._size = size
         GarbageCollector(self.frame).start()  # as in the application: worker threads must never delete a widget
         self.frame.resize(*size)
