@@ -245,14 +245,18 @@ def _lagging_component(state: ClusterState, node: str) -> str:
     if docker is not None and not is_reachable(docker):
         return f"Docker ({node})"
     for volume in pool.volumes if pool is not None else ():
-        own_sets = [group for group in volume.sets if any((brick.node or brick.host) == node for brick in group)]
+        own_sets = [
+            brick_set for brick_set in volume.sets if any((brick.node or brick.host) == node for brick in brick_set)
+        ]
         if not own_sets or volume.status is not VolumeStatus.STARTED or volume.type is VolumeType.DISTRIBUTE:
             continue
-        if offline_brick := next((brick.name for group in own_sets for brick in group if brick.orphaned), ""):
+        if offline_brick := next((brick.name for brick_set in own_sets for brick in brick_set if brick.orphaned), ""):
             return offline_brick
-        if any(brick.heal_pending is None for group in own_sets for brick in group if brick.online):
+        if any(brick.heal_pending is None for brick_set in own_sets for brick in brick_set if brick.online):
             return _("heal status of {volume}").format(volume=volume.name)
-        clean = (pair for group in own_sets for pair in zip(group, up_to_date_bricks(volume, group), strict=True))
+        clean = (
+            pair for brick_set in own_sets for pair in zip(brick_set, up_to_date_bricks(volume, brick_set), strict=True)
+        )
         if not all(is_clean for brick, is_clean in clean if (brick.node or brick.host) == node):
             n = volume.heal_pending or 0
             text = ngettext("{n} file of {volume} is pending heal", "{n} files of {volume} are pending heal", n)

@@ -23,6 +23,7 @@ class AdminState(StrEnum):
 class ServerStatus(StrEnum):
     """The status of a backend server in HAProxy."""
 
+    # The values appear in recordings and JSON output and must not change.
     UP = "up"
     DOWN = "down"
     DRAIN = "drain"  # keeps its sessions, gets no new ones

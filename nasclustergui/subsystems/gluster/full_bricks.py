@@ -32,16 +32,16 @@ def is_full(volume: Volume, brick: Brick) -> bool:
 def full_brick_effects(volume: Volume, scenario: FailureScenario) -> Iterator[Effect]:
     """Yield an effect if a writable set would keep its quorum only by counting a full brick."""
     blocking: list[str] = []
-    for group in volume.sets:
-        full = [brick for brick in group if is_full(volume, brick)]
-        running = [brick for brick in group if brick.online is not False and brick.node not in scenario.unreachable]
+    for brick_set in volume.sets:
+        full = [brick for brick in brick_set if is_full(volume, brick)]
+        running = [brick for brick in brick_set if brick.online is not False and brick.node not in scenario.unreachable]
         remaining = [
             brick
             for brick in running
             if (brick.node or brick.host) not in scenario.nodes and (brick.node, brick.device) not in scenario.disks
         ]
         writable_now, writable_afterwards, writable_if_none_full = (
-            set_access(volume, [brick in up and brick not in refusing for brick in group]) is Access.FULL
+            set_access(volume, [brick in up and brick not in refusing for brick in brick_set]) is Access.FULL
             for up, refusing in ((running, full), (remaining, full), (remaining, []))
         )
         if writable_now and writable_if_none_full and not writable_afterwards:

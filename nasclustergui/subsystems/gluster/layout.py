@@ -259,8 +259,8 @@ def _brick_locations(volume: Volume) -> list[tuple[str, str]]:
 def layout_findings(spec: VolumeSpec) -> tuple[LayoutFinding, ...]:
     """Return the weaknesses of the layout, most severe first. The spec must have passed `check_shape`."""
     findings: list[LayoutFinding] = []
-    for number, group in enumerate(spec.sets, 1):
-        findings += _set_findings(spec, number, group)
+    for number, brick_set in enumerate(spec.sets, 1):
+        findings += _set_findings(spec, number, brick_set)
     for brick in spec.bricks:
         findings += _location_findings(brick)
     if spec.type is VolumeType.REPLICATE and spec.set_size == 2 and not spec.thin_arbiter:

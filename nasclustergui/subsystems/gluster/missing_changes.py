@@ -18,9 +18,9 @@ def find_missing_changes(volume: Volume, indices: IndexByBrick, before: IndexByB
     the brick with the longest index is assumed to be complete.
     """
     missing: dict[str, MissingChanges] = {}
-    for group in volume.sets:
+    for brick_set in volume.sets:
         known, earlier = (
-            {brick.name: reading[brick.name] for brick in group if brick.name in reading}
+            {brick.name: reading[brick.name] for brick in brick_set if brick.name in reading}
             for reading in (indices, before)
         )
         if any(index.marks for index in known.values()):

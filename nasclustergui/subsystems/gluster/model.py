@@ -44,6 +44,7 @@ class PeerState(StrEnum):
 class MissingChanges(StrEnum):
     """The kind of pending changes that a brick has not received yet."""
 
+    # The values appear in recordings and must not change.
     NOTHING = ""
     DATA = "data"  # newer file contents
     # Directory entries: files that were created, renamed or deleted. As the worst case, it also stands for a brick of
@@ -60,6 +61,7 @@ class TaskKind(StrEnum):
 class TaskState(StrEnum):
     """glusterd's task states 0 to 4, plus STALE for a task that was interrupted by a node failure."""
 
+    # The values appear in recordings and JSON output and must not change.
     NOT_STARTED = "not started"
     RUNNING = "in progress"
     STOPPED = "stopped"
@@ -276,7 +278,7 @@ class Volume:
 
     def set_of(self, brick: str) -> tuple[Brick, ...]:
         """Return the set that contains the named brick, or () if there is none."""
-        return next((group for group in self.sets if any(b.name == brick for b in group)), ())
+        return next((brick_set for brick_set in self.sets if any(b.name == brick for b in brick_set)), ())
 
     @property
     def active_task(self) -> Task | None:
@@ -291,7 +293,9 @@ class Volume:
 
         Every good brick of a set lists the same entries, so only the largest count of each set is added up.
         """
-        per_set = [[brick.heal_pending for brick in group if brick.heal_pending is not None] for group in self.sets]
+        per_set = [
+            [brick.heal_pending for brick in brick_set if brick.heal_pending is not None] for brick_set in self.sets
+        ]
         known = [max(counts) for counts in per_set if counts]
         return sum(known) if known else None
 
@@ -327,11 +331,11 @@ class Volume:
         bricks_per_file_system = Counter(brick.file_system_id for brick in self.bricks)
         total = 0
         any_known = False
-        for group in self.sets:
+        for brick_set in self.sets:
             known = [
                 getattr(brick, attribute)
                 // (bricks_per_file_system[brick.file_system_id] if brick.file_system_id else 1)
-                for brick in group
+                for brick in brick_set
                 if not brick.arbiter and getattr(brick, attribute) is not None
             ]
             if not known and skip_unknown:

@@ -75,7 +75,7 @@ def _dependent_volumes(started: Sequence[HostedBrick], node: str) -> tuple[str, 
     """Return the volumes that depend on this node because other bricks of the same set are already offline."""
     volumes = {volume.name: volume for volume, _brick in started}.values()
     return tuple(
-        volume.name for volume in volumes if any(_set_depends_on(volume, group, node) for group in volume.sets)
+        volume.name for volume in volumes if any(_set_depends_on(volume, brick_set, node) for brick_set in volume.sets)
     )
 
 

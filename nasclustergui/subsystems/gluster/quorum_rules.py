@@ -27,7 +27,7 @@ class Access(IntEnum):
 
 def volume_access(volume: Volume) -> list[Access]:
     """Return the current client access to each set. A brick with unknown status counts as online."""
-    return [set_access(volume, [brick.online is not False for brick in group]) for group in volume.sets]
+    return [set_access(volume, [brick.online is not False for brick in brick_set]) for brick_set in volume.sets]
 
 
 def set_access(volume: Volume, up: Sequence[bool]) -> Access:

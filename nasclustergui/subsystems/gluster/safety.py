@@ -107,8 +107,8 @@ def worst_availability(volume: Volume, losses: int) -> Availability:
     Sets share no files and depend only on their own nodes, so each is evaluated separately.
     """
     availability = Availability.FULL
-    for group in volume.sets:
-        brick_nodes = node_ids(group)
+    for brick_set in volume.sets:
+        brick_nodes = node_ids(brick_set)
         nodes = sorted(set(brick_nodes))
         for failed in combinations(nodes, min(losses, len(nodes))):
             access = set_access(volume, [node not in failed for node in brick_nodes])
@@ -126,9 +126,9 @@ def tolerated_failures(volume: Volume, set_index: int, peers: Sequence[Peer] = (
     worst failure is that of the node with the most bricks in the set. Among equals it is the first one, because the
     first brick breaks ties and the arbiter comes last.
     """
-    group = volume.sets[set_index]
-    brick_nodes = node_ids(group)
-    up = [brick.online is not False for brick in group]
+    brick_set = volume.sets[set_index]
+    brick_nodes = node_ids(brick_set)
+    up = [brick.online is not False for brick in brick_set]
     losses = -1
     while any(up) and set_access(volume, up) is Access.FULL:
         losses += 1
@@ -147,15 +147,15 @@ def breaking_combinations(state: GlusterState, losses: int) -> Iterator[frozense
     """
     connected = [peer.node or peer.hostnames[0] for peer in state.peers if peer.connected]
     for volume in (volume for volume in state.volumes if volume.status is VolumeStatus.STARTED):
-        for number, group in enumerate(volume.sets, 1):
-            brick_nodes = {brick.node or brick.host for brick in group if brick.online is not False}
+        for number, brick_set in enumerate(volume.sets, 1):
+            brick_nodes = {brick.node or brick.host for brick in brick_set if brick.online is not False}
             brick_nodes |= {volume.thin_arbiter_node} - {""}
             minimal: list[frozenset[str]] = []
             for failed in (
                 frozenset(nodes) for n in range(1, losses + 1) for nodes in combinations(sorted(brick_nodes), n)
             ):
                 if not any(subset <= failed for subset in minimal):
-                    set_impact = _set_impact(volume, number, group, failed, lost_quorum=False)
+                    set_impact = _set_impact(volume, number, brick_set, failed, lost_quorum=False)
                     minimal += [failed] if min(set_impact.access, set_impact.unhealed_access) is not Access.FULL else []
             yield from minimal
         if has_server_quorum_enabled(volume):
@@ -193,7 +193,7 @@ def _volume_impact(volume: Volume, failed_ids: frozenset[str], peer_count: int, 
         and connected_count < peers_needed(peer_count, volume.options)
     )
     sets = tuple(
-        _set_impact(volume, number=n, group=group, failed_ids=failed_ids, lost_quorum=lost_quorum)
+        _set_impact(volume, number=n, brick_set=group, failed_ids=failed_ids, lost_quorum=lost_quorum)
         for n, group in enumerate(volume.sets, 1)
     )
     unavailable = sum(brick_set.access is Access.NONE for brick_set in sets)
@@ -213,46 +213,47 @@ def _volume_impact(volume: Volume, failed_ids: frozenset[str], peer_count: int, 
 
 
 def _set_impact(
-    volume: Volume, number: int, group: tuple[Brick, ...], failed_ids: frozenset[str], lost_quorum: bool
+    volume: Volume, number: int, brick_set: tuple[Brick, ...], failed_ids: frozenset[str], lost_quorum: bool
 ) -> SetImpact:
     """Evaluate one set. Without server quorum, glusterd stops the volume's bricks on all remaining nodes."""
     if volume.thin_arbiter_node in failed_ids:
         volume = replace(volume, thin_arbiter_online=False)
     up = [
-        brick.online is not False and not _is_on_failed_node(brick, failed_ids) and not lost_quorum for brick in group
+        brick.online is not False and not _is_on_failed_node(brick, failed_ids) and not lost_quorum
+        for brick in brick_set
     ]
-    counts = [brick.heal_pending for brick in group if brick.heal_pending is not None]
+    counts = [brick.heal_pending for brick in brick_set if brick.heal_pending is not None]
     return SetImpact(
         number=number,
         up=sum(up),
-        bricks=len(group),
+        bricks=len(brick_set),
         access=set_access(volume, up),
-        unhealed_access=_unhealed_access(volume, group, up),
+        unhealed_access=_unhealed_access(volume, brick_set, up),
         pending=max(counts) if counts else None,
     )
 
 
-def _unhealed_access(volume: Volume, group: Sequence[Brick], up: Sequence[bool]) -> Access:
+def _unhealed_access(volume: Volume, brick_set: Sequence[Brick], up: Sequence[bool]) -> Access:
     """Return the client access to files pending heal.
 
     Directory entries need a quorum of up-to-date bricks. Even if the quorum setting requires fewer, one good brick next
     to one with outdated entries makes deleted files reappear. For file contents, one good replica is enough.
     """
-    clean = [is_up and is_current for is_up, is_current in zip(up, up_to_date_bricks(volume, group), strict=True)]
+    clean = [is_up and is_current for is_up, is_current in zip(up, up_to_date_bricks(volume, brick_set), strict=True)]
     access = set_access(volume, clean)
     lacking_names = sum(
-        is_up and brick.missing_changes is MissingChanges.ENTRY for is_up, brick in zip(up, group, strict=True)
+        is_up and brick.missing_changes is MissingChanges.ENTRY for is_up, brick in zip(up, brick_set, strict=True)
     )
     if lacking_names and lacking_names >= sum(clean) and not _names_have_majority(volume, clean):
         return Access.NONE
     if (
         access is Access.FULL
         or volume.type is VolumeType.DISPERSE
-        or any(brick.missing_changes is MissingChanges.ENTRY for brick in group)
+        or any(brick.missing_changes is MissingChanges.ENTRY for brick in brick_set)
     ):
         return access
-    has_changelog = any(brick.missing_changes is not None for brick in group)
-    has_good_data = any(is_current and not brick.arbiter for is_current, brick in zip(clean, group, strict=True))
+    has_changelog = any(brick.missing_changes is not None for brick in brick_set)
+    has_good_data = any(is_current and not brick.arbiter for is_current, brick in zip(clean, brick_set, strict=True))
     return set_access(volume, up) if has_changelog and has_good_data else access
 
 
@@ -261,19 +262,19 @@ def _names_have_majority(volume: Volume, clean: Sequence[bool]) -> bool:
     return set_access(replace(volume, options={"cluster.quorum-type": "auto"}), clean) is not Access.NONE
 
 
-def up_to_date_bricks(volume: Volume, group: Sequence[Brick]) -> list[bool]:
+def up_to_date_bricks(volume: Volume, brick_set: Sequence[Brick]) -> list[bool]:
     """Return, for each brick, whether it has the latest version of every entry pending heal.
 
     The changelog attributes decide where available. Otherwise the good bricks are those whose index lists all entries.
     If all replicas list entries, they blame each other and none is complete. Dispersed bricks, however, all list the
     files that are being written.
     """
-    if any(brick.missing_changes is not None for brick in group):
-        return [brick.missing_changes is MissingChanges.NOTHING for brick in group]
-    counts = [brick.heal_pending or 0 for brick in group]
+    if any(brick.missing_changes is not None for brick in brick_set):
+        return [brick.missing_changes is MissingChanges.NOTHING for brick in brick_set]
+    counts = [brick.heal_pending or 0 for brick in brick_set]
     clean = [count == max(counts) for count in counts]
     blamed = max(counts) > 0 and all(clean) and volume.type is not VolumeType.DISPERSE
-    return [not blamed] * len(group) if all(clean) else clean
+    return [not blamed] * len(brick_set) if all(clean) else clean
 
 
 def _is_on_failed_node(brick: Brick, failed_ids: frozenset[str]) -> bool:

@@ -29,10 +29,10 @@ def fullest_set(volume: Volume) -> SetUsage | None:
     Files are written to their assigned set no matter how much space the other sets have.
     """
     usages = []
-    for group in volume.sets:
+    for brick_set in volume.sets:
         known = [
             (brick.free, brick.size, brick)
-            for brick in group
+            for brick in brick_set
             if not brick.arbiter and brick.size and brick.free is not None
         ]
         if known:

@@ -79,8 +79,10 @@ def traffic_between(
     if None in deltas.values():
         return None
     counted = {name: brick for name, brick in deltas.items() if brick is not None}
-    sets = [[counted[brick.name] for brick in group if brick.name in counted] for group in volume.sets]
-    written = sum(max((brick.written for brick in group), default=0) for group in sets) * volume.data_brick_count
+    sets = [[counted[brick.name] for brick in brick_set if brick.name in counted] for brick_set in volume.sets]
+    written = (
+        sum(max((brick.written for brick in brick_set), default=0) for brick_set in sets) * volume.data_brick_count
+    )
     fops = [fop for brick in counted.values() for fop in brick.fops if fop.name in ("READ", "WRITE")]
     calls = sum(fop.calls for fop in fops)
     latency = sum(fop.total_time for fop in fops) / calls / 1e6 if calls else None

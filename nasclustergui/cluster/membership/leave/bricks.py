@@ -130,17 +130,17 @@ def _replacement_part(
 def _replica_problem(facts: NodeRemovalFacts, hosted: HostedBrick) -> PreflightFinding | None:
     name = hosted.brick.name
     volume = hosted.volume
-    group = next(group for group in volume.sets if hosted.brick in group)
-    split = max((brick.split_brain or 0 for brick in group), default=0)
+    brick_set = next(brick_set for brick_set in volume.sets if hosted.brick in brick_set)
+    split = max((brick.split_brain or 0 for brick in brick_set), default=0)
     if split:
         text = ngettext("{n} file of {volume} is in split-brain.", "{n} files of {volume} are in split-brain.", split)
         text = text.format(n=count(split), volume=volume.name)
         return critical_finding(text, _("Resolve the split-brain first, under GlusterFS, Split-brain."), name)
     if hosted.only_copy is not None:
         return critical_finding(hosted.only_copy.reason, _only_copy_hint(facts, hosted), name)
-    others = [brick for brick in group if brick is not hosted.brick]
+    others = [brick for brick in brick_set if brick is not hosted.brick]
     down = [brick.name for brick in others if brick.online is False]
-    online_after = [brick.online is True and brick is not hosted.brick for brick in group]
+    online_after = [brick.online is True and brick is not hosted.brick for brick in brick_set]
     if hosted.brick.online and down and set_access(volume, online_after) is not Access.FULL:
         text = _("Offline: {bricks}. Without {brick}, clients could not use {volume}.")
         message = text.format(bricks=", ".join(down), brick=name, volume=volume.name)
@@ -149,8 +149,8 @@ def _replica_problem(facts: NodeRemovalFacts, hosted: HostedBrick) -> PreflightF
 
 
 def _only_copy_hint(facts: NodeRemovalFacts, hosted: HostedBrick) -> str:
-    group = next(group for group in hosted.volume.sets if hosted.brick in group)
-    if len(group) > 1 and all(brick.online for brick in group):
+    brick_set = next(brick_set for brick_set in hosted.volume.sets if hosted.brick in brick_set)
+    if len(brick_set) > 1 and all(brick.online for brick in brick_set):
         text = _("Heal {volume} first (under GlusterFS), then check again.")
     elif hosted.brick.online:
         text = _("Bring the other bricks of the set back online, wait for the heal, then remove {node}.")
@@ -262,8 +262,8 @@ def destinations_for(
     A destination needs enough space and a node without another brick of the set. Other racks and unused disks are
     preferred.
     """
-    group = next(group for group in volume.sets if brick in group)
-    others = {b.node or b.host for b in group if b is not brick}
+    brick_set = next(brick_set for brick_set in volume.sets if brick in brick_set)
+    others = {b.node or b.host for b in brick_set if b is not brick}
     racks = {disk.rack for disk in disks if disk.node in others and disk.rack}
     ranked = []
     for disk in disks:
@@ -330,7 +330,7 @@ def needs_destination(hosted: HostedBrick, facts: NodeRemovalFacts) -> bool:
     """Return whether a distributed brick needs a replacement, because no other brick remains or has enough space."""
     own_bricks = {item.brick.name for item in facts.bricks}
     volume = hosted.volume
-    set_indexes = [n for n, group in enumerate(volume.sets) if any(brick.name in own_bricks for brick in group)]
+    set_indexes = [n for n, brick_set in enumerate(volume.sets) if any(brick.name in own_bricks for brick in brick_set)]
     if len(set_indexes) == len(volume.sets):
         return True
     space_finding = check_space(volume, set_indexes, facts.state)
@@ -341,8 +341,8 @@ def _shares_node_with_sibling(
     hosted: HostedBrick, destination: BrickDestination, facts: NodeRemovalFacts, selected: BrickDestinations
 ) -> bool:
     """Return whether another brick of the same set is already moving to the destination's node."""
-    group = next(group for group in hosted.volume.sets if hosted.brick in group)
-    names = {brick.name for brick in group}
+    brick_set = next(brick_set for brick_set in hosted.volume.sets if hosted.brick in brick_set)
+    names = {brick.name for brick in brick_set}
     others = (other for name, other in selected.items() if name in names and other is not None)
     return any(other.spec.node_or_host == destination.spec.node_or_host for other in others)
 

@@ -136,7 +136,7 @@ def _read_stack(state: DockerState, name: str, files: Sequence[str], variables: 
         raw=content,
         stack=name,
         variables={**os.environ, **variables},
-        files=RelativeFileReader(os.path.dirname(path) or os.curdir),
+        read_file=RelativeFileReader(os.path.dirname(path) or os.curdir),
         source=path,
         overrides=read_overrides(overrides),
         docker_version=manager_version(state),

@@ -67,7 +67,7 @@ def read_compose(
     raw: bytes,
     stack: str,
     variables: Mapping[str, str],
-    files: FileReader,
+    read_file: FileReader,
     source: str = "",
     *,
     overrides: Sequence[tuple[str, bytes]] = (),
@@ -76,7 +76,7 @@ def read_compose(
     """Read a Compose file and merge its override files into it.
 
     Args:
-        files: Reads a file relative to the Compose file. Raises FileNotFoundError, another OSError or InvalidInput.
+        read_file: Reads a file relative to the Compose file. Raises FileNotFoundError, another OSError or InvalidInput.
         source: The absolute path of the file; "" for text without a file.
         overrides: The path and content of each override file.
         docker_version: The version on the Swarm managers; "" means the oldest supported one.
@@ -87,12 +87,12 @@ def read_compose(
     if len(overrides) >= MAX_COMPOSE_FILES:
         raise yaml_error(LineMessage(0, _("A stack can have at most {n} Compose files.").format(n=MAX_COMPOSE_FILES)))
     budget = ExpansionBudget()
-    all_variables = ComposeVariables(variables, _read_dotenv(files, variables, budget))
+    all_variables = ComposeVariables(variables, _read_dotenv(read_file, variables, budget))
     folder = posixpath.dirname(source) if source.startswith("/") else f"/srv/{stack}"
     context = _StackContext(
         stack=stack,
         folder=folder,
-        read_file=files,
+        read_file=read_file,
         variables=all_variables,
         budget=budget,
         docker_version=docker_version,
@@ -108,13 +108,19 @@ def read_compose(
 
     services = tuple(service_spec(merged.file, key, stack) for key in merged.file["services"])
     remarks = [LineMessage(0, _("Variable {name} has no value.").format(name=name)) for name in all_variables.unset]
-    remarks += [part.with_file_name(remark) for part in compose_files for remark in sorted(set(part.warnings))]
+    remarks += [
+        compose_file.with_file_name(remark)
+        for compose_file in compose_files
+        for remark in sorted(set(compose_file.warnings))
+    ]
     paths = (source, *(path for path, _content in overrides))
     return ComposeStack(
         name=stack,
         services=services,
         warnings=tuple(remarks),
-        deploy_errors=tuple(part.with_file_name(fault) for part in compose_files for fault in part.deploy_errors),
+        deploy_errors=tuple(
+            compose_file.with_file_name(fault) for compose_file in compose_files for fault in compose_file.deploy_errors
+        ),
         unset_variables=tuple(all_variables.unset),
         file=merged.file,
         source=_source_without_secrets(paths, all_variables.used, services),
@@ -122,10 +128,10 @@ def read_compose(
 
 
 def _read_dotenv(
-    files: FileReader, external: Mapping[str, str], budget: ExpansionBudget
+    read_file: FileReader, external: Mapping[str, str], budget: ExpansionBudget
 ) -> dict[str, env_files.Assignment]:
     try:
-        return env_files.parse_dotenv(decode_text(_read_referenced_file(files, ".env", budget)), external, budget)
+        return env_files.parse_dotenv(decode_text(_read_referenced_file(read_file, ".env", budget)), external, budget)
     except FileNotFoundError:
         return {}
     except _UnreadableFileError as error:
@@ -138,13 +144,13 @@ class _UnreadableFileError(Exception):
     """A file exists, but cannot be read completely."""
 
 
-def _read_referenced_file(files: FileReader, name: str, budget: ExpansionBudget) -> bytes:
+def _read_referenced_file(read_file: FileReader, name: str, budget: ExpansionBudget) -> bytes:
     """Read a referenced file.
 
     Raise FileNotFoundError, _UnreadableFileError, or InvalidInput if the budget is exceeded.
     """
     try:
-        content = files(name)
+        content = read_file(name)
     except FileNotFoundError:
         raise
     except InvalidInput as error:
@@ -165,8 +171,10 @@ def _errors_prefixed_with(path: str) -> Iterator[None]:
         raise yaml_error(LineMessage(0, f"{posixpath.basename(path)}: {error}")) from None
 
 
-def _raise_errors(parts: Sequence[_ComposeFile]) -> None:
-    if errors := [part.with_file_name(remark) for part in parts for remark in part.errors]:
+def _raise_errors(compose_files: Sequence[_ComposeFile]) -> None:
+    if errors := [
+        compose_file.with_file_name(remark) for compose_file in compose_files for remark in compose_file.errors
+    ]:
         raise yaml_error(*errors)
 
 
@@ -348,12 +356,12 @@ class _MergedFiles:
     Findings are added to the file that they concern.
     """
 
-    def __init__(self, parts: Sequence[_ComposeFile], context: _StackContext) -> None:
-        self._files = parts
+    def __init__(self, compose_files: Sequence[_ComposeFile], context: _StackContext) -> None:
+        self._files = compose_files
         self._stack = context.stack
-        self.file = parts[0].file
-        for part in parts[1:]:
-            self._merge(part)
+        self.file = compose_files[0].file
+        for compose_file in compose_files[1:]:
+            self._merge(compose_file)
         _check_counts(self.file)
         for section in ("services", *OBJECT_SECTIONS):
             self.file.setdefault(section, {})
@@ -374,7 +382,7 @@ class _MergedFiles:
 
     def _origin(self, path: Path) -> _ComposeFile:
         """Return the last file that has the path, or the longest part of it."""
-        return max(reversed(self._files), key=lambda part: part.depth_of(path))
+        return max(reversed(self._files), key=lambda compose_file: compose_file.depth_of(path))
 
     def _add_deploy_error(self, path: Path, text: str, **details: object) -> None:
         origin = self._origin(path)

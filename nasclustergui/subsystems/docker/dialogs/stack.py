@@ -228,7 +228,7 @@ def _build_preview(entered: StackFormInput, state: DockerState, cluster: str) ->
         raw=entered.text.encode(),
         stack=entered.name,
         variables=dict(entered.variables),
-        files=RelativeFileReader(os.path.dirname(path) or None),
+        read_file=RelativeFileReader(os.path.dirname(path) or None),
         source=path,
         overrides=read_overrides(entered.overrides),
         docker_version=manager_version(state),

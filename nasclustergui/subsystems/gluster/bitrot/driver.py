@@ -73,9 +73,9 @@ def follow_bitrot_healed(pool: Pool, step: Step, job: Job) -> None:
         volume = pool.read_info(job).volume(step.args["volume"])
         started_at = time.monotonic()
         still_waiting = [
-            entry
-            for entry in waiting
-            if volume is None or not _is_rebuilt(pool, volume, brick=entry[1], gfid=entry[0], job=job)
+            (gfid, brick)
+            for gfid, brick in waiting
+            if volume is None or not _is_rebuilt(pool, volume, brick=brick, gfid=gfid, job=job)
         ]
         pause = max(POLL_INTERVAL, 3 * (time.monotonic() - started_at))  # reading large files takes a long time
         seconds_left = STALL_TIMEOUT if len(still_waiting) < len(waiting) else seconds_left - pause
@@ -105,6 +105,7 @@ def _is_rebuilt(pool: Pool, volume: Volume, brick: str, gfid: str, job: Job) -> 
 
 
 # The names of the functions in these tables are stored in plans and must not change.
+
 # The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS: tuple[Check, ...] = (bitrot_on, bitrot_off, bitrot_scrubbers_run, bitrot_good_copies)
 # The functions that wait for the work that a step has started, selected by `Step.follow`.

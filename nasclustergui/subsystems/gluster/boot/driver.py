@@ -24,5 +24,6 @@ def mounted_at_boot(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
 
 
 # The names of the functions in these tables are stored in plans and must not change.
+
 # The functions that read back a step's effect, selected by `Postcondition.verifier`.
 VERIFIERS: tuple[Verifier, ...] = (mounted_at_boot,)

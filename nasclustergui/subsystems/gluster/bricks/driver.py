@@ -380,6 +380,7 @@ def _node_status_text(node: NodeProgress) -> str:
 
 
 # The names of the functions in these tables are stored in plans and must not change.
+
 # The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS: tuple[Check, ...] = (not_only_copy, no_removal, same_removal, same_shape, bricks_emptied, dirs_empty)
 # The functions that wait for the work that a step has started, selected by `Step.follow`.

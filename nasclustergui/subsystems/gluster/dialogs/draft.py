@@ -113,8 +113,8 @@ class LayoutDraft:
 
     def assigned(self) -> Iterator[tuple[SlotPosition, Disk]]:
         """Yield every assigned disk with its position, in brick order."""
-        for set_index, group in enumerate(self.sets):
-            for i, disk in enumerate(group):
+        for set_index, brick_set in enumerate(self.sets):
+            for i, disk in enumerate(brick_set):
                 if disk is not None:
                     yield SlotPosition(set_index, i), disk
 
@@ -199,9 +199,9 @@ class LayoutDraft:
         """
         if disk.unusable_reason or self.position_of(disk) is not None:
             return None
-        for number, group in enumerate(self.sets):
-            if disk.node not in {member.node for member in self.members(number)} and None in group:
-                return SlotPosition(number, group.index(None))
+        for number, brick_set in enumerate(self.sets):
+            if disk.node not in {member.node for member in self.members(number)} and None in brick_set:
+                return SlotPosition(number, brick_set.index(None))
         grows = self.can_add_sets and self.complete_sets() and not self.partial_sets()
         return SlotPosition(len(self.sets), 0) if grows else None
 
@@ -316,16 +316,18 @@ class ReplicaDraft(LayoutDraft):
 
     def clear(self) -> None:
         empty: list[Disk | None] = [None] * (self.shape.size - self._existing_slots)
-        self.sets = [[*map(_as_disk, group), *empty] for group in self._volume.sets]
+        self.sets = [[*map(_as_disk, brick_set), *empty] for brick_set in self._volume.sets]
 
     def set_replica_count(self, replica_spec: ReplicaSpec) -> None:
         """Change the replica count, keeping the assigned disks as far as they fit."""
         disks = self.added_disks()
         self.shape = _shape_with(replica_spec)
         self.clear()
-        new_slots = ((group, slot) for group in self.sets for slot in range(self._existing_slots, self.shape.size))
-        for (group, slot), disk in zip(new_slots, disks, strict=False):
-            group[slot] = disk
+        new_slots = (
+            (brick_set, slot) for brick_set in self.sets for slot in range(self._existing_slots, self.shape.size)
+        )
+        for (brick_set, slot), disk in zip(new_slots, disks, strict=False):
+            brick_set[slot] = disk
 
 
 def _shape_with(replica_spec: ReplicaSpec) -> SetShape:

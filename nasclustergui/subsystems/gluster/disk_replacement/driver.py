@@ -87,14 +87,14 @@ class _BrickHealFollower:
         if state is None:
             return False
         volume = state.volume(self._volume)
-        group = volume.set_of(self._brick) if volume is not None else ()
-        if volume is None or not group:
+        brick_set = volume.set_of(self._brick) if volume is not None else ()
+        if volume is None or not brick_set:
             text = _("{brick} is no longer a brick of {volume}.")
             raise NasError(text.format(brick=self._brick, volume=self._volume))
         if state.status_error or state.status_at <= self._started_at:
             return False
-        self._require_online(state, group)
-        counted = self._queries.attempt(lambda: _with_pending_from_disks(self._pool, group, self._job))
+        self._require_online(state, brick_set)
+        counted = self._queries.attempt(lambda: _with_pending_from_disks(self._pool, brick_set, self._job))
         if counted is None:
             return False
         newer = {brick.name: brick for brick in counted}
@@ -102,20 +102,20 @@ class _BrickHealFollower:
             replace(volume, bricks=tuple(newer.get(brick.name, brick) for brick in volume.bricks)), counted
         )
 
-    def _is_healed(self, volume: Volume, group: tuple[Brick, ...]) -> bool:
-        known = [brick.heal_pending for brick in group if brick.heal_pending is not None]
+    def _is_healed(self, volume: Volume, brick_set: tuple[Brick, ...]) -> bool:
+        known = [brick.heal_pending for brick in brick_set if brick.heal_pending is not None]
         pending = max(known, default=None)
         estimate = self._meter.add(time.monotonic(), volume, pending or 0)
-        self._job.report(_progress_text(self._brick, pending, group), estimate.progress)
+        self._job.report(_progress_text(self._brick, pending, brick_set), estimate.progress)
         self._job.seconds_left = estimate.seconds_left
-        self._require_progress((healed_fraction(volume, self._brick) or 0.0, pending or 0), group)
-        clean = pending == 0 and len(known) == len(group) and all(brick.online for brick in group)
+        self._require_progress((healed_fraction(volume, self._brick) or 0.0, pending or 0), brick_set)
+        clean = pending == 0 and len(known) == len(brick_set) and all(brick.online for brick in brick_set)
         self._clean_polls = self._clean_polls + 1 if clean else 0
         return self._clean_polls >= REQUIRED_CLEAN_READINGS and not (self._full and self._is_crawling(volume))
 
-    def _require_online(self, state: GlusterState, group: tuple[Brick, ...]) -> None:
+    def _require_online(self, state: GlusterState, brick_set: tuple[Brick, ...]) -> None:
         """Raise NasError if the brick process stays down. An offline node is waited for, as it restarts its bricks."""
-        brick = next(brick for brick in group if brick.name == self._brick)
+        brick = next(brick for brick in brick_set if brick.name == self._brick)
         if brick.online is not False or brick.host_uuid in state.disconnected_uuids:
             self._down_since = None
             return
@@ -127,11 +127,11 @@ class _BrickHealFollower:
             )
             raise NasError(text, hint=hint)
 
-    def _require_progress(self, progress: tuple[float, int], group: tuple[Brick, ...]) -> None:
+    def _require_progress(self, progress: tuple[float, int], brick_set: tuple[Brick, ...]) -> None:
         if progress != self._last_progress:
             self._last_progress = progress
             self._progressed_at = time.monotonic()
-        split = max((brick.split_brain or 0 for brick in group), default=0)
+        split = max((brick.split_brain or 0 for brick in brick_set), default=0)
         if split and 0 < progress[1] <= split:
             text = ngettext(
                 "{n} file of {volume} is in split-brain.", "{n} files of {volume} are in split-brain.", split
@@ -169,21 +169,21 @@ def _is_brick_online(pool: Pool, volume: str, brick: str, job: Job) -> bool:
     )
 
 
-def _with_pending_from_disks(pool: Pool, group: tuple[Brick, ...], job: Job) -> tuple[Brick, ...]:
+def _with_pending_from_disks(pool: Pool, brick_set: tuple[Brick, ...], job: Job) -> tuple[Brick, ...]:
     """Return the set with pending heals counted on the disks, which needs no lock and no wait for the next poll."""
-    online_bricks = [brick for brick in group if brick.online]
+    online_bricks = [brick for brick in brick_set if brick.online]
     counts = count_pending_on_disks(pool, online_bricks, job)
     return tuple(
         replace(brick, heal_pending=counts.get(brick.name)) if brick.node and brick in online_bricks else brick
-        for brick in group
+        for brick in brick_set
     )
 
 
-def _progress_text(brick: str, pending: int | None, group: tuple[Brick, ...]) -> str:
+def _progress_text(brick: str, pending: int | None, brick_set: tuple[Brick, ...]) -> str:
     text = _("backlog unknown")
     if pending is not None:
         text = ngettext("{n} entry pending heal", "{n} entries pending heal", pending).format(n=count(pending))
-    if down := [brick.name for brick in group if brick.online is False]:
+    if down := [brick.name for brick in brick_set if brick.online is False]:
         text += ", " + _("not online: {bricks}").format(bricks=", ".join(down))
     return _("Healing {brick}: {text}").format(brick=brick, text=text)
 
@@ -204,11 +204,11 @@ def follow_disk_verify(pool: Pool, step: Step, job: Job) -> None:
     while True:
         state = pool.read(job)
         current_volume = state.volume(volume)
-        group = current_volume.set_of(name) if current_volume else ()
-        if not group:
+        brick_set = current_volume.set_of(name) if current_volume else ()
+        if not brick_set:
             raise NasError(_("{brick} is no longer a brick of {volume}.").format(brick=name, volume=volume))
-        unhealed = _unhealed_reason(pool, volume, group, job)
-        counts = _count_entries(pool, group, job)
+        unhealed = _unhealed_reason(pool, volume, brick_set, job)
+        counts = _count_entries(pool, brick_set, job)
         if not unhealed and _counts_match(counts, name, job):
             return
         own_count = counts.get(name) or 0
@@ -223,9 +223,9 @@ def follow_disk_verify(pool: Pool, step: Step, job: Job) -> None:
         job.sleep(VERIFY_INTERVAL)
 
 
-def _unhealed_reason(pool: Pool, volume: str, group: tuple[Brick, ...], job: Job) -> str:
+def _unhealed_reason(pool: Pool, volume: str, brick_set: tuple[Brick, ...], job: Job) -> str:
     """Return why the set is not healed yet, as a clause, or "" if no brick has pending heals."""
-    names = {brick.name for brick in group}
+    names = {brick.name for brick in brick_set}
     command = commands.volume_heal_info(volume, "summary")
     info = pool.query(command, lambda answer: None if failed_on_non_utf8(answer) else parse_heal_info(answer), job)
     if info is None:
@@ -240,7 +240,7 @@ def _unhealed_reason(pool: Pool, volume: str, group: tuple[Brick, ...], job: Job
     return ngettext("{n} entry pending heal", "{n} entries pending heal", pending).format(n=count(pending))
 
 
-def _count_entries(pool: Pool, group: tuple[Brick, ...], job: Job) -> Mapping[str, int | None]:
+def _count_entries(pool: Pool, brick_set: tuple[Brick, ...], job: Job) -> Mapping[str, int | None]:
     """Count the entries of all bricks in parallel. The count is None for a brick that can't be counted."""
 
     def query_brick(brick: Brick) -> int:
@@ -251,10 +251,10 @@ def _count_entries(pool: Pool, group: tuple[Brick, ...], job: Job) -> Mapping[st
             raise UnexpectedOutput(output[:500])
         return int(output)
 
-    counts, failed = query_each([brick for brick in group if brick.node], query_brick)
+    counts, failed = query_each([brick for brick in brick_set if brick.node], query_brick)
     for brick in failed:
         job.write(brick.node, _("The files in {path} could not be counted.").format(path=brick.path))
-    return {brick.name: counts.get(brick) for brick in group}
+    return {brick.name: counts.get(brick) for brick in brick_set}
 
 
 def _counts_match(counts: Mapping[str, int | None], name: str, job: Job) -> bool:
@@ -323,6 +323,7 @@ def disk_not_only_copy(pool: Pool, step: Step, job: Job) -> str:
 
 
 # The names of the functions in these tables are stored in plans and must not change.
+
 # The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS: tuple[Check, ...] = (disk_as_seen, disk_ready, disk_not_only_copy)
 # The functions that wait for the work that a step has started, selected by `Step.follow`.

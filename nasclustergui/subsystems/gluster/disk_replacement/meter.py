@@ -22,9 +22,9 @@ def healed_fraction(volume: Volume, brick: str, peak: int = 0) -> float | None:
 
     `peak` is the largest backlog seen so far. The estimate is inaccurate if bricks share a file system.
     """
-    group = volume.set_of(brick)
-    target = next((b for b in group if b.name == brick), None)
-    others = [b for b in group if b.name != brick and b.online]
+    brick_set = volume.set_of(brick)
+    target = next((b for b in brick_set if b.name == brick), None)
+    others = [b for b in brick_set if b.name != brick and b.online]
     if target is None or not others:
         return None
     files = _fraction_of_largest(_used_inodes(target), [_used_inodes(brick) for brick in others])
@@ -37,7 +37,7 @@ def healed_fraction(volume: Volume, brick: str, peak: int = 0) -> float | None:
     if not known:
         return None
     if contents is None and peak:  # names are healed before contents, and here only the backlog reflects the contents
-        pending = max((brick.heal_pending or 0 for brick in group), default=0)
+        pending = max((brick.heal_pending or 0 for brick in brick_set), default=0)
         return 0.5 * min(known) + 0.5 * max(0.0, 1 - pending / peak)
     return min(known)
 

@@ -111,11 +111,11 @@ def inspect_destination(pool: Pool, state: GlusterState, brick: str, job: Job) -
 
 def diagnose_brick(state: GlusterState, volume: Volume, brick: Brick, storage: BrickStorage) -> BrickDiagnosis:
     """Diagnose a brick, reporting its most severe known fault."""
-    group = volume.set_of(brick.name)
-    number = volume.sets.index(group) + 1 if group else 1
+    brick_set = volume.set_of(brick.name)
+    number = volume.sets.index(brick_set) + 1 if brick_set else 1
     fault = _find_fault(state, volume, brick, storage)
     description, advice = _describe_fault(fault, brick, storage)
-    others = [b.heal_pending for b in group if b.name != brick.name and b.heal_pending is not None]
+    others = [b.heal_pending for b in brick_set if b.name != brick.name and b.heal_pending is not None]
     # a brick that lists entries is a heal source, not behind
     pending_entries = max(others) if others and not brick.heal_pending else None
     return BrickDiagnosis(

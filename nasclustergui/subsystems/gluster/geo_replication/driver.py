@@ -106,6 +106,7 @@ def georep_setting_is(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
 
 
 # The names of the functions in these tables are stored in plans and must not change.
+
 # The functions that read back a step's effect, selected by `Postcondition.verifier`.
 VERIFIERS: tuple[Verifier, ...] = (georep_session_is, georep_setting_is)
 # The preconditions that are checked just before a step runs, selected by `Step.check`.

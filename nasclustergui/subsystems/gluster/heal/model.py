@@ -16,6 +16,7 @@ DEFAULT_CRAWL_INTERVAL = 600.0  # default of cluster.heal-timeout: seconds betwe
 class EntryState(StrEnum):
     """The state of a pending entry. UNKNOWN if the list could only be read without status marks."""
 
+    # The values appear in JSON output and must not change.
     PENDING = "waits"
     HEALING = "healing"  # "Possibly undergoing heal": its heal lock is held
     SPLIT_BRAIN = "split-brain"
@@ -210,10 +211,10 @@ def heal_roles(volume: Volume, facts: Mapping[str, BrickHealFacts] | None = None
     """
     known = facts or {}
     brick_roles: list[BrickRole] = []
-    for number, group in enumerate(volume.sets, 1):
-        max_pending = max((brick.heal_pending for brick in group if brick.heal_pending is not None), default=None)
-        for brick in group:
-            others = [(other.name, known.get(other.name)) for other in group if other is not brick]
+    for number, brick_set in enumerate(volume.sets, 1):
+        max_pending = max((brick.heal_pending for brick in brick_set if brick.heal_pending is not None), default=None)
+        for brick in brick_set:
+            others = [(other.name, known.get(other.name)) for other in brick_set if other is not brick]
             blamed_by = tuple(name for name, facts in others if facts and facts.blames.get(brick.name, 0) > 0)
             missing_entries = None if max_pending is None else max(0, max_pending - (brick.heal_pending or 0))
             brick_roles.append(

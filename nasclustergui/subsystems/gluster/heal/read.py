@@ -197,8 +197,8 @@ def _read_xml_listing(pool: Pool, volume: Volume, job: Job) -> tuple[Listing, di
 def _merge_listings(volume: Volume, listing: Listing, gfids: Mapping[tuple[str, str], str]) -> tuple[HealEntry, ...]:
     """Merge the listings into one entry per set, with all bricks that list it and its most severe state."""
     merged: dict[tuple[int, str], HealEntry] = {}
-    for number, group in enumerate(volume.sets, 1):
-        for brick in group:
+    for number, brick_set in enumerate(volume.sets, 1):
+        for brick in brick_set:
             for name, state in listing.get(brick.name, ("", None))[1] or ():
                 gfid = gfids.get((brick.name, name)) or _gfid_in(name)
                 entry = merged.get((number, name)) or HealEntry(name, number, (), EntryState.UNKNOWN, gfid=gfid)

@@ -23,16 +23,16 @@ DISK_ERRORS = ("Input/output error", "Read-only file system", "Structure needs c
 
 def no_quorum(context: HealContext) -> HealFinding | None:
     disconnected = [
-        (number, group)
-        for number, group in enumerate(context.volume.sets, 1)
-        if set_access(context.volume, [brick.online is not False for brick in group]) is Access.NONE
+        (number, brick_set)
+        for number, brick_set in enumerate(context.volume.sets, 1)
+        if set_access(context.volume, [brick.online is not False for brick in brick_set]) is Access.NONE
     ]
     if not disconnected:
         return None
-    number, group = disconnected[0]
-    up = sum(brick.online is not False for brick in group)
+    number, brick_set = disconnected[0]
+    up = sum(brick.online is not False for brick in brick_set)
     title = _("Set {number} has too few bricks online: {up} of {bricks}").format(
-        number=number, up=up, bricks=len(group)
+        number=number, up=up, bricks=len(brick_set)
     )
     if len(disconnected) > 1:
         title = _("{n} sets have too few bricks online").format(n=len(disconnected))

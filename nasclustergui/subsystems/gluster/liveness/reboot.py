@@ -106,8 +106,10 @@ def _with_pinged_thin_arbiter(pool: Pool, volume: Volume, node: str, job: Job) -
 
 def _remaining_bricks(volumes: Sequence[Volume], nodes: frozenset[str]) -> list[str]:
     """Return the names of the bricks that must keep serving while the given nodes are down."""
-    sets = [group for volume in volumes for group in volume.sets if any(brick.node in nodes for brick in group)]
-    return [brick.name for group in sets for brick in group if brick.online and brick.node not in nodes]
+    sets = [
+        brick_set for volume in volumes for brick_set in volume.sets if any(brick.node in nodes for brick in brick_set)
+    ]
+    return [brick.name for brick_set in sets for brick in brick_set if brick.online and brick.node not in nodes]
 
 
 def _waiting_for_disks(

@@ -39,6 +39,7 @@ def follow_option_applied(pool: Pool, step: Step, job: Job) -> None:
 
 
 # The names of the functions in these tables are stored in plans and must not change.
+
 # The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS: tuple[Check, ...] = (option_unchanged,)
 # The functions that wait for the work that a step has started, selected by `Step.follow`.

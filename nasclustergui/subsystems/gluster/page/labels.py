@@ -166,12 +166,12 @@ def volume_badge(volume: Volume, peers: Sequence[Peer]) -> StatusBadge:
 def _failure_badge(volume: Volume, peers: Sequence[Peer]) -> StatusBadge | None:
     if all(brick.online is None for brick in volume.bricks):
         return StatusBadge("unknown", _("Unknown"))
-    down = [n for n, group in enumerate(volume.sets) if any(brick.online is False for brick in group)]
+    down = [n for n, brick_set in enumerate(volume.sets) if any(brick.online is False for brick in brick_set)]
     degraded = [set_health(volume, node, peers) for node in down]
     if degraded:
         worst = min(degraded, key=lambda health: (health.accessible, health.tolerated_failures))
         return StatusBadge(worst.severity, _access_label(volume), _failure_detail(volume, worst))
-    split = sum(max((b.split_brain or 0 for b in group), default=0) for group in volume.sets)
+    split = sum(max((b.split_brain or 0 for b in brick_set), default=0) for brick_set in volume.sets)
     if split:
         return StatusBadge(
             "critical", _("Split-brain"), ngettext("{n} file", "{n} files", split).format(n=count(split))

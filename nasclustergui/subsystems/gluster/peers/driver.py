@@ -203,6 +203,7 @@ def _is_connected(peer: Peer) -> bool:
 
 
 # The names of the functions in these tables are stored in plans and must not change.
+
 # The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS: tuple[Check, ...] = (peer_absent, peer_present, peer_without_bricks, peer_rejected, glusterd_hangs)
 # The functions that wait for the work that a step has started, selected by `Step.follow`.

@@ -25,5 +25,6 @@ def quorum_unchanged(pool: Pool, step: Step, job: Job) -> str:
 
 
 # The names of the functions in these tables are stored in plans and must not change.
+
 # The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS: tuple[Check, ...] = (quorum_unchanged,)

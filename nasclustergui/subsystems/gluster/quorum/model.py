@@ -118,9 +118,9 @@ def server_quorum_status(volume: Volume, state: GlusterState) -> ServerQuorum:
     )
 
 
-def describe_rule(volume: Volume, group: tuple[Brick, ...]) -> str:
-    n = len(group)
-    first = group[0].node or group[0].host
+def describe_rule(volume: Volume, brick_set: tuple[Brick, ...]) -> str:
+    n = len(brick_set)
+    first = brick_set[0].node or brick_set[0].host
     match volume.type:
         case VolumeType.DISTRIBUTE:
             return _("These files are on a single brick and are unavailable without it.")
@@ -186,13 +186,13 @@ def allows_split_brain(volume: Volume) -> bool:
     return kind == "none" or (kind == "fixed" and fixed_count(volume) <= volume.replica // 2)
 
 
-def _set_quorum(volume: Volume, set_impact: SetImpact, group: tuple[Brick, ...]) -> SetQuorum:
-    up = [brick.online is not False for brick in group]
+def _set_quorum(volume: Volume, set_impact: SetImpact, brick_set: tuple[Brick, ...]) -> SetQuorum:
+    up = [brick.online is not False for brick in brick_set]
     return SetQuorum(
         number=set_impact.number,
-        bricks=group,
+        bricks=brick_set,
         up=set_impact.up,
-        unknown_count=sum(brick.online is None for brick in group),
+        unknown_count=sum(brick.online is None for brick in brick_set),
         needed=_bricks_needed(volume, [k > 0 for k in range(len(up))]),
         needed_with_first=_bricks_needed(volume, [True] * len(up)),
         access=set_impact.access,

@@ -54,6 +54,7 @@ def quota_limit_is(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
 
 
 # The names of the functions in these tables are stored in plans and must not change.
+
 # The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS: tuple[Check, ...] = (quota_on, quota_off, limit_unchanged)
 # The functions that read back a step's effect, selected by `Postcondition.verifier`.

@@ -70,6 +70,7 @@ def _read_node_rebalance(pool: Pool, step: Step, job: Job) -> NodeRebalance | No
 
 
 # The names of the functions in these tables are stored in plans and must not change.
+
 # The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS: tuple[Check, ...] = (rebalance_left_over, no_rebalance_left_over)
 # The functions that wait for the work that a step has started, selected by `Step.follow`.

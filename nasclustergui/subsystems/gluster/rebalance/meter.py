@@ -55,11 +55,11 @@ def files_per_set(volume: Volume, moved: Mapping[str, float] | None = None) -> t
     estimate is too high if another volume has bricks on the same file systems.
     """
     counts = []
-    for group in volume.sets:
-        known = [used for brick in group if (used := _used_inodes(brick)) is not None]
+    for brick_set in volume.sets:
+        known = [used for brick in brick_set if (used := _used_inodes(brick)) is not None]
         if not known:
             return None
-        migrated = sum((moved or {}).get(node, 0.0) for node in nodes_of(group))
+        migrated = sum((moved or {}).get(node, 0.0) for node in nodes_of(brick_set))
         counts.append(files_for_inodes(max(known) + migrated))
     return tuple(counts)
 
@@ -231,9 +231,9 @@ def node_key(node: NodeProgress) -> str:
     return node.host_uuid or node.node
 
 
-def nodes_of(group: tuple[Brick, ...]) -> tuple[str, ...]:
+def nodes_of(brick_set: tuple[Brick, ...]) -> tuple[str, ...]:
     """Return the nodes of a set, each as its peer UUID or else its host name."""
-    return tuple(dict.fromkeys(brick.host_uuid or brick.host for brick in group))
+    return tuple(dict.fromkeys(brick.host_uuid or brick.host for brick in brick_set))
 
 
 def _widen_range(
@@ -249,7 +249,7 @@ def _widen_range(
 
 def _surplus_files(volume: Volume, files: tuple[float, ...]) -> tuple[float, ...]:
     """Return the number of files by which each set exceeds its share by size. All 0 if a size is unknown."""
-    sizes = [max((brick.size or 0 for brick in group if not brick.arbiter), default=0) for group in volume.sets]
+    sizes = [max((brick.size or 0 for brick in brick_set if not brick.arbiter), default=0) for brick_set in volume.sets]
     if not all(sizes):
         return tuple(0.0 for __ in files)
     return tuple(max(0.0, n - sum(files) * size / sum(sizes)) for n, size in zip(files, sizes, strict=True))

@@ -112,6 +112,7 @@ def snapshot_setting_is(pool: Pool, args: Arguments, step: Step, job: Job) -> st
 
 
 # The names of the functions in these tables are stored in plans and must not change.
+
 # The functions that read back a step's effect, selected by `Postcondition.verifier`.
 VERIFIERS: tuple[Verifier, ...] = (snapshot_is, snapshots_gone, snapshot_setting_is)
 # The preconditions that are checked just before a step runs, selected by `Step.check`.

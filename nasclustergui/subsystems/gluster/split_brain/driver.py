@@ -172,12 +172,12 @@ def _read_current_copies(pool: Pool, step: Step, job: Job) -> Iterator[tuple[Pla
     volume = pool.volume(step.args["volume"], job)
     entries = planned_entries(step.args)
     brick_ids = read.read_brick_ids(pool, volume, job)
-    for group in volume.sets:
-        names = {brick.name for brick in group}
+    for brick_set in volume.sets:
+        names = {brick.name for brick in brick_set}
         set_entries = [planned for planned in entries if names & set(planned["copies"])]
         copies = (
             read.read_set_copies(
-                pool, group, items=[planned["item"] for planned in set_entries], brick_ids=brick_ids, job=job
+                pool, brick_set, items=[planned["item"] for planned in set_entries], brick_ids=brick_ids, job=job
             )
             if set_entries
             else {}
@@ -198,6 +198,7 @@ def _offline_bricks(pool: Pool, volume: Volume, job: Job) -> list[Brick]:
 
 
 # The names of the functions in these tables are stored in plans and must not change.
+
 # The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS: tuple[Check, ...] = (split_brain_unchanged,)
 # The functions that wait for the work that a step has started, selected by `Step.follow`.

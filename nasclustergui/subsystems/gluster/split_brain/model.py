@@ -11,6 +11,7 @@ from nasclustergui.core.text import printable
 
 
 class SplitBrainKind(StrEnum):
+    # The values appear in JSON output and must not change.
     DATA = "data"
     METADATA = "metadata"  # owner, permissions or extended attributes
     DATA_AND_METADATA = "both"  # data and metadata

@@ -51,16 +51,16 @@ def read_split_brains(pool: Pool, volume: Volume, job: Job) -> SplitBrainList:
     brick_ids = read_brick_ids(pool, volume, job)
     entries: list[SplitBrainEntry] = []
     total = 0
-    for number, group in enumerate(volume.sets, 1):
-        names = {brick.name for brick in group}
+    for number, brick_set in enumerate(volume.sets, 1):
+        names = {brick.name for brick in brick_set}
         listed_items = [
             GFID_PREFIX + gfid for brick in listed or () if brick.brick in names for gfid, _path in brick.files
         ]
-        items = list(dict.fromkeys([*listed_items, *_find_in_indexes(pool, group, brick_ids, unread, job=job)]))
+        items = list(dict.fromkeys([*listed_items, *_find_in_indexes(pool, brick_set, brick_ids, unread, job=job)]))
         entries += _read_set(
             pool,
             number,
-            group,
+            brick_set,
             items=items[: max(0, MAX_ENTRIES - len(entries))],
             brick_ids=brick_ids,
             unread=unread,
@@ -111,14 +111,14 @@ def read_copies(
 
 
 def read_set_copies(
-    pool: Pool, group: BrickSet, items: Sequence[str], brick_ids: Mapping[str, str], job: Job
+    pool: Pool, brick_set: BrickSet, items: Sequence[str], brick_ids: Mapping[str, str], job: Job
 ) -> dict[str, list[BrickCopy]]:
     """Return each item's copies on all bricks of a set. A copy that cannot be read carries the error message."""
     problems: dict[str, str] = {}
     by_brick = _query_bricks(
-        group, lambda b: read_copies(pool, brick=b, items=items, brick_ids=brick_ids, job=job), problems
+        brick_set, lambda b: read_copies(pool, brick=b, items=items, brick_ids=brick_ids, job=job), problems
     )
-    return {item: [_copy_or_placeholder(brick, item, by_brick, problems) for brick in group] for item in items}
+    return {item: [_copy_or_placeholder(brick, item, by_brick, problems) for brick in brick_set] for item in items}
 
 
 def _read_gluster_list(pool: Pool, volume: Volume, job: Job) -> tuple[tuple[BrickHealInfo, ...] | None, dict[str, str]]:
@@ -132,7 +132,7 @@ def _read_gluster_list(pool: Pool, volume: Volume, job: Job) -> tuple[tuple[Bric
 
 
 def _find_in_indexes(
-    pool: Pool, group: BrickSet, brick_ids: Mapping[str, str], unread: dict[str, str], job: Job
+    pool: Pool, brick_set: BrickSet, brick_ids: Mapping[str, str], unread: dict[str, str], job: Job
 ) -> list[str]:
     """Return the items for which the bricks' indexes blame each other.
 
@@ -144,14 +144,14 @@ def _find_in_indexes(
 
     return [
         GFID_PREFIX + gfid
-        for gfid in decode.mutually_blamed_gfids(_query_bricks(group, query_brick, unread), brick_ids)
+        for gfid in decode.mutually_blamed_gfids(_query_bricks(brick_set, query_brick, unread), brick_ids)
     ]
 
 
 def _read_set(
     pool: Pool,
     number: int,
-    group: BrickSet,
+    brick_set: BrickSet,
     items: Sequence[str],
     brick_ids: Mapping[str, str],
     unread: dict[str, str],
@@ -159,7 +159,7 @@ def _read_set(
 ) -> list[SplitBrainEntry]:
     if not items:
         return []
-    copies = read_set_copies(pool, group, items, brick_ids, job=job)
+    copies = read_set_copies(pool, brick_set, items, brick_ids, job=job)
     unread.update({copy.brick: copy.read_error for copy in copies[items[0]] if copy.read_error})
     paths = {item: next((copy.path for copy in copies[item] if copy.path), "") for item in items}
     entries = [
@@ -175,13 +175,13 @@ def _read_set(
     directories = [
         entry for entry in entries if entry.kind in (SplitBrainKind.NAMES, SplitBrainKind.NAMES_METADATA) and entry.path
     ]
-    compared = _compare_names(pool, group, directories, brick_ids, unread=unread, job=job)
+    compared = _compare_names(pool, brick_set, directories, brick_ids, unread=unread, job=job)
     return [result for entry in entries for result in compared.get(entry.heal_id, [entry])]
 
 
 def _compare_names(
     pool: Pool,
-    group: BrickSet,
+    brick_set: BrickSet,
     directories: Sequence[SplitBrainEntry],
     brick_ids: Mapping[str, str],
     unread: dict[str, str],
@@ -193,7 +193,7 @@ def _compare_names(
     items = [entry.heal_id for entry in directories]
     parse = partial(commands.parse_names, items=items)
     listings = _query_bricks(
-        group, lambda b: pool.query_node(b.node, commands.names_command(b.path, items), parse, job), unread
+        brick_set, lambda b: pool.query_node(b.node, commands.names_command(b.path, items), parse, job), unread
     )
     paths_by_item: dict[str, list[str]] = {}
     truncated: set[str] = set()
@@ -206,7 +206,11 @@ def _compare_names(
             union = union[: commands.NAMES_LIMIT]
         paths_by_item[entry.heal_id] = [f"{entry.path.rstrip('/')}/{name}" for name in union]
     copies = read_set_copies(
-        pool, group, items=[path for paths in paths_by_item.values() for path in paths], brick_ids=brick_ids, job=job
+        pool,
+        brick_set,
+        items=[path for paths in paths_by_item.values() for path in paths],
+        brick_ids=brick_ids,
+        job=job,
     )
     return {
         entry.heal_id: _with_names(entry, paths_by_item[entry.heal_id], copies, entry.heal_id in truncated)
@@ -233,11 +237,11 @@ def _with_names(
     return [replace(entry, names=names, names_truncated=truncated, name_conflicts=len(conflicts)), *conflicts]
 
 
-def _query_bricks(group: BrickSet, query_brick: Callable[[Brick], T], problems: dict[str, str]) -> dict[str, T]:
+def _query_bricks(brick_set: BrickSet, query_brick: Callable[[Brick], T], problems: dict[str, str]) -> dict[str, T]:
     """Query all bricks of a set in parallel and return the results by name. Failures are added to `problems`."""
     unknown_node = _("This brick's node is not in the profile.")
-    problems.update({brick.name: unknown_node for brick in group if not brick.node})
-    results, errors = query_each([brick for brick in group if brick.node], query_brick)
+    problems.update({brick.name: unknown_node for brick in brick_set if not brick.node})
+    results, errors = query_each([brick for brick in brick_set if brick.node], query_brick)
     problems.update({brick.name: reason for brick, reason in errors.items()})
     return {brick.name: response for brick, response in results.items()}
 

@@ -155,6 +155,7 @@ def _missing_volume_message(args: Arguments) -> str:
 
 
 # The names of the functions in these tables are stored in plans and must not change.
+
 # The functions that read back a step's effect, selected by `Postcondition.verifier`.
 VERIFIERS: tuple[Verifier, ...] = (
     volume_status_is,

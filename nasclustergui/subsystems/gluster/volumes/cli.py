@@ -151,7 +151,9 @@ def _arbiter_set_size(arguments: BrickArguments) -> int:
 
 def default_redundancy(disperse: int) -> int:
     """Return the GlusterFS default: the largest redundancy that leaves a power of two of data bricks, at least 1."""
-    candidates = [r for r in range(1, (disperse + 1) // 2) if (disperse - r) & (disperse - r - 1) == 0]
+    candidates = [
+        redundancy for redundancy in range(1, (disperse + 1) // 2) if (disperse - redundancy).bit_count() == 1
+    ]
     return max(candidates, default=1)
 
 
@@ -187,8 +189,8 @@ def _check_directories(
     Raises InvalidInput for a directory that GlusterFS would reject. Unresponsive nodes are reported on stderr.
     """
     # Bricks on hosts that are not in the profile cannot be inspected.
-    wanted = group_by_key((brick.node, brick.path.rstrip("/")) for brick in bricks if brick.node)
-    paths_by_node = run_query(session, inspect_brick_paths, wanted)
+    requested_paths = group_by_key((brick.node, brick.path.rstrip("/")) for brick in bricks if brick.node)
+    paths_by_node = run_query(session, inspect_brick_paths, requested_paths)
     consequences: list[Consequence] = []
     to_set_aside: list[BrickPath] = []
     must_be_empty = any("dirs_empty" in step.check.split() for step in plan.steps)
@@ -234,9 +236,9 @@ def _show_info(state: GlusterState, options: Namespace) -> Exit:
         return Exit.OK
     print_volume_table((volume,))
     status_labels = {True: _("online"), False: _("offline"), None: _("unknown")}
-    for number, group in enumerate(volume.sets, 1):
+    for number, brick_set in enumerate(volume.sets, 1):
         print_line(_("Set {number}").format(number=number))
-        for brick in group:
+        for brick in brick_set:
             print_line(
                 f"  {brick.name}  {status_labels[brick.online]}  "
                 + _("pending heal: {n}").format(n=count(brick.heal_pending))
