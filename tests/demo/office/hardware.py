@@ -9,6 +9,7 @@ from typing import Any
 
 DISK_MODEL = "Example NAS Disk"
 SYSTEM_DISK = "sda"
+MEMORY_KIB = 4 << 20
 _HOST_DISK = "/dev/vda"
 _SECTION = re.compile(r"\n@@(\w+)\n(.*?)(?=\n@@)", re.DOTALL)
 
@@ -23,6 +24,7 @@ def with_hardware(output: str, node_number: int, disks: Iterable[str]) -> str:
     sections: dict[str, Callable[[str], str]] = {
         "dmi": lambda _text: _dmi(node_number),
         "virt": lambda _text: "none\n",
+        "memory": lambda _text: f"MemTotal: {MEMORY_KIB} kB\nSwapTotal: 0 kB\n",
         "hwmon": lambda _text: f"k10temp|Tctl|{41 + 2 * node_number}000|95000\n",
         "lsblk": lambda text: _block_devices(text, node_number),
     }

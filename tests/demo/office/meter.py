@@ -12,7 +12,7 @@ from contextlib import suppress
 from pathlib import Path
 
 from nasclustergui.recording.file import RecordingFile, StreamEntry
-from tests.demo.office.hardware import rename_system_disk
+from tests.demo.office.hardware import MEMORY_KIB, rename_system_disk
 from tests.lab import cgroups
 from tests.lab.cluster import Lab
 from tests.lab.paths import node_name
@@ -89,15 +89,14 @@ class MetricsRewriter:
         uptime, _load, _cpu, *network = entry.data[:memory].split(b"\n")
         busy = self._monotonic_cpu_seconds(sample["cpu"]) * TICKS
         idle = float(uptime.split()[0]) * TICKS * CORES - busy
-        total = int(entry.data[memory:].split()[1])
         lines = [
             uptime,
             b"%.2f 0.00 0.00 1/99 999" % self._load(entry.at),
             b"cpu %d 0 0 %d 0 0 0 0" % (busy, idle),
             *(line for line in network if b":" in line),
             *self._disk_lines(sample["disks"]),
-            b"MemTotal: %d kB" % total,
-            b"MemAvailable: %d kB" % (total - sample["memory"] // 1024),
+            b"MemTotal: %d kB" % MEMORY_KIB,
+            b"MemAvailable: %d kB" % (MEMORY_KIB - sample["memory"] // 1024),
         ]
         _rest, mark, df = entry.data.partition(b"\n@df\n")
         df = re.sub(rb"\bloop\d+\b", lambda found: self._disks.get(found[0].decode(), "sdx").encode(), df)

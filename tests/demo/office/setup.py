@@ -23,6 +23,7 @@ MEDIA = "media"
 ARCHIVE = "archive"
 ADDRESS = "10.77.0.100"  # the virtual IP
 MOUNTS = {PROJECTS: 1, MEDIA: 2, ARCHIVE: 3}  # the node on which each volume's clients run
+FILLED_PERCENT = {1: 40, 2: 62, 3: 25}  # by disk; stands for data that would take too long to write
 FOLDERS = {
     PROJECTS: ("bakery-website", "town-hall", "trade-fair", "templates"),
     MEDIA: ("photos/harbour", "photos/workshop", "films"),
@@ -58,6 +59,7 @@ def put(lab: Lab, key: str, value: str) -> None:
 
 def set_up_cluster(lab: Lab, profile: Path) -> None:
     _assign_racks(profile)
+    _fill_disks(lab)
     _create_volumes(lab)
     _create_files(lab)
     for key, value in SETTINGS.items():
@@ -78,6 +80,12 @@ def _assign_racks(path: Path) -> None:
     profile = profiles.load_profile(path)
     nodes = tuple(replace(node, rack=rack) for node, rack in zip(profile.nodes, names.RACKS, strict=True))
     path.write_text(format_profile(replace(profile, nodes=nodes)))
+
+
+def _fill_disks(lab: Lab) -> None:
+    for n in lab.spec.numbers:
+        for disk, percent in FILLED_PERCENT.items():
+            lab.exec(n, "fallocate", f"--length={lab.spec.disk_mb * percent // 100}M", f"/bricks/d{disk}/filler")
 
 
 def _create_volumes(lab: Lab) -> None:
