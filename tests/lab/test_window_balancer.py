@@ -110,7 +110,7 @@ def test_server_is_removed_and_added_again(app: App) -> None:
 
 def test_previous_configuration_is_restored(app: App) -> None:
     shown = page(app)
-    app.click(shown.versions_button)
+    assert shown.run_action("balancer.versions")
     dialog = shown.body.dialog
     app.wait(lambda: "-    server node3" in dialog.diff_view.toPlainText(), "what changes")
     app.click(dialog.review_button)

@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import N_, _
+from nasclustergui.core.units import duration
 from nasclustergui.subsystems.monitoring.alerts.delivery import find_central_node, unloaded_rules
 from nasclustergui.subsystems.monitoring.alerts.rules import default_rules, prometheus_only_rules
 from nasclustergui.subsystems.monitoring.alerts.status_text import condition_text, format_value
@@ -30,8 +31,11 @@ _BUILTIN_MEASURES = {
     "disk-waits": N_("I/O wait (%)"),
     "disk-fills": N_("Disk usage forecast for 3 days (%)"),
     "bricks-unknown": N_("Age of the brick report (s)"),
-    "node-silent": N_("Node up"),
-    "brick-down": N_("Brick up"),
+}
+# The conditions of those that test whether something is up
+_BUILTIN_CONDITIONS = {
+    "node-silent": N_("Node unreachable for {time}"),
+    "brick-down": N_("Brick offline for {time}"),
 }
 
 
@@ -124,9 +128,15 @@ def rule_condition(rule: AlertRule) -> str:
     if rule.metric:
         return condition_text(rule)
     builtin = (default_rules() | prometheus_only_rules()).get(rule.name)
+    if builtin is not None and rule.name in _BUILTIN_CONDITIONS and _comparison(rule) == _comparison(builtin):
+        return _(_BUILTIN_CONDITIONS[rule.name]).format(time=duration(round(rule.for_seconds)))
     is_builtin_query = builtin is not None and builtin.query == rule.query and rule.name in _BUILTIN_MEASURES
     measure = _(_BUILTIN_MEASURES[rule.name]) if is_builtin_query else " ".join(rule.query.split())
     return condition_text(replace(rule, name=measure, note=""))  # Without a note, a rule is described by its name
+
+
+def _comparison(rule: AlertRule) -> tuple[str, bool, float]:
+    return rule.query, rule.fires_above, rule.threshold
 
 
 def rule_columns(monitoring: MonitoringState) -> tuple[Column[AlertRule], ...]:

@@ -7,7 +7,7 @@ from functools import partial
 
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.history import MetricHistory
-from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.i18n import N_, _, summarize_names
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import count, duration, percent, size
 from nasclustergui.subsystems.balancer import plans
@@ -43,6 +43,7 @@ class BalancerDetail(DetailPage):
     def __init__(self, profile: Profile, reader: BackgroundReader[BalancerManager], history: MetricHistory) -> None:
         self.name = ""
         self.servers = BalancersSection(profile, reader, history)
+        self.servers.filter_hint = N_("Filter servers")
         self.statistics = traffic_charts(history, with_data_rate=True)
         self.settings_card = SummaryCard(_("Load balancer"))
         self.servers_card = SummaryCard(_("Servers"))

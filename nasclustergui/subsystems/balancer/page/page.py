@@ -73,10 +73,6 @@ class BalancerPage(ServicePage):
         self.create_button = button(_("Create load balancer…"), "primary", "plus", on_click=self.create_new)
         open_vip_dialog = partial(self.body.open_dialog, VirtualIpDialog)
         self.create_vip_button = button(_("Create virtual IP…"), icon="globe", on_click=open_vip_dialog)
-        open_versions = partial(self.body.open_dialog, ConfigHistoryDialog, self.body.reader)
-        self.versions_button = button(
-            _("History…"), icon="file-diff", tip=_("Configuration history…"), on_click=open_versions
-        )
         self._profile = profile
         self.haproxy_menu_button = button("HAProxy", menu=True)
         self.haproxy_menu_button.setMenu(HaproxyMenu(self.body, self._show_statistics))
@@ -94,7 +90,7 @@ class BalancerPage(ServicePage):
     # ---- Called by the window
 
     def header_actions(self) -> list[QWidget]:
-        return [self.versions_button, self.haproxy_menu_button, self.create_vip_button, self.create_button]
+        return [self.haproxy_menu_button, self.create_vip_button, self.create_button]
 
     def set_state(self, state: BalancerState | None, error: NasError | None = None) -> None:
         if state is self._state and error is self._error:
@@ -139,7 +135,7 @@ class BalancerPage(ServicePage):
         handlers: dict[str, Callable[[], object]] = {
             "create": partial(self._press, self.create_button),
             "create-vip": partial(self._press, self.create_vip_button),
-            "versions": partial(self._press, self.versions_button),
+            "versions": partial(self.body.open_dialog, ConfigHistoryDialog, self.body.reader),
             "edit-config": partial(self.body.open_dialog, HaproxyConfigDialog, self.body.reader),
             "drift": self._resolve_drift,
             "confirm": partial(self.body.propose_plan, plans.plan_confirm),
@@ -207,7 +203,7 @@ class BalancerPage(ServicePage):
         self.haproxy_menu_button.set_enabled(
             self._state is not None, self.body.disabled_reason if self._state is None else ""
         )
-        for widget in (self.create_button, self.create_vip_button, self.versions_button):
+        for widget in (self.create_button, self.create_vip_button):
             widget.set_enabled(not self.body.disabled_reason, self.body.disabled_reason)
 
     def _show_virtual_ips(self, addresses: Iterable[VirtualIp]) -> None:

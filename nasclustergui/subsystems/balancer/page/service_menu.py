@@ -1,4 +1,4 @@
-"""The HAProxy menu: edit the configuration, show statistics, start and stop."""
+"""The HAProxy menu: edit or restore the configuration, show statistics, start and stop."""
 
 from __future__ import annotations
 
@@ -9,6 +9,7 @@ from PySide6.QtWidgets import QMenu
 
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.balancer.dialogs.configuration import HaproxyConfigDialog
+from nasclustergui.subsystems.balancer.dialogs.versions import ConfigHistoryDialog
 from nasclustergui.subsystems.balancer.page.table import BalancersSection
 from nasclustergui.subsystems.balancer.service_plans import plan_start, plan_stop
 from nasclustergui.ui.pages.section import MenuEntry
@@ -30,6 +31,8 @@ class HaproxyMenu(QMenu):
         section = self._section
         edit = partial(section.open_dialog, HaproxyConfigDialog, section.reader)
         self._add(MenuEntry("file-text", _("Edit configuration…"), edit, section.disabled_reason))
+        history = partial(section.open_dialog, ConfigHistoryDialog, section.reader)
+        self._add(MenuEntry("file-diff", _("Configuration history…"), history, section.disabled_reason))
         self._add(MenuEntry("table", _("Frontends, queues and certificates…"), self._show_statistics))
         self.addSeparator()
         for entry in self._start_stop_entries():

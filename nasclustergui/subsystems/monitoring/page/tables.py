@@ -12,6 +12,7 @@ from PySide6.QtWidgets import QFileDialog
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import NasError
+from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import N_, _, ngettext
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.monitoring import columns
@@ -21,6 +22,7 @@ from nasclustergui.subsystems.monitoring.alerts.plans import (
     plan_receivers,
     plan_test_notification,
 )
+from nasclustergui.subsystems.monitoring.alerts.status_text import format_value
 from nasclustergui.subsystems.monitoring.alerts.suppression import current_silences
 from nasclustergui.subsystems.monitoring.dashboards import export_dashboards
 from nasclustergui.subsystems.monitoring.dialogs.notifications import ReceiversDialog, SilenceDialog
@@ -30,12 +32,14 @@ from nasclustergui.subsystems.monitoring.labels import describe_series
 from nasclustergui.subsystems.monitoring.model import PROMETHEUS_SERVER, AlertRule, MonitoringState, ScrapeTarget
 from nasclustergui.subsystems.monitoring.plans import plan_remove_prometheus, plan_sync_targets
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
+from nasclustergui.ui.pages.detail_page import DetailsPane
 from nasclustergui.ui.pages.section import build_table
 from nasclustergui.ui.tables.action_table import ActionTable, RowAction
 from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.tables.columns import Column, ColumnKind, build_rows
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import Button, button
+from nasclustergui.ui.widgets.facts import Fact, FactGrid
+from nasclustergui.ui.widgets.parts import Button, button, col
 
 table_action = partial(RowAction, table_wide=True)
 danger_action = partial(RowAction, kind="danger-quiet")
@@ -131,6 +135,28 @@ class AlertRulesTable(ActionTable):
         super().__init__(reader, profile, _("Loading the rules…"), tree, self._build_rows, actions)
         self._new_button = button(_("New rule…"), "primary", "plus", on_click=self.create_new)
         self.action_requested.connect(lambda _action_id, _row: self.command.emit("notifications.setup"))
+        self.facts = FactGrid()
+        self._details = DetailsPane(col(self.facts, None))
+        self._details.setParent(self)  # Until the page places it
+        self._details.hide()
+        self.details_pane = self._details
+        tree.row_changed.connect(lambda _key: self._show_details())
+
+    def show_state(self, state: MonitoringState | None, error: NasError | None = None) -> None:
+        super().show_state(state, error)
+        self._show_details()
+
+    def _show_details(self) -> None:
+        """Show the selected rule in full, since its query and its advice rarely fit in the table."""
+        selected = self.tree.current_row()
+        self._details.setVisible(selected is not None)
+        if selected is None:
+            return
+        rule = selected.data
+        assert isinstance(rule, AlertRule)
+        status = selected.cells[1]
+        self._details.set_title(rule.name, DisplayState.STALE if status.stale else status.state, status.text)
+        self.facts.show_facts(_rule_facts(rule), status.stale)
 
     def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
         text = _("A rule raises an alert when a metric crosses a threshold.")
@@ -148,6 +174,19 @@ class AlertRulesTable(ActionTable):
 
     def create_new(self) -> None:
         self.press("new")
+
+
+def _rule_facts(rule: AlertRule) -> list[Fact]:
+    severities = {Severity.CRITICAL: _("Critical"), Severity.WARN: _("Warning")}
+    clear_threshold = "" if rule.clear_threshold is None else format_value(rule, rule.clear_threshold)
+    facts = [
+        Fact(_("Condition"), columns.rule_condition(rule)),
+        Fact(_("Clear threshold"), clear_threshold),
+        Fact(_("Severity"), severities.get(rule.severity, _("Info"))),
+        Fact(_("Nodes"), ", ".join(rule.nodes) or _("all")),
+        Fact(_("Advice"), rule.note),
+    ]
+    return facts if rule.metric else [*facts, Fact(_("Query"), " ".join(rule.query.split()))]
 
 
 def _rule_columns(state: MonitoringState) -> Sequence[Column[AlertRule]]:

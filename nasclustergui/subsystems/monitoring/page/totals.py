@@ -199,7 +199,7 @@ class TotalCard(Panel):
         self.value.set_role("text3" if total.value == DASH else "text")
         self.meter.setVisible(not math.isnan(total.fraction))
         self.meter.set_value(fraction, "warn" if total.can_fill_up and fraction >= _NEARLY_FULL else "accent")
-        self.detail.set_text(" · ".join(part for part in (total.detail, missing) if part))
+        self.detail.set_text(" · ".join(part for part in (missing, total.detail) if part))
         self.remark.set_text(remark)
         self.setAccessibleName(", ".join(filter(None, (f"{self._title}: {total.value}", self.detail.text(), remark))))
 
@@ -228,7 +228,7 @@ class TotalsRow(QWidget):
         _times, traffic = self._trend_series[NETWORK].since(nodes.read_at - TREND_SECONDS)
         peak = float(np.fmax.reduce(traffic, initial=math.nan))
         if not math.isnan(peak):
-            self._remarks[NETWORK] = _("peak of {rate} in the last hour").format(rate=rate(peak))
+            self._remarks[NETWORK] = _("peak of {rate}").format(rate=rate(peak))
         totals = {
             "cpu": _cpu_total(sampled),
             "memory": _memory_total(sampled),

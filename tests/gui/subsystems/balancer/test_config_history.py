@@ -55,7 +55,7 @@ def page(qtbot: QtBot) -> Iterator[BalancerPage]:
 def test_previous_configuration_can_be_restored(page: BalancerPage, output: Path) -> None:
     plans: list[Plan] = []
     page.plan_proposed.connect(plans.append)
-    page.versions_button.click()
+    assert page.run_action("balancer.versions")
     dialog = page.body.dialog
     assert "+# it ends so" in dialog.diff_view.toPlainText()
     assert dialog.grab().save(str(output / "balancer-versions.png"))
@@ -64,7 +64,7 @@ def test_previous_configuration_can_be_restored(page: BalancerPage, output: Path
 
 
 def test_unreadable_version_cannot_be_restored(page: BalancerPage) -> None:
-    page.versions_button.click()
+    assert page.run_action("balancer.versions")
     dialog = page.body.dialog
     dialog.version.setCurrentIndex(1)
     assert "connection timeout" in dialog.diff_view.toPlainText()

@@ -134,6 +134,7 @@ def test_rules_show_condition_apart_from_advice(page: MonitoringPage) -> None:
         assert row is not None
         shown.append((row.cells[2].text, row.cells[-1].text[:10]))
     assert shown == [("node_load1 above 8", "Call Anna."), (f"I/O wait (%) above 60 for 10{NBSP}min", "Processes ")]
+    assert page.rules.facts.shown()["Advice"] == default_rules()["disk-waits"].note
     assert not page.run_action("monitoring.open-rule:gone")
 
 
