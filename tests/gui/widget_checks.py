@@ -34,7 +34,7 @@ _PARTS = (QScrollBar, QHeaderView, QSplitterHandle)
 MARK = "\N{COMBINING GRAPHEME JOINER}"  # Added to translated texts; it has no width and counts as printable
 _WORD = re.compile(r"[^\W\d_]{3,}")
 _DATA = re.compile(  # Not translated: names in the cluster, products, units, dates, and anything with a digit or slash
-    r"\d+ \w{3}\b|user@host:port|mount -t glusterfs|tcp|"
+    r"\d+ \w{3}\b|user@host:port|mount -t glusterfs|tcp|http|"
     r"\b(?:web|office|fra-storage|data|media|archive|scratch|vm-images|smb|nfs|api|grafana|"
     r"Rack|root|sd[a-z]|Debian|GNU|Linux|bookworm|GlusterFS|HAProxy|etcd|min|xff|[KMGT]iB)\b|[\w.-]*[\d/][\w./-]*"
 )
