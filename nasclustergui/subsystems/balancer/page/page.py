@@ -109,7 +109,7 @@ class BalancerPage(ServicePage):
             self._show_virtual_ips(state.virtual_ips)
             self.traffic.setVisible(bool(state.balancers))
             self.traffic.refresh()
-            self._update_detail()
+        self._update_detail()
         if isinstance(self.body.dialog, HaproxyStatisticsDialog):
             self.body.dialog.show_state(self.body.state, self.body.disabled_reason)
 

@@ -239,7 +239,9 @@ class DockerPage(ServicePage):
         disabled_reason = table.disabled_reason(ServiceDialog)
         for widget in self.header_buttons:
             widget.set_enabled(not disabled_reason, disabled_reason)
-        if state is None:
+        if state is None:  # before the first reading, or at a time that the recording does not cover
+            self.page_layout.close_detail()
+            self.details.show_row(DockerState(), None)
             return
         self.body.state = state  # its dialogs can be opened from every tab
         table.empty_button.set_text(self._empty_state_action()[0])
