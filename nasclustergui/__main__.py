@@ -17,12 +17,17 @@ from typing import TYPE_CHECKING, NoReturn
 if TYPE_CHECKING:
     from argparse import Namespace
 
+# New objects between two garbage collections in a command. Most commands end before the first one.
+COMMAND_GC_THRESHOLD = 300_000
+
 
 def main(argv: Sequence[str] | None = None) -> int:
     """Run with the given arguments (default: `sys.argv`) and return the exit status."""
     if argv is not None:
         options = _parse_arguments(argv)
         return _run_window(options) if options.command is None else _run_command(options)
+    default_thresholds = gc.get_threshold()
+    gc.set_threshold(COMMAND_GC_THRESHOLD)
     try:
         options = _parse_arguments(sys.argv[1:])
         if options.command is not None:
@@ -33,6 +38,7 @@ def main(argv: Sequence[str] | None = None) -> int:
         from nasclustergui.cli.main import report_interrupt
 
         exit_immediately(report_interrupt())
+    gc.set_threshold(*default_thresholds)
     return _run_window_without_finalization(options)
 
 

@@ -76,7 +76,7 @@ _TOKEN_PREFIXES = (
 _SWITCH_PREFIX = r"--?(?:no|ask|prompt|without|skip|show|hide|print|generate)-"  # --no-password takes no value
 _SWITCH_FLAG = re.compile(_SWITCH_PREFIX)
 _FLAG_END = rf"(?:{_SECRET_WORDS}|{_SUFFIX})"
-_AFTER_KEYWORD = re.compile(  # A secret that follows a keyword without "=" or ":".
+_AFTER_KEYWORD = (  # A secret that follows a keyword without "=" or ":". Slow to compile, so not done on import.
     rf"""(?imx)
       ( \b auth_pass [ \t]+ | \b insecure-password [ \t]+ | \b (?:requirepass|masterauth) [ \t]+
       | \b (?:user|login|account) [ \t]++ \S++ [ \t]++ password [ \t]+      # haproxy.cfg, .netrc
@@ -284,7 +284,7 @@ def _candidate_lines(lowercase: bytes) -> Iterator[tuple[int, int]]:
 
 
 def _values_after_keywords(text: str, first: int, last: int) -> Iterator[tuple[int, int, str]]:
-    for pattern in (_AUTHORIZATION_PATTERN, _AFTER_KEYWORD):
+    for pattern in (_AUTHORIZATION_PATTERN, re.compile(_AFTER_KEYWORD)):
         yield from ((match.end(1), match.end(), HIDDEN) for match in pattern.finditer(text, first, last))
     for pattern in (_NAME_VALUE_PAIR, _QUOTED_PAIR):
         for match in pattern.finditer(text, first, last):

@@ -6,6 +6,7 @@ import threading
 from collections.abc import Callable, Collection, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace
+from functools import partial
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, TypeVar
 
@@ -225,8 +226,12 @@ class Session:
     def read_all(self, job: Job) -> ClusterState:
         """Read everything once, in parallel, for the command line. Failures are returned in `errors`."""
         self.nodes.connect_all()
-        tasks: dict[str, Callable[[Job], Any]] = {name: manager.read_once for name, manager in self.managers().items()}
-        tasks["nodes"] = lambda inner: self.machines.read_once(inner, SAMPLE_GAP, CONNECT_TIMEOUT)
+        tasks: dict[str, Callable[[Job], Any]] = {
+            "nodes": lambda inner: self.machines.read_once(inner, SAMPLE_GAP, CONNECT_TIMEOUT)
+        }
+        for subsystem in configured_subsystems(self.profile):
+            if subsystem.has_state:
+                tasks[subsystem.id] = partial(self._read_once, subsystem)
         tasks["discovery"] = self.discovery.read_once
         results = gather(tasks, job)
         scan = results.pop("discovery", None)
@@ -247,6 +252,11 @@ class Session:
         if not state.gaps:  # The usual case, which saves a request to etcd.
             return state
         return replace(state, discovery=self.discovery.add_dismissals(discovery, job))
+
+    def _read_once(self, subsystem: Subsystem[S, Any], job: Job) -> S:
+        """Create the manager in the reading's own thread, so that no reading waits for the imports of a later one."""
+        state: S = self.of(subsystem).read_once(job)
+        return state
 
     def read_in_full(self, job: Job) -> ClusterState:
         """Like `read_all`, but also read the slow details that a one-time verdict needs."""

@@ -161,6 +161,8 @@ class DockerNode:
 
     def _get_client(self) -> TunnelledClient:
         if self._client is None:
+            if "docker" not in sys.modules:
+                self._open().end()  # Fails on a node without Docker, which saves the slow import.
             self._client = load_client_class()(self._open)
         return self._client
 

@@ -36,7 +36,6 @@ from nasclustergui.subsystems.gluster.parallel import gather
 from nasclustergui.subsystems.gluster.peer_resolver import IDENTIFY_INTERVAL, PeerResolver
 from nasclustergui.subsystems.gluster.performance.read import read_profile
 from nasclustergui.subsystems.gluster.preconditions import CHECKS_NEEDING_STATUS, PRECONDITIONS, first_violation
-from nasclustergui.subsystems.gluster.readers import plan_input_readers
 from nasclustergui.subsystems.gluster.split_brain.watch import SplitBrainWatch
 from nasclustergui.subsystems.gluster.status_cache import LATE_AFTER, StatusCache
 from nasclustergui.subsystems.gluster.status_reader import StatusReader
@@ -261,6 +260,8 @@ class GlusterManager(Manager[GlusterState]):
         return verifiers()[condition.verifier](self.pool, condition.args, step, job)
 
     def plan_input_readers(self) -> Mapping[type, Reader]:
+        from nasclustergui.subsystems.gluster.readers import plan_input_readers
+
         return plan_input_readers(self.pool, self.read_for_planning)
 
     def expire(self) -> None:

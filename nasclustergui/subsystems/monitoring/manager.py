@@ -1,13 +1,16 @@
-"""Read the monitoring components on each node and query their Prometheus servers."""
+"""Read the monitoring components on each node and query their Prometheus servers.
+
+Modules that need NumPy are imported where they are used, so that commands such as `status` start faster.
+"""
 
 from __future__ import annotations
 
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
-from functools import partial
+from functools import cached_property, partial
 from itertools import chain
-from typing import Any, NamedTuple, TypeVar
+from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import NasError, ServiceDown
@@ -23,7 +26,6 @@ from nasclustergui.remote.node import run_query
 from nasclustergui.session import shared_settings
 from nasclustergui.subsystem import Cluster, Manager
 from nasclustergui.subsystems.monitoring import parse as api
-from nasclustergui.subsystems.monitoring import query_results
 from nasclustergui.subsystems.monitoring.alerts import webhooks
 from nasclustergui.subsystems.monitoring.alerts.config_files import digests_of_file
 from nasclustergui.subsystems.monitoring.alerts.notifications import NotificationWatch
@@ -35,7 +37,6 @@ from nasclustergui.subsystems.monitoring.alerts.rules import (
     preview_on_history,
     prometheus_only_rules,
 )
-from nasclustergui.subsystems.monitoring.history import MetricHistory, to_exact_grid
 from nasclustergui.subsystems.monitoring.labels import SeriesIdentity, identify_series
 from nasclustergui.subsystems.monitoring.model import (
     ALERTMANAGER,
@@ -55,6 +56,10 @@ from nasclustergui.subsystems.monitoring.model import (
 from nasclustergui.subsystems.monitoring.parse import QuerySeries
 from nasclustergui.subsystems.monitoring.read import alerting_files_query, components_query
 from nasclustergui.subsystems.monitoring.verification import VERIFIERS
+
+if TYPE_CHECKING:
+    from nasclustergui.subsystems.monitoring.history import MetricHistory
+    from nasclustergui.subsystems.monitoring.query_results import PromqlResult
 
 T = TypeVar("T")
 POLL_INTERVAL = 15.0  # Seconds between two readings of a node
@@ -94,7 +99,6 @@ class MonitoringManager(Manager[MonitoringState]):
         self._snapshots: dict[str, MonitoringSnapshot] = {}
         self._notifications: dict[str, NotificationWatch] = {}
         self._state = MonitoringState()
-        self.history = MetricHistory(cluster, self.prometheus_nodes, self._query_range_on)
 
         self._local_alerts: tuple[Alert, ...] = ()  # Alerts that the application evaluated itself
         self._query_values: dict[str, dict[SeriesIdentity, float]] = {}  # Latest query results of PromQL rules
@@ -105,6 +109,12 @@ class MonitoringManager(Manager[MonitoringState]):
             return self.read(job)
 
         return {MonitoringState: lambda _old, replanner: replanner.read_once(MonitoringState, read_again)}
+
+    @cached_property
+    def history(self) -> MetricHistory:
+        from nasclustergui.subsystems.monitoring.history import MetricHistory
+
+        return MetricHistory(self._cluster, self.prometheus_nodes, self._query_range_on)
 
     def expire(self) -> None:
         self._snapshots = {
@@ -211,6 +221,8 @@ class MonitoringManager(Manager[MonitoringState]):
 
     def preview_rule(self, rule: AlertRule, days: float, job: Job) -> RulePreview:
         """Return when the rule would have fired during the last `days`. Raises the same errors as `query_instant`."""
+        from nasclustergui.subsystems.monitoring.history import to_exact_grid
+
         now = wall_time()
         span = days * 86400
         nodes = rule.nodes or [node.name for node in self._cluster.profile.nodes]
@@ -374,11 +386,13 @@ class MonitoringManager(Manager[MonitoringState]):
             node=self._query_server(job), query=query, since=since, until=until, step=max(step, 1.0), job=job
         )
 
-    def run_query(self, query: str, seconds: float, job: Job) -> query_results.PromqlResult:
+    def run_query(self, query: str, seconds: float, job: Job) -> PromqlResult:
         """Run a user's query over the last `seconds` and record its result. During playback, return the recorded one.
 
         Raises the same errors as `query_instant`.
         """
+        from nasclustergui.subsystems.monitoring import query_results
+
         if self._cluster.playback is not None:
             return query_results.replay_result(self._cluster.playback, query)
         now = wall_time()
@@ -390,6 +404,8 @@ class MonitoringManager(Manager[MonitoringState]):
 
     def recorded_queries(self) -> tuple[str, ...]:
         """During playback, return the queries that had been run by then, the most recent first."""
+        from nasclustergui.subsystems.monitoring import query_results
+
         playback = self._cluster.playback
         return () if playback is None else query_results.recorded_queries(playback)
 

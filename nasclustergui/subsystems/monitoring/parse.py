@@ -8,19 +8,21 @@ from __future__ import annotations
 import json
 import re
 from collections.abc import Callable, Iterator, Mapping
-from typing import Any, NamedTuple, TypeVar
-
-import numpy as np
-import numpy.typing as npt
+from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
 
 from nasclustergui.core.clock import parse_timestamp
 from nasclustergui.core.errors import UnexpectedOutput
 from nasclustergui.core.i18n import _
-from nasclustergui.core.series import Times
 from nasclustergui.subsystems.monitoring.labels import identify_series
 from nasclustergui.subsystems.monitoring.labels import node_of as node_of
 from nasclustergui.subsystems.monitoring.metrics import NODE_LABEL
 from nasclustergui.subsystems.monitoring.model import RULES_FILE, Alert, ScrapeTarget, Silence
+
+if TYPE_CHECKING:
+    import numpy as np
+    import numpy.typing as npt
+
+    from nasclustergui.core.series import Times
 
 T = TypeVar("T")
 FEDERATION_PATH = "/federate"
@@ -171,6 +173,8 @@ def parse_series(data: Any) -> tuple[QuerySeries, ...]:
 
 def _build_series(labels: Mapping[str, str], pairs: list[Any]) -> QuerySeries:
     times, values = zip(*pairs, strict=True)
+    import numpy as np  # Slow to import, and most commands parse no series
+
     exact = np.array(values).astype(np.float64)  # Compared with thresholds; float32 would lose minutes of a timestamp
     too_large = np.abs(exact) > np.finfo(np.float32).max  # Charts use float32
     return QuerySeries(labels, np.array(times, np.float64), np.where(too_large, np.copysign(np.inf, exact), exact))

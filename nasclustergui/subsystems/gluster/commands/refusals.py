@@ -416,7 +416,6 @@ RULES: tuple[tuple[str, str, str], ...] = (
         N_("The package that provides it may be missing, or the version may be too old or too new."),
     ),
 )
-_COMPILED_RULES = tuple((re.compile(pattern), message, hint) for pattern, message, hint in RULES)
 
 
 def explain(reason: str, errno: int = 0) -> GlusterRefusal:
@@ -430,8 +429,8 @@ def explain(reason: str, errno: int = 0) -> GlusterRefusal:
     phase = PHASE_PREFIX.match(first_line)
     text = first_line[phase.end() :] if phase else first_line
     node = phase.group(1) if phase and phase.group(1) != "localhost" else ""
-    for pattern, message, hint in _COMPILED_RULES:
-        if match := pattern.search(text):
+    for pattern, message, hint in RULES:
+        if match := re.search(pattern, text):
             groups = [group for group in match.groups() if group is not None]
             return GlusterRefusal(
                 CommandFailed, _(message).format(*groups), _(hint).format(*groups) if hint else "", node
