@@ -23,11 +23,14 @@ from nasclustergui.subsystems.balancer.parse import parse_reading
 from tests.bench.measure import Figure, application, fraction, multiple
 from tests.lab.cluster import Lab
 from tests.lab.services.balancer import CONFIG
+from tests.tools.stale_labs import process_lab_name
 
 BALANCERS = 100
 SERVERS = 20
 REPEATS = 15
 OPENED = ("web000", "web001")
+LAB = True
+TINY = {"BALANCERS": 3, "SERVERS": 2, "REPEATS": 1}
 SOCAT = ("sh", "-c", "echo show stat | socat stdio /run/haproxy/admin.sock")
 PROBE = """
 import json, resource, statistics, subprocess, sys
@@ -130,7 +133,7 @@ def run() -> Iterator[Figure]:
         detail = f"{ours:.2f} ms / {reset:.2f} ms for {BALANCERS} balancers × {SERVERS} servers, painted"
         yield fraction(f"balancer page: refresh / model reset, {case}", ours, reset, 4, detail)
     if not shutil.which("socat"):
-        raise FileNotFoundError("socat")
-    with Lab.up(nodes=1, name="bench-balancer", balancers=1, disks=0, etcd=False, peer=False) as lab:
+        raise RuntimeError("socat is not installed")
+    with Lab.up(nodes=1, name=process_lab_name("bench"), balancers=1, disks=0, etcd=False, peer=False) as lab:
         yield from polls(lab, 5, 4)
         yield from polls(lab, BALANCERS, SERVERS)

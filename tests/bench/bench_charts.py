@@ -18,6 +18,7 @@ POINTS = 3600
 COLUMNS = 10
 SIZE = (1600, 900)
 ROUNDS = 12
+TINY = {"SERIES": 2, "POINTS": 50, "ROUNDS": 1}
 
 
 def values() -> np.ndarray[tuple[int, int], np.dtype[np.float64]]:

@@ -22,6 +22,7 @@ SERVICES = 50
 TASKS = 20
 REPEATS = 15
 OPENED = ("web000", "web001")
+TINY = {"SERVICES": 5, "TASKS": 2, "REPEATS": 1}
 
 
 def rebuild(page: DockerPage, new: DockerState) -> None:

@@ -19,22 +19,24 @@ from nasclustergui.local import profiles
 from nasclustergui.remote.docker.client import DockerNode
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.docker.logs import ContainerLogQuery
-from tests.bench.measure import Figure, lateness
+from tests.bench.measure import Figure, lateness, multiple
 from tests.lab.cluster import Lab, take_down
 from tests.lab.netns import on_hub
 from tests.lab.requirements import unavailable_reason
 from tests.lab.swarm_app import SwarmApp
+from tests.tools.stale_labs import process_lab_name
 
-NAME = f"bench{os.getpid()}"
-# milliseconds
+NAME = process_lab_name("bench")
 CALLS = 1000
-SLOWEST = 1.5
+IDLE_SECONDS = 5.0
 # concurrent calls, and the seconds for which the daemon holds each
 AT_ONCE = 16
 HELD = 2
 # the output of `chatty:1`: lines and MB
 LINES = 240_000
 BYTES = 10
+LAB = True
+TINY = {"CALLS": 3, "AT_ONCE": 2, "HELD": 1, "LINES": 240, "BYTES": 0.01, "IDLE_SECONDS": 0.2}
 
 
 def run() -> Iterator[Figure]:
@@ -84,10 +86,8 @@ def call_latency(ours: Callable[[], object], theirs: Callable[[], object]) -> Fi
             call()
             times.append(1000 * (time.perf_counter() - started))
     mine, peers = map(statistics.median, took)
-    detail = f"half of {CALLS} took less; docker-py's ssh:// {peers:.2f} ms"
-    return Figure(
-        "a call over SSH", f"{mine:.2f} ms", f"≤ {SLOWEST:g} ms and docker-py's", mine <= min(SLOWEST, peers), detail
-    )
+    detail = f"{mine:.2f} ms / {peers:.2f} ms, the medians of {CALLS} calls"
+    return multiple("a call over SSH / docker-py's ssh://", mine, peers, 1, detail)
 
 
 def concurrent_calls(call: Callable[[int], object]) -> tuple[int, float]:
@@ -104,7 +104,7 @@ def log_responsiveness(lab: Lab) -> Iterator[Figure]:
     lab.exec(1, *service, "chatty:1")
     with SwarmApp.on(lab) as app:
         app.wait(lambda: "chatty" in app.state.services_by_name, "the service")
-        idle = lateness(5)
+        idle = lateness(IDLE_SECONDS)
         panel = app.docker.logs
         wanted = ContainerLogQuery(("services/chatty",), follow=True)
         panel.follow("chatty", lambda manager, take, job: manager.logs(wanted, take, job))

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 from collections.abc import Iterator
 
 from tests.bench.measure import Figure
@@ -11,8 +10,11 @@ from tests.lab.netns import on_hub
 from tests.lab.requirements import unavailable_reason
 from tests.lab.task_recorder import ExpansionSpec, Files, TaskRecorder
 from tests.recorded.progress import Series, estimate_at, off_by, replay
+from tests.tools.stale_labs import process_lab_name
 
-NAME = f"bench{os.getpid()}"
+NAME = process_lab_name("bench")
+NODES = 4
+DISKS = 2
 GOAL = 1.5
 POLL_INTERVAL = 3.0  # seconds, as in the application
 
@@ -28,6 +30,15 @@ REBALANCES = (
         "pairs", ("replica", "2"), bricks("pairs", 2, 1, 2), bricks("pairs", 2, 3, 4), (Files(50, 4096, 20),)
     ),
 )
+HEAL_FILES = Files(500, 4096, 4)
+LAB = True
+TIMEOUT = 600  # seconds
+TINY = {
+    "NODES": 3,
+    "DISKS": 1,
+    "REBALANCES": (ExpansionSpec("spread", (), bricks("spread", 1, 1), bricks("spread", 1, 2), (Files(5, 4096, 1),)),),
+    "HEAL_FILES": Files(5, 4096, 1),
+}
 
 
 def run() -> Iterator[Figure]:
@@ -35,7 +46,7 @@ def run() -> Iterator[Figure]:
     if reason := unavailable_reason():
         raise RuntimeError(reason)
     try:
-        lab = Lab.up(nodes=4, name=NAME, disks=2, disk_mb=500)
+        lab = Lab.up(nodes=NODES, name=NAME, disks=DISKS, disk_mb=500)
         with on_hub(lab.name):
             watcher = TaskRecorder(lab)
             try:
@@ -51,7 +62,7 @@ def _figures(watcher: TaskRecorder) -> Iterator[Figure]:
         yield _figure(watcher.grow(growth))
         watcher.remove(growth.name)
     three = bricks("three", 1, 1, 2, 3)
-    yield _figure(watcher.heal("three", ("replica", "3"), three, 1, Files(500, 4096, 4)))
+    yield _figure(watcher.heal("three", ("replica", "3"), three, 1, HEAL_FILES))
     watcher.remove("three")
 
 

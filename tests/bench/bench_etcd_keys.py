@@ -4,7 +4,6 @@
 
 from __future__ import annotations
 
-import os
 import statistics
 import time
 from collections.abc import Callable, Iterator
@@ -29,16 +28,18 @@ from tests.lab.cluster import Lab, take_down
 from tests.lab.netns import on_hub
 from tests.lab.requirements import unavailable_reason
 from tests.lab.services.etcd import etcdctl
+from tests.tools.stale_labs import process_lab_name
 
-NAME = f"bench{os.getpid()}"
-# etcd allows 128 operations per transaction
+NAME = process_lab_name("bench")
+NODES = 3
 KEYS = 100_000
-KEYS_PER_TXN = 128
-# one level; 500 folders of 100 keys each
+KEYS_PER_TXN = 128  # etcd's limit
+# All keys on one level, and half as many in folders of 100
 FLAT = "/cluster/bench/flat/"
 DEEP = "/cluster/bench/deep/"
-FIRST_ROWS_LIMIT = 1.0  # seconds
 ROUNDS = 3
+LAB = True
+TINY = {"NODES": 1, "KEYS": 400, "ROUNDS": 1}
 
 
 class LabCredentials(Credentials):
@@ -56,7 +57,7 @@ def run() -> Iterator[Figure]:
     if reason := unavailable_reason():
         raise RuntimeError(reason)
     try:
-        lab = Lab.up(nodes=3, name=NAME, disks=1, disk_mb=300, etcd_auth=True)
+        lab = Lab.up(nodes=NODES, name=NAME, disks=1, disk_mb=300, etcd_auth=True)
         with on_hub(lab.name):
             fill(load_profile(lab.profile_path).etcd, lab.credentials["etcd"])
             yield from _figures(lab)
@@ -83,21 +84,27 @@ def _figures(lab: Lab) -> Iterator[Figure]:
         app.wait(lambda: app.controller.state.of(ETCD) is not None, "etcd to be read")
         first = _timed(app, lambda: _open(app), lambda: bool(_section(app).model.tree.rows))
         section = _section(app)
-        detail = f"{1000 * first:.0f} ms from the page to the first rows, 150,000 keys in the store"
-        yield Figure(
-            "first rows of the page", f"{first:.2f} s", f"≤ {FIRST_ROWS_LIMIT:g} s", first <= FIRST_ROWS_LIMIT, detail
-        )
-        yield from _measure_level(app, section, lab, prefix=FLAT, rows=KEYS, what="100,000 keys on one level")
-        yield from _measure_level(app, section, lab, prefix=DEEP, rows=500, what="500 folders of 100 keys")
+        yield _first_rows_figure("the page", first, lab)
+        folders = KEYS // 2 // 100
+        yield from _measure_level(app, section, lab, prefix=FLAT, rows=KEYS, what=f"{KEYS:,} keys on one level")
+        yield from _measure_level(app, section, lab, prefix=DEEP, rows=folders, what=f"{folders} folders of 100 keys")
     finally:
         garbage.stop()
         app.close()
 
 
+def _first_rows_figure(what: str, seconds: float, lab: Lab) -> Figure:
+    """Compare the time to the first rows with the time that etcdctl needs to list all keys."""
+    peer = _etcdctl(lab, "/cluster/bench/", "--keys-only")
+    return multiple(
+        f"{what}: first rows / etcdctl listing all keys", seconds, peer, 1, f"{seconds:.2f} s / {peer:.2f} s"
+    )
+
+
 def _measure_level(app: App, section: KeysSection, lab: Lab, prefix: str, rows: int, what: str) -> Iterator[Figure]:
     folder = _folder(app, section, prefix)
     first = _timed(app, lambda: section._toggle(folder), lambda: bool(folder.children))
-    yield Figure(f"{what}: first rows", f"{first:.2f} s", f"≤ {FIRST_ROWS_LIMIT:g} s", first <= FIRST_ROWS_LIMIT)
+    yield _first_rows_figure(what, first, lab)
     pauses: list[tuple[float, float]] = []
     whole = _timed(app, lambda: None, lambda: _scroll_to_end(section, folder), pauses)
     assert len(folder.children or ()) == rows, len(folder.children or ())

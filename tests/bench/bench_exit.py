@@ -11,8 +11,8 @@ from tests.bench.measure import Figure
 
 ROUNDS = 5
 STUCK = 20
-TIMEOUT = 60
-_CHILD = f"from tests.bench.bench_exit import child; child({STUCK})"
+EXIT_TIMEOUT = 60
+TINY = {"ROUNDS": 1, "STUCK": 2}
 
 
 def child(stuck: int) -> None:
@@ -44,19 +44,19 @@ def child(stuck: int) -> None:
 def run() -> Iterator[Figure]:
     """Measure the slowest of several exits."""
     slowest = 0.0
+    script = f"from tests.bench.bench_exit import child; child({STUCK})"
     for _ in range(ROUNDS):
-        process = subprocess.Popen([sys.executable, "-c", _CHILD], stdout=subprocess.PIPE, text=True)
+        process = subprocess.Popen([sys.executable, "-c", script], stdout=subprocess.PIPE, text=True)
         assert process.stdout is not None
         process.stdout.readline()
         began = time.perf_counter()
         try:
-            code = process.wait(TIMEOUT)
+            code = process.wait(EXIT_TIMEOUT)
         except subprocess.TimeoutExpired:
             process.kill()
             code = process.wait()
         slowest = max(slowest, time.perf_counter() - began)
         process.stdout.close()
         if code:
-            yield Figure(f"exit with {STUCK} stuck jobs", f"ended with {code}", "a clean end", False)
-            return
+            raise RuntimeError(f"the process ended with status {code}")
     yield Figure(f"exit with {STUCK} stuck jobs", f"{slowest:.2f} s", "≤ 2 s", slowest <= 2.0)

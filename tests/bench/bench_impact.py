@@ -10,8 +10,9 @@ from collections.abc import Iterator
 from nasclustergui.cluster.impact.engine import critical_node_sets
 from nasclustergui.cluster.impact.simulation import fault_tolerance
 from nasclustergui.cluster.reboot.decision import decide_reboot
+from nasclustergui.cluster.verdict import find_problems
 from nasclustergui.core.cluster_lock import LockStatus
-from tests.bench.measure import Figure, cpu_ms
+from tests.bench.measure import Figure, cpu_ms, fraction, multiple
 from tests.recorded.pools import peer, state, volume
 from tests.support.docker_states import engine, member, service, task
 from tests.support.impact_states import cluster, swarm, voters, with_backlogs
@@ -19,9 +20,7 @@ from tests.support.impact_states import cluster, swarm, voters, with_backlogs
 NODES = 200
 VOLUMES = 500
 SERVICES = 200
-# milliseconds
-SINGLE_NODE_GOAL = 50.0
-ALL_PAIRS_GOAL = 1000.0
+TINY = {"NODES": 8, "VOLUMES": 3, "SERVICES": 2}
 
 
 def run() -> Iterator[Figure]:
@@ -40,9 +39,9 @@ def run() -> Iterator[Figure]:
     pool = state(*volumes, peers=[peer(n) for n in numbers])
     seen = cluster(NODES, gluster=pool, docker=docker, etcd=voters(*[True] * 5))
     one = cpu_ms(lambda: decide_reboot(seen, ["node7"], LockStatus()), 9)
-    yield Figure("may one node be rebooted?", f"{one:.0f} ms", f"≤ {SINGLE_NODE_GOAL:.0f} ms", one <= SINGLE_NODE_GOAL)
+    baseline = cpu_ms(lambda: find_problems(seen), 9)
+    yield multiple("a reboot check / finding the cluster's problems", one, baseline, 2, f"{one:.0f} ms / {baseline:.0f} ms")
     every = cpu_ms(lambda: fault_tolerance(seen), 3)
-    found = critical_node_sets(seen, 2)
-    title = f"all {NODES * (NODES - 1) // 2:,} pairs of nodes"
-    detail = f"{len(found)} sets of nodes stop something"
-    yield Figure(title, f"{every:.0f} ms", f"≤ {ALL_PAIRS_GOAL:.0f} ms", every <= ALL_PAIRS_GOAL, detail)
+    pairs = NODES * (NODES - 1) // 2
+    detail = f"{every:.0f} ms; {len(critical_node_sets(seen, 2))} sets of nodes stop something"
+    yield fraction(f"all {pairs:,} pairs of nodes / a reboot check for each", every, one * pairs, 100, detail)

@@ -26,7 +26,9 @@ from nasclustergui.subsystems.etcd.keys.values import yaml_error
 from tests.bench.measure import Figure, multiple
 
 REPEATS = 5
+SIZE_FACTOR = 1.0  # relative to a typical input
 GOAL = 15  # linear growth, plus a margin for caches and noise
+TINY = {"REPEATS": 1, "SIZE_FACTOR": 0.01}
 
 Reader = Callable[[], object]
 
@@ -176,7 +178,8 @@ def seconds(prepare: Callable[[int, Path], Reader], count: int) -> float:
 
 
 def run() -> Iterator[Figure]:
-    for title, count, prepare in READERS:
+    for title, typical_count, prepare in READERS:
+        count = max(2, round(typical_count * SIZE_FACTOR))
         usual = seconds(prepare, count)
         tenfold = seconds(prepare, 10 * count)
         detail = f"{1000 * tenfold:.1f} ms for {10 * count:,} / {1000 * usual:.1f} ms for {count:,}"

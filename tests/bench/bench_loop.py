@@ -37,11 +37,22 @@ EVERY_MS = 1000
 # 1,000 changed cells per second
 TABLE_MS = 250
 CELLS_AT_ONCE = 250
+WARM_UP_SECONDS = 2.5
 IDLE_SECONDS = 4.0
 BUSY_SECONDS = 8.0
 TURNS = 3
 STATES = [("ok", "Online")] * 12 + [("warn", "Degraded"), ("busy", "Healing"), ("stale", "Not responding")]
 NAMES = [f"nas{i:03}" for i in range(NODES)]
+TINY = {
+    "NODES": 6,
+    "NAMES": NAMES[:6],
+    "VOLUMES": 3,
+    "CHARTS": 2,
+    "WARM_UP_SECONDS": 0.2,
+    "IDLE_SECONDS": 0.1,
+    "BUSY_SECONDS": 0.5,
+    "TURNS": 1,
+}
 
 _REPLY = """{up}.12 9999.00
 0.42 0.31 0.25 1/211 4711
@@ -216,7 +227,7 @@ def run() -> Iterator[Figure]:
     window.table.update_rows(window.rows)
     window.show()
     window.set_busy(True)
-    lateness(2.5)  # warm up
+    lateness(WARM_UP_SECONDS)
     collector = GarbageCollector(window)  # as the application does after start-up
     collector.start()
     collector.freeze()

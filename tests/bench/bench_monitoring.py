@@ -20,7 +20,7 @@ from nasclustergui.subsystems.monitoring.page.totals import CARD_METRICS
 from nasclustergui.ui.charts.rendering import SeriesByName
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.jobs.runner import Jobs
-from tests.bench.measure import Figure, application, fraction
+from tests.bench.measure import Figure, application, fraction, multiple
 
 NODES = 200
 CHARTS = 20
@@ -28,6 +28,7 @@ DAY = 86400.0
 STEP = 10.0
 SIZE = (1180, 800)
 ROUNDS = 7
+TINY = {"NODES": 5, "STEP": 600.0, "ROUNDS": 1}
 
 
 class FullDayHistory:
@@ -156,8 +157,8 @@ def run() -> Iterator[Figure]:
     open_charts(jobs, day, 4).close()
     few, many = measure_opening(jobs, day)
     detail = f"{few:.0f} and {many:.0f} ms of CPU, threads included, until everything in sight is drawn"
-    title = f"{CHARTS} charts of {NODES} nodes opened, more than of 4 nodes"
-    yield Figure(title, f"{many - few:.0f} ms", "≤ 300 ms", many - few <= 300, detail)
+    title = f"{CHARTS} charts of {NODES} nodes opened / of 4 nodes"
+    yield multiple(title, many, few, 2, detail)
     section = open_charts(jobs, day, NODES)
     (seen, sharp) = measure_zooming(section)
     peer = measure_pyqtgraph(day)

@@ -18,15 +18,19 @@ from nasclustergui.recording.file import RecordingFile
 from nasclustergui.recording.metadata import recording_metadata
 from nasclustergui.recording.recorder import Recorder
 from tests.bench.measure import Figure
+from tests.demo.cluster import demo_cluster
+from tests.demo.office.containers import register_images
 from tests.demo.office.setup import set_up_cluster
 from tests.demo.office.workload import run_workload
 from tests.lab.app import App, pause
-from tests.lab.cluster import Lab, take_down
 from tests.lab.netns import on_hub
 from tests.lab.requirements import unavailable_reason
 
-NAME = f"bench{os.getpid()}"
+WARM_UP_SECONDS = recording.WRITE_INTERVAL + 5  # Skips the data that is written only once.
 SECONDS = 150
+LAB = True
+TIMEOUT = 1200  # seconds
+TINY = {"SECONDS": 1, "WARM_UP_SECONDS": 1}
 # Targets: percent of the window's CPU time, and megabytes per day.
 MAX_CPU_PERCENT = 3.0
 MAX_MEGABYTES = 50.0
@@ -65,22 +69,24 @@ def run() -> Iterator[Figure]:
     timer = CpuTimer()
     for name in RECORDER_METHODS:
         setattr(Recorder, name, timer.timed(getattr(Recorder, name)))
-    try:
-        lab = Lab.up(nodes=4, name=NAME, balancers=2, disks=4, disk_mb=1024)
-        with on_hub(lab.name), TemporaryDirectory() as folder:
-            set_up_cluster(lab, lab.profile_path)
-            with run_workload(lab):
-                yield from _measure(lab, timer, Path(folder, "bench.nasrec"))
-    finally:
-        take_down(NAME)
+    register_images()
+    with (
+        demo_cluster("bench", disk_mb=1024, disks=4) as cluster,
+        on_hub(cluster.lab.name),
+        TemporaryDirectory() as folder,
+    ):
+        os.environ.update(cluster.home)
+        set_up_cluster(cluster.lab, cluster.profile)
+        with run_workload(cluster.lab):
+            yield from _measure(cluster.profile, timer, Path(folder, "bench.nasrec"))
 
 
-def _measure(lab: Lab, timer: CpuTimer, path: Path) -> Iterator[Figure]:
-    file = RecordingFile.create(path, recording_metadata(profiles.load_profile(lab.profile_path)))
+def _measure(profile: Path, timer: CpuTimer, path: Path) -> Iterator[Figure]:
+    file = RecordingFile.create(path, recording_metadata(profiles.load_profile(profile)))
     recorder = Recorder(lambda _now: file)
-    with closing(App(lab.profile_path, recorder=recorder)) as app:
+    with closing(App(profile, recorder=recorder)) as app:
         app.wait_ready()
-        pause(int(1000 * recording.WRITE_INTERVAL) + 5000)  # Skip the data that is written only once.
+        pause(int(1000 * WARM_UP_SECONDS))
         recorder.write()
         size = path.stat().st_size
         ours = timer.seconds

@@ -33,10 +33,12 @@ from tests.support.impact_states import cluster
 NODES = 200
 VOLUMES = 500
 KEYS = 100_000
+WARM_UP_SECONDS = 3.0
 SECONDS = 12.0
 KEY_INTERVAL_MS = 120  # A fast typist
 PAUSE_GOAL_MS = 50.0
 QUERIES = ("reboot node137", "config", "timezone 4711", "rebalnce v250", "e")
+TINY = {"NODES": 4, "VOLUMES": 2, "KEYS": 100, "WARM_UP_SECONDS": 0.2, "SECONDS": 0.5, "KEY_INTERVAL_MS": 5}
 _WORDS = ("timezone", "replicas", "endpoint", "password", "feature", "limit", "owner", "schedule")
 
 
@@ -89,7 +91,7 @@ def run() -> Iterator[Figure]:
     controller = SearchController(window, list(MenuBar(window).command_actions), lambda: workspace, jobs)
     window.resize(1440, 900)
     window.show()
-    lateness(3.0)  # Lets the Overview finish its own background work
+    lateness(WARM_UP_SECONDS)  # Lets the Overview finish its own background work
     garbage = GarbageCollector(window)
     garbage.start()
     garbage.freeze()

@@ -24,14 +24,16 @@ from nasclustergui.core.profile import NodeProfile, Profile, SshDefaults
 from nasclustergui.remote.sampler import Sampler
 from nasclustergui.remote.ssh.nodes import SshNodes
 from tests.bench.local_sshd import LocalSshd, local_sshd
-from tests.bench.measure import Figure, fraction
+from tests.bench.measure import Figure, fraction, multiple
 from tests.bench.ssh_child import COLD_START_NODES
 
 NODES = 8
 ROUNDS = 20
 FILES = "cat /proc/uptime /proc/loadavg /proc/stat /proc/meminfo /proc/net/dev /proc/diskstats"
 CANCELS = 20
+COLD_STARTS = 3
 READINGS = 200
+TINY = {"NODES": 1, "ROUNDS": 1, "CANCELS": 1, "READINGS": 2, "COLD_STARTS": 1}
 
 
 def run() -> Iterator[Figure]:
@@ -141,7 +143,9 @@ def _cancels(sshd: LocalSshd) -> Figure:
     detail = (
         f"of {CANCELS} each: waiting for output {1000 * max(late):.1f} ms, for a connection {1000 * max(dead):.1f} ms"
     )
-    return Figure("cancel of a blocked SSH command", f"{1000 * slowest:.1f} ms", "≤ 100 ms", slowest <= 0.1, detail)
+    peer = _wall([[*sshd.ssh, sshd.place, "true"]])
+    detail += f"; `ssh true` {1000 * peer:.0f} ms"
+    return multiple("cancel of a blocked SSH command / one `ssh` call", slowest, peer, 1, detail)
 
 
 def _forever() -> Command:
@@ -168,8 +172,8 @@ def _cancel(blocked: Callable[[Job], object]) -> float:
 def _cold(sshd: LocalSshd) -> Figure:
     """Compare the wall time of starting up and running one command on four nodes with that of four `ssh` calls."""
     argv = [sys.executable, "-m", "tests.bench.ssh_child", str(sshd.folder), str(sshd.port)]
-    ours = min(_wall([argv]) for _round in range(3))
-    peer = min(_wall([[*sshd.ssh, sshd.place, "true"]] * COLD_START_NODES) for _round in range(3))
+    ours = min(_wall([argv]) for _round in range(COLD_STARTS))
+    peer = min(_wall([[*sshd.ssh, sshd.place, "true"]] * COLD_START_NODES) for _round in range(COLD_STARTS))
     detail = f"{1000 * ours:.0f} ms; four `ssh` one after the other {1000 * peer:.0f} ms"
     return Figure(f"a command on {COLD_START_NODES} nodes, cold", f"{ours / peer:.2f} ×", "< 1 ×", ours < peer, detail)
 

@@ -16,7 +16,8 @@ from collections.abc import Iterator
 from tests.bench.measure import Figure, multiple
 
 ROUNDS = 9
-TIMEOUT = 60
+START_TIMEOUT = 60
+TINY = {"ROUNDS": 1}
 
 
 def start(kind: str, home: str) -> dict[str, float]:
@@ -29,7 +30,7 @@ def start(kind: str, home: str) -> dict[str, float]:
         env={**inherited, **folders},
         capture_output=True,
         text=True,
-        timeout=TIMEOUT,
+        timeout=START_TIMEOUT,
         check=False,
     )
     lines = done.stdout.strip().splitlines()

@@ -29,6 +29,7 @@ NODES = 12
 REPEATS = 15
 OPENED = ("volume00", "volume01")
 GIB = 2**30
+TINY = {"VOLUMES": 3, "BRICKS": 3, "REPEATS": 1}
 
 
 def state(turn: int, moves: bool = False) -> GlusterState:

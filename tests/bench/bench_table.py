@@ -20,6 +20,7 @@ ROWS = 10_000
 COLUMNS = 10
 CHANGES = 1_000
 REPEATS = 15
+TINY = {"ROWS": 20, "CHANGES": 5, "REPEATS": 1}
 _rng = random.Random(1)
 
 
@@ -68,7 +69,7 @@ def reset(tree: Tree, rows: list[Row]) -> None:
 def measure(app: QApplication, tree: Tree, make: Callable[[list[Row]], list[Row]], show: Callable[..., None]) -> float:
     rows = first_rows()
     tree.update_rows(rows)
-    tree.select_key("node5000")
+    tree.select_key(f"node{ROWS // 2}")
     app.processEvents()
     times = []
     for _ in range(REPEATS):

@@ -14,6 +14,7 @@ COLUMNS = 120
 LINES = 40
 MEGABYTES = 10
 PYTE_BYTES = 300_000  # pyte needs half a minute for 10 MB, and its rate does not depend on the amount
+TINY = {"MEGABYTES": 0.02, "PYTE_BYTES": 20_000}
 
 YES = b"y\r\n"
 LOG = b"".join(
@@ -58,7 +59,7 @@ def run() -> Iterator[Figure]:
         ("coloured lines", COLOURS, 1.2),
         ("a full-screen program", SCREENS, 1.2),
     ):
-        full_input = piece * (MEGABYTES * 1_000_000 // len(piece))
+        full_input = piece * int(MEGABYTES * 1_000_000 // len(piece))
         pyte_input = piece * (PYTE_BYTES // len(piece))
         emulator_time = cpu_seconds_per_mb(feed_emulator, full_input)
         pyte_time = cpu_seconds_per_mb(feed_pyte, pyte_input)

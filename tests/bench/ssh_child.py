@@ -1,11 +1,13 @@
-"""The cold-start process for `bench_ssh`: runs a command on a few nodes in parallel, without Qt."""
+"""The cold-start process for `bench_ssh`: runs a command on a few nodes in parallel, as a command does."""
 
 from __future__ import annotations
 
+import gc
 import sys
 from functools import partial
 from pathlib import Path
 
+from nasclustergui.__main__ import COMMAND_GC_THRESHOLD, exit_immediately
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather
@@ -30,4 +32,6 @@ def _true(nodes: SshNodes, name: str, job: Job) -> Result:
 
 
 if __name__ == "__main__":
+    gc.set_threshold(COMMAND_GC_THRESHOLD)
     main(*sys.argv[1:])
+    exit_immediately(0)

@@ -11,7 +11,7 @@ import sys
 import tarfile
 import time
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import NamedTuple
@@ -23,6 +23,7 @@ from tests.tools.stale_labs import process_lab_name, take_down_stale
 
 ROOT = Path(__file__).resolve().parents[2]
 REPLICAS = 3
+HEALTHY_TIMEOUT = 90  # seconds
 TYPED_COMMANDS = (
     "gluster pool list; gluster volume info; gluster volume status all detail;"
     " for v in $(gluster volume list); do gluster volume heal $v info summary; done"
@@ -69,10 +70,16 @@ def lab_with_volumes(size: ClusterSize) -> Iterator[Lab]:
 
 
 @contextmanager
-def checkout_of(commit: str) -> Iterator[Path]:
-    """Extract the application at a commit of this repository. Raises CalledProcessError in a shallow clone."""
+def checkout_of(commit: str) -> Iterator[Path | None]:
+    """Extract the application at a commit of this repository. Yield None if the commit is missing."""
     command = ("git", "archive", commit, "nasclustergui", "resources")
-    archive = subprocess.run(command, cwd=ROOT, capture_output=True, check=True).stdout
+    try:
+        archive = subprocess.run(command, cwd=ROOT, capture_output=True, check=True).stdout
+    except (subprocess.CalledProcessError, FileNotFoundError):  # a shallow clone, a source archive, or no git
+        archive = b""
+    if not archive:
+        yield None
+        return
     with TemporaryDirectory(prefix="nasclustergui-bench-") as folder:
         with tarfile.open(fileobj=io.BytesIO(archive)) as tar:
             tar.extractall(folder)
@@ -107,6 +114,17 @@ def status_seconds(lab: Lab, source: Path) -> float:
     if status["verdict"] != "Healthy":
         raise RuntimeError(f"the cluster is not healthy: {status['verdict_text']}")
     return elapsed
+
+
+def wait_until_healthy(lab: Lab) -> None:
+    """Wait until `status` finds the new lab healthy. Raises RuntimeError if it does not in time."""
+    deadline = time.monotonic() + HEALTHY_TIMEOUT
+    while time.monotonic() < deadline:
+        with suppress(RuntimeError):
+            status_seconds(lab, ROOT)
+            return
+        time.sleep(1)
+    status_seconds(lab, ROOT)
 
 
 def typed_commands_seconds(lab: Lab) -> float:

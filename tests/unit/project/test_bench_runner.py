@@ -1,4 +1,4 @@
-"""The benchmark runner finds benchmarks by name, reports those it cannot run, and never fails."""
+"""The benchmark runner finds benchmarks by name, and fails only for those that it cannot run."""
 
 from __future__ import annotations
 
@@ -59,8 +59,29 @@ def test_broken_benchmark_is_reported_as_not_measured(
         raise OSError("no cluster here")
 
     with_benchmark(monkeypatch, run)
-    runner.run_here("mine")
+    assert not runner.run_here("mine")
     assert "not measured: OSError('no cluster here')" in capsys.readouterr().out
+
+
+def test_benchmark_that_does_not_complete_fails_the_run(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(runner, "run_in_subprocess", lambda name, tiny: name != "exit")
+    assert runner.main(["exit", "table"]) == 1
+
+
+def test_tiny_size_replaces_only_existing_constants(monkeypatch: pytest.MonkeyPatch) -> None:
+    with_benchmark(monkeypatch, list)
+    constants = vars(sys.modules["tests.bench.bench_mine"])
+    constants["TINY"] = {"ROWS": 1}
+    assert not runner.run_here("mine", tiny=True)
+    constants["ROWS"] = 1000
+    assert runner.run_here("mine", tiny=True)
+    assert constants["ROWS"] == 1
+
+
+def test_benchmark_declares_its_timeout_and_whether_it_needs_a_lab() -> None:
+    assert runner.timeout_of("watch") > runner.timeout_of("table") == runner.DEFAULT_TIMEOUT
+    assert runner.needs_lab("watch")
+    assert not runner.needs_lab("table")
 
 
 def test_unknown_names_are_refused(capsys: pytest.CaptureFixture[str]) -> None:
@@ -70,7 +91,7 @@ def test_unknown_names_are_refused(capsys: pytest.CaptureFixture[str]) -> None:
 
 def test_each_benchmark_runs_in_its_own_process(monkeypatch: pytest.MonkeyPatch) -> None:
     ran: list[str] = []
-    monkeypatch.setattr(runner, "run_in_subprocess", ran.append)
+    monkeypatch.setattr(runner, "run_in_subprocess", lambda name, tiny: ran.append(name) or True)
     assert runner.main(["exit", "table"]) == 0
     assert ran == ["exit", "table"]
     ran.clear()

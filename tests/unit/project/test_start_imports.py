@@ -1,4 +1,4 @@
-"""The window opens without importing the network libraries, which are loaded later in threads."""
+"""The window and `status` start without importing slow libraries that they do not need yet."""
 
 from __future__ import annotations
 
@@ -14,3 +14,12 @@ def test_window_opens_without_the_network_libraries() -> None:
     )
     done = subprocess.run((sys.executable, "-P", "-c", program), capture_output=True, text=True, check=True)
     assert done.stdout.strip() == "[]"
+
+
+def test_status_needs_neither_numpy_nor_docker_py() -> None:
+    program = (
+        "import sys; from nasclustergui.__main__ import main; main(['--demo', 'status']); "
+        "print([name for name in ('numpy', 'docker') if name in sys.modules])"
+    )
+    done = subprocess.run((sys.executable, "-P", "-c", program), capture_output=True, text=True, check=True)
+    assert done.stdout.splitlines()[-1] == "[]"

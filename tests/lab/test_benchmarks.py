@@ -1,0 +1,17 @@
+"""Every benchmark that starts a lab still runs, at a tiny size. The figures are not checked."""
+
+from __future__ import annotations
+
+import pytest
+
+from tests.bench.__main__ import names, needs_lab
+from tests.bench.smoke import assert_runs_at_tiny_size
+from tests.lab.requirements import require_lab
+
+pytestmark = pytest.mark.lab
+
+
+@pytest.mark.parametrize("name", [name for name in names() if needs_lab(name)])
+def test_benchmark_runs(name: str) -> None:
+    require_lab()
+    assert_runs_at_tiny_size(name)
