@@ -40,7 +40,9 @@ def run() -> Iterator[Figure]:
     seen = cluster(NODES, gluster=pool, docker=docker, etcd=voters(*[True] * 5))
     one = cpu_ms(lambda: decide_reboot(seen, ["node7"], LockStatus()), 9)
     baseline = cpu_ms(lambda: find_problems(seen), 9)
-    yield multiple("a reboot check / finding the cluster's problems", one, baseline, 2, f"{one:.0f} ms / {baseline:.0f} ms")
+    yield multiple(
+        "a reboot check / finding the cluster's problems", one, baseline, 2, f"{one:.0f} ms / {baseline:.0f} ms"
+    )
     every = cpu_ms(lambda: fault_tolerance(seen), 3)
     pairs = NODES * (NODES - 1) // 2
     detail = f"{every:.0f} ms; {len(critical_node_sets(seen, 2))} sets of nodes stop something"

@@ -59,6 +59,12 @@ CATALOG = (
 def service_of(process: str, services: Iterable[ClusterService] = CATALOG) -> ClusterService | None:
     """Return the service that a process of this name belongs to."""
     for service in services:
-        if any(fnmatchcase(process, pattern) for pattern in service.processes):
+        if any(_matches(process, pattern) for pattern in service.processes):
             return service
     return None
+
+
+def _matches(process: str, pattern: str) -> bool:
+    """Like `fnmatchcase`, but without compiling a pattern whose first letter rules it out."""
+    first = pattern[:1]
+    return (first in "*?[" or process.startswith(first)) and fnmatchcase(process, pattern)

@@ -21,7 +21,6 @@ from nasclustergui.remote.etcd.users import SecondaryLogin
 from nasclustergui.remote.etcd.watch import KeyWatch
 from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystems.etcd.access.model import AccessState
-from nasclustergui.subsystems.etcd.access.read import read_access
 from nasclustergui.subsystems.etcd.commands.postconditions import lookup_by_subcommand
 from nasclustergui.subsystems.etcd.coordination.model import group_entries
 from nasclustergui.subsystems.etcd.drain import parse_drains
@@ -271,6 +270,8 @@ def readers(store: Callable[[], Store]) -> Mapping[type, Reader]:
         return current
 
     def access(_old: AccessState, replanner: Replanner) -> AccessState:
+        from nasclustergui.subsystems.etcd.access.read import read_access
+
         return replanner.read_once(AccessState, lambda job: read_access(store(), job))
 
     return {EtcdState: state, Member: member, AccessState: access}

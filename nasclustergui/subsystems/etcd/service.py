@@ -91,7 +91,6 @@ class EtcdService(Manager[EtcdState]):
 
     def _connect(self) -> tuple[EtcdClient, EtcdManager]:
         from nasclustergui.remote.etcd.users import SecondaryLogin
-        from nasclustergui.subsystems.etcd.access.read import CertificateExpiryCache, read_expiry_times
         from nasclustergui.subsystems.etcd.manager import EtcdManager
 
         cluster = self._cluster
@@ -100,13 +99,12 @@ class EtcdService(Manager[EtcdState]):
         self._has_password = password is not None
         client = self._create_client(profile.etcd, password)
         self._second_login = self._second_login or SecondaryLogin(self._create_client)
-        expiry = CertificateExpiryCache(lambda: read_expiry_times(client))
         manager = EtcdManager(
             client=client,
             node_names_by_host=profile.hosts,
             nodes=cluster.nodes,
             login=self._second_login,
-            certificates=expiry,
+            certificates=self._certificate_check(client),
         )
         if cluster.live and cluster.playback is None:  # the watches end when the client is closed
             manager.watch(self._on_change)
@@ -114,6 +112,14 @@ class EtcdService(Manager[EtcdState]):
         if client.recorder is not None:
             client.recorder.start(lambda job: read_tabs_for_recording(manager.store, job))
         return client, manager
+
+    def _certificate_check(self, client: EtcdClient) -> Callable[[], tuple[tuple[str, float], ...]]:
+        """Return the background check of expiry times. A single reading would end before its first result."""
+        if not self._cluster.live:
+            return tuple
+        from nasclustergui.subsystems.etcd.access.read import CertificateExpiryCache, read_expiry_times
+
+        return CertificateExpiryCache(lambda: read_expiry_times(client))
 
     def _create_client(self, profile: EtcdProfile, password: Secret | None) -> EtcdClient:
         """Create a client for etcd, or one that replays the open recording."""

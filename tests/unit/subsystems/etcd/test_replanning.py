@@ -53,8 +53,8 @@ def test_deleting_a_user_is_refused_if_it_no_longer_exists(monkeypatch: pytest.M
     seen = AccessState(True, (anna, ben, EtcdUser("root", ("root",))), (EtcdRole("root"),), profile_user="root")
     plan = plan_delete_user(seen, "lab", "anna")
     now = replace(seen, users=(ben, EtcdUser("root", ("root",))))
-    monkeypatch.setattr(manager, "read_access", lambda _store, _job: now)
+    monkeypatch.setattr("nasclustergui.subsystems.etcd.access.read.read_access", lambda _store, _job: now)
     with pytest.raises(InvalidInput):
         replan(plan)
-    monkeypatch.setattr(manager, "read_access", lambda _store, _job: seen)
+    monkeypatch.setattr("nasclustergui.subsystems.etcd.access.read.read_access", lambda _store, _job: seen)
     assert not describe_changes(plan, replan(plan), PROFILE)
