@@ -50,8 +50,8 @@ if TYPE_CHECKING:
 
 DEFAULT_SIZE = QSize(1440, 900)
 LOAD_DELAY_MS = 20  # delay after the first paint, so that the window is visible before loading starts
-SETTLE_MS = 200  # time for the first reading to be displayed
-# how long to wait for the first reading of the cluster
+SETTLE_MS = 200  # how long the smoke test lets the window paint before its screenshot and exit
+# seconds for which the smoke test waits until every subsystem has been read once
 SMOKE_TIMEOUT = float(os.environ.get("NAS_SMOKE_SECONDS", "30"))
 
 

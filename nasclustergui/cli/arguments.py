@@ -146,7 +146,7 @@ def _add_discovery_arguments(parser: argparse.ArgumentParser) -> None:
     add_common_options(parser, change=True)
 
 
-def _add_discover_arguments(parser: argparse.ArgumentParser) -> None:
+def _add_profile_discover_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("host", metavar="HOST", help=_("any node of the cluster, such as nas1 or admin@10.0.0.1:22"))
     parser.add_argument("--save", action="store_true", help=_("save the profile; with --cluster, extend that profile"))
     parser.add_argument("--name", default="", help=_("the name of the new profile"))
@@ -198,7 +198,7 @@ def _add_audit_commands(parser: argparse.ArgumentParser) -> None:
 def _add_profile_commands(parser: argparse.ArgumentParser) -> None:
     metavar = "check|list|discover|route|trust|endpoint|role|node"
     subcommands = parser.add_subparsers(dest="operation", required=True, metavar=metavar)
-    _add_discover_arguments(
+    _add_profile_discover_arguments(
         subcommands.add_parser("discover", help=_("discover a cluster's nodes and services from one address"))
     )
     check = subcommands.add_parser("check", help=_("validate a profile"))

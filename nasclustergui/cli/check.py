@@ -29,7 +29,7 @@ from nasclustergui.core.units import duration
 from nasclustergui.machines.model import Link
 from nasclustergui.session.state import ClusterState
 
-DEFAULT_TIMEOUT = 30.0  # Nagios and Icinga abort a check after 60; detecting an offline node takes 8
+DEFAULT_TIMEOUT = 30.0  # seconds; Nagios and Icinga abort a check after 60 s, and detecting an offline node takes 8 s
 
 
 class PluginStatus(IntEnum):
@@ -93,7 +93,11 @@ def _report(state: ClusterState, options: Namespace) -> PluginStatus:
 
 
 def plugin_result(state: ClusterState) -> tuple[PluginStatus, str]:
-    """Return the plugin status and its explanation. An unreadable part counts as the worst that it may hide."""
+    """Return the plugin status and its explanation.
+
+    If part of the cluster could not be read, the status is CRITICAL if the overall status is critical and not every
+    login was rejected, and otherwise UNKNOWN.
+    """
     current_problems = find_problems(state)
     verdict = compute_verdict(state, current_problems)
     unreadable = unreadable_reason(state)
@@ -107,6 +111,7 @@ def plugin_result(state: ClusterState) -> tuple[PluginStatus, str]:
         status = PluginStatus.UNKNOWN
         label = _plugin_label(Severity.UNKNOWN)
         title = unreadable
+    # silenced (`quiet`) problems are not counted
     other_count = sum(not item.quiet for item in current_problems[1:] if verdict.problem is not None)
     others = (
         ngettext("{n} more problem.", "{n} more problems.", other_count).format(n=other_count) if other_count else ""

@@ -1,4 +1,7 @@
-"""The other end of `local.health_check`: reads a cluster once, without secrets or prompts, and prints its health."""
+"""`status --health-probe`: read a cluster once, without secrets or prompts, and print its health as JSON.
+
+The window runs this as a child process for its list of clusters; see `local.health_check`.
+"""
 
 from __future__ import annotations
 

@@ -54,7 +54,8 @@ def open_session(options: Namespace) -> Iterator[Session]:
     file = selected_profile_file(options.cluster)
     profile = profiles.load_profile(file)
     credentials = StoredCredentials(SecretStore(), ask_secret)
-    if adapt := getattr(options, "adapt", ""):  # options that change how the cluster is accessed
+    # A command may name a "module:function" that applies its own login options to the profile and the credentials.
+    if adapt := getattr(options, "adapt", ""):
         profile, credentials = import_function(adapt)(profile, credentials, options)
     nodes = SshNodes(profile, credentials)
     try:

@@ -114,7 +114,10 @@ def trust(options: Namespace) -> Exit:
 
 
 def _check_host_key(nodes: SshNodes, name: str, _job: Job) -> str:
-    """Connect once, and raise any error that prevents checking the node's key. A rejected login does not."""
+    """Connect once, and raise any error that prevents checking the node's key.
+
+    A login that the node itself rejects is ignored, because its host key has been verified by then.
+    """
     try:
         nodes.connect_separately(name).drop()
     except LoginRefused as error:

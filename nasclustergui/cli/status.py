@@ -1,4 +1,7 @@
-"""The `status` command: one reading of the whole cluster, as JSON or text."""
+"""The `status` command: one reading of the whole cluster, as JSON or text.
+
+A "gap" is a service that runs on a node, or a member of a service, that the application does not check.
+"""
 
 from __future__ import annotations
 
@@ -110,6 +113,7 @@ def _show_text(state: ClusterState) -> None:
     print_line(_("etcd leader: {node}").format(node=state.leader or DASH))
     print_line()
     states = [(item, state.of(item)) for item in subsystems()]
+    # one more column for each subsystem that reports a value per node
     extra_columns = [item.name for item, subsystem_state in states if item.node_json(subsystem_state, "")]
     columns = (_("Node"), _("Address"), _("Role"), _("Status"), _("CPU"), _("Memory"), _("Disk"), *extra_columns)
     print_table([columns, *(_node_row(state, node) for node in state.nodes.nodes)])

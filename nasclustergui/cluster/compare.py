@@ -52,7 +52,7 @@ def compare_snapshots(old: ClusterSnapshot, new: ClusterSnapshot) -> tuple[Snaps
 
 
 def events_between(old: ClusterState, new: ClusterState) -> Iterator[Event]:
-    """Yield the node and service events between two readings."""
+    """Yield the node and service events between two states of the cluster."""
     yield from nodes_health.changes(old.nodes, new.nodes)
     for subsystem, subsystem_state in new.subsystem_states:
         if (before := old.of(subsystem)) is not None:

@@ -15,7 +15,10 @@ STATES_BY_SEVERITY = ("critical", "warn", "drain", "busy")
 
 @dataclass(frozen=True)
 class NodeStatusLabel:
-    """A theme state with its label and an optional detail such as "of data, set 2"."""
+    """A display state such as "warn", which selects icon and colour, with its label.
+
+    `detail` optionally continues the label, as in "Brick offline" + "of data, set 2".
+    """
 
     state: str
     label: str

@@ -73,7 +73,7 @@ def _read_state(session: Session, job: Job) -> ClusterState:
             states[name] = manager.read(job)
         except NasError as error:
             errors[name] = error
-    nodes = session.machines.read_once(job, 0.0, 0.0)
+    nodes = session.machines.read_once(job, gap=0.0, wait=0.0)
     try:
         discovery = session.discovery.read(job)
     except NasError:

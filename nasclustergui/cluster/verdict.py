@@ -1,4 +1,8 @@
-"""The overall status of the cluster: its most urgent problem and what to do about it."""
+"""The overall status of the cluster: its most urgent problem and what to do about it.
+
+A problem's `quiet` holds the reason why it is silenced. `planned` marks a running maintenance and the problems that are
+expected because of it. The "headline" is the most urgent problem, which gives the overall status its title.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +16,7 @@ from nasclustergui.cluster.membership.leave.spare import spare_node_suggestion
 from nasclustergui.cluster.nodes.machine.health import machine_problems
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import NasError
-from nasclustergui.core.events import Action, Event, Problem, Severity
+from nasclustergui.core.events import Action, Event, Problem, Severity, Urgency
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.units import short_time
 from nasclustergui.machines import health as nodes_health
@@ -45,7 +49,7 @@ class Verdict:
 
     @property
     def state(self) -> str:
-        """The name of the display state. Only a cluster of which everything is known and nothing silenced is "ok"."""
+        """The display state, which selects icon and colour. It is never "ok" while anything is unknown or silenced."""
         if self.problem is not None and (self.problem.quiet or self.problem.planned):
             return problem_state(self.problem)
         return (Severity.OK if self.severity is Severity.INFO else self.severity).name.lower()
@@ -86,7 +90,10 @@ def _mark_stale(problems: tuple[Problem, ...], name: str, state: ClusterState) -
 
 
 def _adjust_for_offline_node(problem: Problem, state: ClusterState) -> Problem:
-    """Adjust the severity of an offline node to what it hosts. A node known to host nothing is only a warning."""
+    """Adjust the problem of an unreachable node to what it hosts.
+
+    It is only a warning if users are known to lose nothing without the node (`carries_nothing`).
+    """
     if not problem.unreachable_node:
         return problem
     node = state.nodes.node(problem.unreachable_node)
@@ -94,10 +101,11 @@ def _adjust_for_offline_node(problem: Problem, state: ClusterState) -> Problem:
         problem = replace(problem, text=join_sentences(state.outage_description(node), problem.text))
         if node.hangs and (node.name not in state.offline_nodes or node.name in state.unreachable_but_serving_nodes):
             title = _("The SSH server on {node} is not responding").format(node=node.name)
-            problem = replace(problem, title=title, urgency=1)
+            problem = replace(problem, title=title, urgency=Urgency.CAUSES_OTHER_PROBLEMS)
     if node is not None and all(other.link is Link.REFUSED for other in state.nodes.nodes):
         # This is why nothing can be read. An untrusted host key ranks above a failed login.
-        return replace(problem, severity=Severity.CRITICAL, urgency=5 if node.untrusted else 4)
+        urgency = Urgency.CLUSTER_BLOCKED if node.untrusted else Urgency.NODE_BLOCKED
+        return replace(problem, severity=Severity.CRITICAL, urgency=urgency)
     if problem.severity > Severity.WARN and state.carries_nothing(problem.unreachable_node):
         return replace(problem, severity=Severity.WARN)
     return problem
@@ -123,7 +131,7 @@ def _apply_silences(problem: Problem, state: ClusterState) -> Problem:
 
 
 def _unreadable_problem(subsystem_id: str, service: str, error: NasError, read_at: float | None) -> Problem:
-    """Return the problem for an unreadable subsystem. It is as severe as the worst problem it may hide."""
+    """Return the problem for an unreadable subsystem. It is critical, because it may hide a critical problem."""
     staleness_note = (
         _("The values shown are from {time}.").format(time=short_time(read_at))
         if read_at
@@ -133,8 +141,8 @@ def _unreadable_problem(subsystem_id: str, service: str, error: NasError, read_a
     text = join_sentences(str(error), staleness_note)
     todo = (error.hint,) if error.hint else ()
     refresh = Action(f"{subsystem_id}.read", subject="", label=_("Refresh"))
-    # ranks above problems from a stale reading, and below the offline nodes that explain it
-    urgency = 3 if read_at else 0
+    # ranks above the problems from its own stale reading, and below a hung node or an unreachable cluster
+    urgency = Urgency.STATUS_STALE if read_at else Urgency.NORMAL
     return Problem(
         key=f"{subsystem_id}/read",
         severity=Severity.CRITICAL,
@@ -235,7 +243,8 @@ def problem_label(problem: Problem) -> str:
 def problem_state(problem: Problem) -> str:
     """Return the name of the problem's display state. It is never green."""
     if problem.planned:
-        return "maint"
+        return "maint"  # maintenance
+    # a silenced problem looks like something that is stopped
     return "stopped" if problem.quiet else max(problem.severity, Severity.INFO).name.lower()
 
 

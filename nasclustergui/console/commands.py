@@ -27,6 +27,7 @@ def add_global_options(parser: argparse.ArgumentParser, **defaults: str) -> None
 
 
 def add_common_options(parser: argparse.ArgumentParser, change: bool) -> None:
+    """Add the options of every command. With `change`, also add those for running a plan, such as --dry-run."""
     add_global_options(parser)
     parser.add_argument("--json", action="store_true", help=_("print the result as JSON"))
     if change:
@@ -85,11 +86,11 @@ def add_positionals(parser: argparse.ArgumentParser, *arguments: tuple[str, str]
 class CommandGroup:
     """The subcommands of one top-level command. `package` is the package that contains their handlers."""
 
-    def __init__(self, parsers: Any, package: str, finish: AddCommonOptions) -> None:
+    def __init__(self, parsers: Any, package: str, add_options: AddCommonOptions) -> None:
         """`parsers` is argparse's subparsers object, which has no public type."""
         self._parsers = parsers
         self._package = package
-        self._add_common_options = finish
+        self._add_common_options = add_options
         self._groups: dict[str, Any] = {}
 
     def add_command(
@@ -107,7 +108,7 @@ class CommandGroup:
 
         `handler` is "module:function" within the package, and is called with (session, options). `positionals` maps the
         names of the required positional arguments to their help texts. `aliases` are earlier names of the command: they
-        keep working, but are not listed. Neither is a `hidden` command.
+        keep working, but are not listed. Neither is a `hidden` command. `change` marks a command that runs a plan.
         """
         parser = add_subcommand(self._parsers, name, text, aliases=aliases, hidden=hidden)
         self._configure(parser, handler, positionals, change)

@@ -36,7 +36,11 @@ def exit_status(options: Namespace, error: NasError) -> Exit:
 
 
 def ensure_cause(error: NasError) -> InvalidInput | None:
-    """Return the error's cause if replanning under the lock found that someone else had already made the change."""
+    """Return the error's cause if it matters to `--ensure`, or None.
+
+    Just before a plan runs, it is rebuilt under the cluster lock. That may reveal that someone else has already made
+    the change or taken the name.
+    """
     cause = error.__cause__
     return cause if isinstance(cause, AlreadyInEffect | NameTaken | NotFound) else None
 
@@ -68,6 +72,7 @@ def print_unchanged(options: Namespace, text: str, **extra: Any) -> Exit:
 
 
 def _is_removal(options: Namespace) -> bool:
+    # the subcommand and, if it is nested, its second word
     words = {options.kind, getattr(options, "action", "")}
     if "geo-replication" in words:
         words = set(options.words[1:2])  # The action follows the target.

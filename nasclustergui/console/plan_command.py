@@ -135,6 +135,7 @@ def _print_outcome(
     error: NasError | None = None,
     job: Job | None = None,
 ) -> None:
+    # A plan that checks something leaves its result in the job: `facts` for JSON, and `finding` as text.
     result = {"result": job.facts} if job and job.facts else {}
     if options.json:
         data: dict[str, Any] = {"state": state, "changed": made_changes(outcomes)}

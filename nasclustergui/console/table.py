@@ -36,5 +36,8 @@ def print_result(options: Namespace, data: Any, table: Sequence[tuple[str, ...]]
 
 
 def pick_fields(source: object, names: str) -> dict[str, Any]:
-    """Return attributes for JSON output. `names` are the space-separated JSON keys; see `core.stored.stored_as`."""
+    """Return attributes for JSON output.
+
+    `names` are the space-separated JSON keys. Each is the attribute's name, unless `@stored_as` declares another one.
+    """
     return {name: getattr(source, field_name(type(source), name)) for name in names.split()}

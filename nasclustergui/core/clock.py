@@ -50,7 +50,7 @@ def set_playback_clock(clock: Callable[[], float] | None) -> None:
 
 
 def note_response_time(at: float) -> None:
-    """Report that the response being returned dates from this Unix time."""
+    """During playback, tell `collect_response_times` that the response being returned was recorded at this time."""
     if (times := _response_times.get()) is not None:
         times.append(at)
 

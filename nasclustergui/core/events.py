@@ -17,6 +17,17 @@ class Severity(IntEnum):
     CRITICAL = 5
 
 
+class Urgency(IntEnum):
+    """Orders problems of equal severity; higher is listed first. The aim is to put a cause above its symptoms."""
+
+    NORMAL = 0
+    CAUSES_OTHER_PROBLEMS = 1
+    SERVICE_OUTAGE = 2  # Such as files that clients cannot access, or a lost quorum.
+    STATUS_STALE = 3  # A subsystem can no longer be read, so its other problems may be outdated.
+    NODE_BLOCKED = 4  # A node hangs, or its login fails like that of all other nodes.
+    CLUSTER_BLOCKED = 5  # No node responds, or no login succeeds and this node's host key is not trusted.
+
+
 @dataclass(frozen=True)
 class Action:
     """What a problem's button does. The window routes it to the page or dialog that handles it.
@@ -51,8 +62,7 @@ class Problem:
         subject: The affected node, volume or service.
         since: The Unix time when it began, if the service reports it. Otherwise the session uses the time it was first
             seen.
-        urgency: Orders problems of equal severity, highest first: 5 all nodes are unreachable, 4 a node hangs, 3 the
-            state is unknown, 2 clients cannot access files, 1 it causes other problems, 0 anything else.
+        urgency: Orders problems of equal severity, highest first. See `Urgency` for the levels.
         unreachable_node: The node that this problem reports as unreachable. Its workload determines the severity.
         explained_by: If this node is unreachable, that explains the problem, which is then not shown separately.
         nodes: The nodes whose faults fully explain the problem. Silencing them silences it too.
@@ -72,7 +82,7 @@ class Problem:
     action: Action | None = None
     subject: str = ""
     since: float | None = None
-    urgency: int = 0
+    urgency: int = Urgency.NORMAL
     unreachable_node: str = ""
     explained_by: str = ""
     nodes: tuple[str, ...] = ()

@@ -18,7 +18,7 @@ _UNITS = ((84, 30.44), (14, 7), (2, 1), (0, 1 / 24))  # (minimum days, days per 
 
 
 class Forecast(NamedTuple):
-    """Seconds from the last value until it is full at the current trend.
+    """The seconds from the last value until the disk or volume is full, as a low, a likely and a high estimate.
 
     `history` is the length of the data, in seconds.
     """
@@ -37,7 +37,7 @@ class Forecast(NamedTuple):
             _("full in about {n} days ({low} to {high})"),
             _("full in about {n} h ({low} to {high})"),
         )
-        if days[1] < 1 / 12:
+        if days[1] < 2 / 24:  # days[1] is the likely estimate
             return _("full in less than 2 h")
         unit_index = next(unit_index for unit_index, (min_days, _unit) in enumerate(_UNITS) if days[1] >= min_days)
         low, likely, high = (day / _UNITS[unit_index][1] for day in days)

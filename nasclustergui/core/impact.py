@@ -71,15 +71,15 @@ class Effect:
     """The effect of a failure on one object.
 
     Attributes:
-        title: A sentence without a full stop, such as "All files of data would be inaccessible". A
-            prediction is conditional, so that it is not mistaken for the present state.
+        title: A sentence without a full stop, such as "etcd would lose quorum". A prediction says "would", so that it
+            is not mistaken for the present state.
         text: The cause and what it means.
         todo: How to avoid it.
         temporary: Whether the condition ends by itself.
         seconds_left: When it will end, as (low, likely, high), or None if unknown.
         last_good_bricks: Failed bricks that hold the last good replica of some data.
-        related_nodes: Other nodes involved. Either their part of the stopped service becomes useless, or they must not
-            fail as well.
+        related_nodes: The surviving nodes that run the same object. In an outage, they are affected too, such as the
+            remaining etcd members without a quorum. Otherwise, they keep it working and must stay up.
         remedy: Builds a plan that removes the cause, if there is one.
     """
 
@@ -120,25 +120,26 @@ def minimal_sets(sets: Iterable[frozenset[str]]) -> tuple[frozenset[str], ...]:
     return tuple(sorted(minimal_sets, key=lambda nodes: (len(nodes), sorted(nodes))))
 
 
-def tolerance_text(broken: Collection[frozenset[str]], nodes: int) -> str:
+def tolerance_text(critical_sets: Collection[frozenset[str]], node_count: int) -> str:
     """Describe which node failures are tolerated, as a sentence without a full stop.
 
-    Takes the minimal sets of one or two nodes that cause an outage, and the number of nodes in the cluster.
+    `critical_sets` are the minimal sets of one or two nodes whose failure causes an outage, and `node_count` is the
+    number of nodes in the cluster.
     """
-    if single_points := sorted(name for names in broken if len(names) == 1 for name in names):
+    if single_points := sorted(name for names in critical_sets if len(names) == 1 for name in names):
         text = ngettext(
             "Does not tolerate the failure of {nodes}",
             "Does not tolerate the failure of any of {nodes}",
             len(single_points),
         )
         return text.format(nodes=summarize_names(map(_display_name, single_points), 3))
-    if nodes < 3:
+    if node_count < 3:
         return _("Tolerates 1 node failure")
-    if not broken:
+    if not critical_sets:
         return _("Tolerates 2 node failures")
-    if len(broken) > 2:
+    if len(critical_sets) > 2:
         return _("Tolerates 1 node failure, but not always 2")
-    return _("Tolerates 1 node failure, and 2 except {pairs}").format(pairs=format_node_sets(*broken))
+    return _("Tolerates 1 node failure, and 2 except {pairs}").format(pairs=format_node_sets(*critical_sets))
 
 
 def format_node_sets(*sets: Collection[str]) -> str:

@@ -44,7 +44,7 @@ class Job:
         error: What the task raised.
         waits_for: A description of the earlier job or the cluster lock that it is waiting for.
         remarks: Notices for the user that are not errors. They are also part of the output.
-        finding: The result of a check, as text.
+        finding: For a job that checks or measures something, the result as text.
         facts: The same result for scripts, with stable keys.
     """
 
@@ -83,6 +83,7 @@ class Job:
         self.progress = progress
 
     def write(self, node: str, line: str) -> None:
+        """Add a line to the output. `node` is where it comes from, or "" for this workstation."""
         self._output.append((time.time(), node, line))
 
     def remark(self, text: str) -> None:
@@ -123,6 +124,7 @@ class Job:
         return self._stop.is_set()
 
     def check(self) -> None:
+        """Raise Cancelled if the job has been cancelled."""
         if self._stop.is_set():
             raise Cancelled
 

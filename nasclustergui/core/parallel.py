@@ -18,7 +18,8 @@ def gather(tasks: Mapping[str, Callable[[Job], T]], job: Job | None = None) -> d
     """Run each task in its own thread and return the results and NasErrors by name, in the order given.
 
     Each task receives a job that is cancelled along with `job`. In that case Cancelled is raised immediately and the
-    threads finish on their own. Any exception other than NasError is re-raised.
+    threads finish on their own. A task that raises Cancelled by itself is left out of the result. Any other exception
+    that is not a NasError is re-raised.
     """
     inner = Job("gather", quiet=True)
     results: dict[str, Any] = {}

@@ -80,7 +80,7 @@ class Step:
         title: For example "Stop volume scratch".
         node: The node's name in the profile. A driver may fall back to another node and notes that in the output. Empty
             if this workstation sends the request itself, as with etcd.
-        driver: The subsystem that checks, runs and follows the step, such as "gluster".
+        driver: The subsystem that runs the step and handles its `check` and `follow`, such as "gluster".
         undo_text: A short note beside the step, such as "Can be undone".
         undo: The command that reverses the step if the job is cancelled during it, or later if the plan has `rollback`.
         check: The name of a precondition that the driver checks against fresh state just before the step.
@@ -159,7 +159,7 @@ class Recipe:
     """The pure function that built a plan, with the states and arguments it was called with. See `core.recipe`.
 
     Attributes:
-        at: The Unix time used for names in the plan.
+        at: The Unix time for timestamps in the plan, such as in backup names, so that a rebuilt plan has the same ones.
         read_at: The monotonic time at which all states were read for this plan, or 0 if unknown.
     """
 

@@ -19,6 +19,7 @@ from nasclustergui.core.stored import field_name
 from nasclustergui.core.undo import undo_plan
 
 FORMAT = 1
+# The JSON keys of the string fields. A key differs from the attribute's name if `@stored_as` says so ("confirm").
 _PLAN_TEXTS = ("title", "cluster", "undo", "confirm", "cancel_effect", "icon", "by")
 _STEP_TEXTS = ("title", "node", "driver", "undo_text", "check", "follow", "expect")
 
@@ -42,6 +43,7 @@ def plan_data(plan: Plan) -> dict[str, Any]:
             for consequence in plan.consequences
         ],
         "touches": list(plan.touches),
+        # "lane" is the first resource path, for earlier releases; "guarded" is `takes_cluster_lock`.
         **_pick(plan, ("lane", "seconds", "created", "rollback", "guarded")),
     }
 

@@ -10,8 +10,9 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, join_sentences
 
 DEFAULT_TIMEOUT = 20.0  # seconds
-BY_COMMAND = "command"
-BY_FOLLOW = "follow"
+# Special values of `Postcondition.verifier`
+BY_COMMAND = "command"  # The executor runs the postcondition's `command`.
+BY_FOLLOW = "follow"  # Already checked while the driver waited for the step's background work (`Step.follow`).
 
 
 @dataclass(frozen=True)
@@ -58,7 +59,7 @@ def command_succeeds(
 
 
 def observed_by_follow(description: str) -> Postcondition:
-    """Document a postcondition that the step's `follow` already checks before it succeeds."""
+    """Document a postcondition that the driver already checks while it waits for the step's background work."""
     return Postcondition(description, BY_FOLLOW)
 
 

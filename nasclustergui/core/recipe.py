@@ -1,4 +1,7 @@
-"""Records how a plan was built, so that it can be rebuilt from fresh state."""
+"""Records how a plan was built, so that it can be rebuilt from fresh state.
+
+A plan's recipe is the planning function together with the arguments that it was called with.
+"""
 
 from __future__ import annotations
 

@@ -97,7 +97,7 @@ def _step_lines(plan: Plan, profile: Profile, number: int, step: Step) -> Iterat
         yield from _comment(_("To undo: {command}").format(command=command_line(step.undo, profile, step.node)))
     yield f"printf '%s\\n' {shlex.quote(headline)} >&2"
     yield from _run_lines(command_line(step.command, profile, step.node), step.expect or _expected_txn_output(step))
-    if step.follow:
+    if step.follow:  # The command starts background work.
         yield from _wait_lines(step, last=number == len(plan.steps))
 
 

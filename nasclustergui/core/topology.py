@@ -10,7 +10,7 @@ from typing import NamedTuple
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import percent
 
-# The display states that members, rows and nodes can have, most urgent first.
+# The display (theme) states, which select icon and colour, of members, rows and nodes, most urgent first.
 STATES_BY_URGENCY = ("critical", "warn", "wait", "drain", "stale", "unknown", "busy", "maint", "info", "ok", "stopped")
 # The states that need no attention. Only what is in one of them is ever collapsed.
 QUIET_STATES = frozenset({"info", "ok", "stopped"})
@@ -19,6 +19,8 @@ _WORKING_STATES = frozenset({"info", "ok", "busy"})
 
 
 class EdgeKind(StrEnum):
+    """How two nodes are related."""
+
     REPLICATES = "shares"  # They hold replicas of the same files.
     MISSING = "missing"  # They should, but one replica is offline.
     QUORUM = "quorum"  # They form a quorum, as etcd members or Swarm managers.

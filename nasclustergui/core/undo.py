@@ -66,7 +66,7 @@ def _undo_step(step: Step) -> Step:
     assert step.undo is not None
     risk = _undo_risk(step, step.undo)
     has_hidden_input = step.command.has_secret or step.command.stdin  # Input that is not in the arguments.
-    # An undo has no `follow`.
+    # An undo step never waits for background work (`follow`), so it cannot verify what only that wait observes.
     verifiable = tuple(condition for condition in step.postconditions if condition.verifier != BY_FOLLOW)
     redo = None if has_hidden_input or risk is Risk.DESTRUCTIVE else step.command
     return replace(

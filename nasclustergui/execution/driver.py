@@ -11,7 +11,7 @@ from nasclustergui.core.postcondition import Postcondition
 
 
 class Driver(Protocol):
-    """The part of a manager that the executor uses. The executor itself knows no service.
+    """What a subsystem provides for running its steps. The executor itself knows no service.
 
     All methods run in a worker thread, may block, and must honour cancellation of `job`. A driver with the attribute
     `runs_locally` contacts its service from this workstation, so its steps need not name a node.

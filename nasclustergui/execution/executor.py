@@ -126,7 +126,10 @@ class Executor:
         wait_lock: float | None,
         refresh: Callable[[Plan, Job], Plan],
     ) -> Recipe | None:
-        """Take the lock, update the plan with `refresh`, run it, and return the recipe of any follow-up plan."""
+        """Take the lock, update the plan with `refresh`, and run it.
+
+        Return the recipe (the planning function and its arguments) of the plan that follows it, or None.
+        """
         outcomes[:] = initial_outcomes(plan)
         hold = (
             self._guard.hold(plan, job, wait_lock)
@@ -157,9 +160,9 @@ class Executor:
         return _build_or_outdated(partial(self._replan, plan, job))
 
     def _precondition_failure(self, plan: Plan, job: Job) -> tuple[str, ...]:
-        """Return the first step's own precondition failure, which may name who changed what.
+        """Return why the first step's precondition fails, if it does. That message may name who changed what.
 
-        Later steps depend on the first.
+        Later steps are not checked, because their preconditions depend on the first step having run.
         """
         try:
             self._drivers[plan.steps[0].driver].check(plan.steps[0], job)

@@ -39,6 +39,8 @@ def initial_outcomes(plan: Plan) -> tuple[StepOutcome, ...]:
 
 
 class PlanRecord:
+    """Keeps the step outcomes, the audit log and the job's output of one run up to date, with secrets masked."""
+
     def __init__(
         self, plan: Plan, job: Job, profile: Profile, audit: Callable[[AuditEntry], None], outcomes: list[StepOutcome]
     ) -> None:
@@ -65,6 +67,7 @@ class PlanRecord:
         """Log the start of the plan with the job's notices so far. If AuditFailed is raised, nothing may run."""
         remarks = "\n".join(self.job.remarks)
         entry = replace(self._entry, kind=AuditKind.PLAN_START, step=1, confirmed=confirmed, output=remarks)
+        # `touches` are the resource paths that the plan changes, and `back` is its undo plan.
         self._audit(replace(entry, touches=self.plan.touches, back=self._undo_json))
 
     def finish(self, outcome: str) -> None:
@@ -179,7 +182,7 @@ class PlanRun:
         job.check()
         job.step_number = index + 1
         job.step_count = len(self._plan.steps)
-        if step.closing:
+        if step.closing:  # It undoes an earlier, temporary step, and also runs if the plan fails or is cancelled.
             self._run_cleanup_step(index, step)
             return
         job.report(step.title)
@@ -193,7 +196,7 @@ class PlanRun:
                 index, result.status, _combined_output(result), _summarize(driver, step.command, result)
             )
             if step.follow:
-                driver.follow(step, job)
+                driver.follow(step, job)  # Waits for the background work that the command started.
             verify(step.postconditions, step, self._drivers, job)
         except Cancelled:
             self._record.step_aborted(index, step.command, "cancelled")

@@ -26,7 +26,7 @@ def verify(conditions: Sequence[Postcondition], step: Step, drivers: Mapping[str
         Cancelled: The job was cancelled.
     """
     for condition in conditions:
-        if condition.verifier != BY_FOLLOW:
+        if condition.verifier != BY_FOLLOW:  # Otherwise the driver saw it while waiting for the step's background work.
             job.report(_("Verifying: {condition}").format(condition=condition.description))
             _wait_for(condition, step, drivers, job)
         job.write(step.node, _("Verified: {condition}").format(condition=condition.description))
@@ -37,22 +37,23 @@ def _wait_for(condition: Postcondition, step: Step, drivers: Mapping[str, Driver
     pause = FIRST_PAUSE
     while True:
         # A slow attempt that started before the deadline is followed by one more.
-        is_last_reading = time.monotonic() >= deadline
+        is_last_attempt = time.monotonic() >= deadline
         try:
             difference = _difference(condition, step, drivers, job)
         except NasError as error:
-            if is_last_reading:
+            if is_last_attempt:
                 raise _not_verifiable(condition, step, error) from error
         else:
             if not difference:
                 return
-            if is_last_reading:
+            if is_last_attempt:
                 raise NotInEffect(step.title, condition.description, [difference])
         job.sleep(pause)
         pause = min(2 * pause, LONGEST_PAUSE)
 
 
 def _difference(condition: Postcondition, step: Step, drivers: Mapping[str, Driver], job: Job) -> str:
+    """Check the condition once. Return "" if it holds, otherwise what was observed instead."""
     if condition.verifier == BY_COMMAND:
         return _command_difference(condition, condition.args.get("node", step.node), drivers["nodes"], job)
     name = condition.driver or step.driver

@@ -65,12 +65,12 @@ class AuditEntry:
         command: The exact command, with secrets masked.
         exit_code: None if there was no result.
         output: The command's output, shortened in the middle.
-        outcome: For a result or an end: "done", "failed", "unknown", "cancelled", "not run" or "left running". For a
-            terminal: "opened" or "closed".
+        outcome: For a result or an end: "done", "failed", "unknown", "cancelled", "not in effect", "not run" or
+            "left running". For a terminal: "opened" or "closed".
         confirmed: The name that the user typed.
         dry_run: Whether nothing was run.
         undo: Whether the command rolled back a step.
-        touches: For a start: the plan's resource paths.
+        touches: For a start: the paths of the resources that the plan changes.
         back: For a start: the undo plan in the format of `core.plan_json`, or "" if none can be stored.
     """
 

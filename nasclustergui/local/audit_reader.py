@@ -85,6 +85,11 @@ def _limited_lines(file: BinaryIO) -> Iterator[bytes]:
 
 
 class _ChainVerifier:
+    """Checks the hash chain line by line.
+
+    `garbage` collects unparsable data, as left by a crash. The next entry must hold its hash in the field "cut".
+    """
+
     def __init__(self) -> None:
         self.entries = self.repaired = self.line_number = 0
         self.broken_line = self.garbage_line = 0
@@ -134,7 +139,8 @@ class AuditedChange:
         host: The user's workstation.
         nodes: The nodes on which commands ran, without duplicates.
         touches: The resource paths that it changed.
-        outcome: "done", "failed", "unknown", "cancelled", or "" if no end is recorded.
+        outcome: "done", "failed", "unknown", "cancelled", "not in effect", "left running", or "" if no end is recorded.
+            For a terminal: "opened" or "closed".
         ended: The Unix time when it ended, or None if no end is recorded.
         offsets: The byte offsets of its lines in the file.
         search_text: The lower-case text that filters search.

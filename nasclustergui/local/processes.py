@@ -21,9 +21,9 @@ _POLL_INTERVAL = 0.2  # In seconds.
 def run_attached(argv: Sequence[str], environment: Mapping[str, str], is_disconnected: Callable[[], bool]) -> int:
     """Run a command on our terminal and return its exit status, or 128 + n if signal n ended it.
 
-    `environment` is added to ours. The command gets SIGTERM when we do, or once `lost()` reports that a resource it
-    depends on is gone. Ctrl-C reaches it through the terminal, so we ignore it meanwhile. Main thread only. Raises
-    InvalidInput if it cannot be started.
+    `environment` is added to ours. The command gets SIGTERM when we do, or once `is_disconnected()` reports that a
+    resource it depends on is gone. Ctrl-C reaches it through the terminal, so we ignore it meanwhile. Main thread only.
+    Raises InvalidInput if it cannot be started.
     """
     try:
         process = subprocess.Popen(list(argv), env={**os.environ, **environment})

@@ -31,7 +31,7 @@ def parse_profile(text: str, source: str) -> Profile:
 
 
 def profile_from(data: Mapping[str, Any], source: str) -> Profile:
-    top = _Table(data, location="", source=source, known=TOP_KEYS)
+    top = _Table(data, key_path="", source=source, known=TOP_KEYS)
     nodes = data.get("nodes", [])
     if not isinstance(nodes, list):
         raise top.type_error("nodes", _("a list of [[nodes]] sections"))
@@ -68,8 +68,8 @@ class _Table:
     `key_path` is its path, such as "ssh" or "nodes[0]", or "" for the root.
     """
 
-    def __init__(self, data: Any, location: str, source: str, known: tuple[str, ...]) -> None:
-        self.key_path = location
+    def __init__(self, data: Any, key_path: str, source: str, known: tuple[str, ...]) -> None:
+        self.key_path = key_path
         self.source = source
         if not isinstance(data, dict):
             raise self.type_error("", _("a section"))

@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 @dataclass(frozen=True)
 class ResourceUsage:
-    """`memory_bytes` is in bytes. `cpu_percent` is the average use of one core over the `seconds` since startup."""
+    """The resident memory, and the average use of one core (`cpu_percent`) over the `seconds` since startup."""
 
     memory_bytes: int
     cpu_percent: float

@@ -67,7 +67,7 @@ class SecretStore:
     def put(self, key: str, secret: Secret, *, remember: bool) -> bool:
         """Store a secret for the session and, with `remember`, in the keyring.
 
-        Return False if that failed; see `problem`.
+        Return False if that failed; see `keyring_error`.
         """
         with self._lock:
             self._cache[key] = secret

@@ -95,6 +95,7 @@ class _CauseFinder:
     def __init__(self, problems: Sequence[Problem], state: ClusterState) -> None:
         self._state = state
         self._by_key = {problem.key: problem for problem in problems}
+        # The running maintenance. The problems that it explains are `planned` too, but they are silenced (`quiet`).
         self._maintenance = next((problem for problem in problems if problem.planned and not problem.quiet), None)
         links = {node.name: node.link for node in state.nodes.nodes}
         connection_problems = [problem for problem in problems if problem.unreachable_node]
@@ -152,7 +153,7 @@ class _CauseFinder:
         return self._by_key.get(ALL_UNREACHABLE_KEY) or next(iter((*self._outages.values(), *refusals)), None)
 
     def _node_outage(self, problem: Problem) -> Problem | None:
-        """Return the outage that tipped the balance, if all nodes behind the problem are down."""
+        """If all nodes that are responsible for the problem are down, return the outage of the last one to fail."""
         nodes = responsible_nodes(problem)
         if not nodes or not nodes <= self._outages.keys():
             return None
@@ -168,7 +169,7 @@ class _CauseFinder:
         failed = {
             component.key
             for component in self._state.components_on(node)
-            if component.belongs_to == problem.subject and component.row[0] == "critical"
+            if component.belongs_to == problem.subject and component.row[0] == "critical"  # row[0] is its severity
         }
         if reading is None or not failed:
             return None

@@ -37,15 +37,16 @@ Events = tuple[Event, ...]
 class EventHistory(QObject):
     """The event history of one open cluster.
 
-    What windows have stored is read at the start and whenever the timeline is shown. Each other source is read once,
-    when the timeline is shown, and again if it failed. A recording has its own events, so nothing is stored for it.
+    Every application window saves the events that it sees on this workstation. Those of other windows are read at the
+    start and whenever the timeline is shown. Each other source is read once, when the timeline is shown, and again if
+    it failed. Nothing is saved during the playback of a recording, which has its own events.
 
     Attributes:
         events: The events that this window did not see itself, newest first.
         unwatched: The periods in which no window was open.
         recent_incidents: One event for each of the latest incidents, as of the last call of `with_live_events`.
         writer: Stores this window's events.
-        coverage_text: A description of how far back they go and which sources are missing.
+        coverage_text: A description of how far back the events go and which sources are missing.
     """
 
     changed = Signal()

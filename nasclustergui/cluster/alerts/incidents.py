@@ -13,7 +13,7 @@ from nasclustergui.core.i18n import ngettext
 
 RELATED_SECONDS = 300.0  # events about the same node or object belong together if they are at most this far apart
 REPEAT_SECONDS = 1800.0  # a fault that returns within this time is flapping
-RECOVERY_SECONDS = 86400.0  # a later recovery is listed by itself
+RECOVERY_SECONDS = 86400.0  # a recovery that comes later than this is not grouped with its fault
 
 
 @dataclass(frozen=True)
@@ -115,7 +115,7 @@ def _belongs_to(
 
 
 def _is_fault(event: Event) -> bool:
-    """Return whether the event begins something that will end, which includes work such as a rebalance."""
+    """Return whether the event reports a fault. Work in progress, such as a rebalance, counts as one."""
     return event.severity >= Severity.BUSY
 
 

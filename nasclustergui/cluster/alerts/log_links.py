@@ -1,4 +1,7 @@
-"""Link an event to the logs of the affected nodes at that time."""
+"""Link an event to the logs of the affected nodes at that time.
+
+A "command" here is an action string for the window, such as "logs.at:TIME:NODES", not a shell command.
+"""
 
 from __future__ import annotations
 

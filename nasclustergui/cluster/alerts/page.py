@@ -1,4 +1,7 @@
-"""The Alerts page: one row for each cause, most severe first, with its consequences folded below it."""
+"""The Alerts page: one row for each cause, most severe first, with its consequences folded below it.
+
+A problem's `quiet` holds the reason why it is silenced, and `planned` says that a running maintenance explains it.
+"""
 
 from __future__ import annotations
 
@@ -116,10 +119,10 @@ class AlertsPage(Page):
         self._show_selection()
 
     def set_state(self, state: ClusterState) -> None:
-        """Show why nobody would be notified of an alert, if that is so or cannot be told."""
-        gap = notification_gap(state.of(MONITORING), state.errors.get(MONITORING.id))
-        if gap != self.notification_banner.problem:
-            self.notification_banner.show_problem(gap)
+        """Show a banner if nobody would be notified of an alert, or if that cannot be determined."""
+        problem = notification_gap(state.of(MONITORING), state.errors.get(MONITORING.id))
+        if problem != self.notification_banner.problem:
+            self.notification_banner.show_problem(problem)
 
     def run_action(self, action: str) -> bool:
         action_id, _colon, key = action.partition(":")
@@ -260,7 +263,11 @@ def _problem_row(problem: Problem, title: str, worst: Problem, note: str = "") -
 
 
 def nodes_badge(state: ClusterState, problems: Sequence[Problem]) -> tuple[int, str]:
-    """Count the nodes that have a problem of their own or have not joined. An offline brick counts for its volume."""
+    """Return the count and display state for the sidebar badge of the Nodes page.
+
+    It counts the nodes that have a problem of their own or have not joined a service. An offline brick is a problem of
+    its volume, not of its node.
+    """
     online = (node.name for node in state.nodes.nodes if node.online)
     worst = {
         name: Severity.WARN for name in online if any(component.can_join for component in state.components_on(name))

@@ -9,7 +9,7 @@ from typing import NamedTuple
 from nasclustergui.core.events import Event
 
 DUPLICATE_SECONDS = 60.0  # two sources notice the same event at most this far apart
-MIN_UNWATCHED_SECONDS = 45.0  # another open window saves its period only every 30 s
+MIN_UNWATCHED_SECONDS = 45.0  # shorter gaps are ignored: an open window records that it is open only every 30 s
 
 
 class UnwatchedPeriod(NamedTuple):
@@ -38,7 +38,10 @@ def merge_events(sources: Iterable[Sequence[Event]]) -> tuple[Event, ...]:
 
 
 def _match_duplicate(event: Event, times_by_title: dict[str, list[float]], matched: set[tuple[str, int]]) -> bool:
-    """Return whether a known event that is not `matched` yet is the same one, and add it to `matched`."""
+    """Return whether an earlier source has an event with the same title at nearly the same time.
+
+    Each such event can be matched only once, so it is added to `matched` as (title, position in `times_by_title`).
+    """
     times = times_by_title.get(event.title, [])
     first = bisect_left(times, event.at - DUPLICATE_SECONDS)
     end = bisect_left(times, event.at + DUPLICATE_SECONDS)

@@ -57,7 +57,7 @@ class EventFilter(NamedTuple):
 
 
 class TimelinePage(Page):
-    """Lists the events. While the page is hidden, it only keeps them."""
+    """Lists the events. While the page is hidden, it stores new events without building rows."""
 
     page_id = "timeline"
 

@@ -1,4 +1,8 @@
-"""Save the events of an open window, and the fact that it is watching, in the background."""
+"""Save the events of an open window, and the fact that it is watching, in the background.
+
+A segment is one file: an uninterrupted period in which the window was open, with its events. It is rewritten as it
+grows.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +24,7 @@ from nasclustergui.ui.timers import repeating_timer, single_shot_timer
 
 HEARTBEAT_SECONDS = 30
 SUSPENDED_SECONDS = 120.0  # a longer pause between two heartbeats means that the workstation was asleep
-MAX_SEGMENT_EVENTS = 200  # limits what each write has to repeat
+MAX_SEGMENT_EVENTS = 200  # a full segment is closed, so that the file to rewrite stays small
 MAX_UNSAVED_SEGMENTS = 25  # kept in memory while writing fails
 
 
@@ -89,7 +93,7 @@ class TimelineWriter(QObject):
             partial(_write, self._folder, segments),
             done=lambda _result: self._on_saved(segments),
             failed=self._on_failed,
-            touches=(resource_path("timeline", self.window),),  # keeps the writes in order
+            touches=(resource_path("timeline", self.window),),  # jobs with the same path run in order
         )
 
     def _on_saved(self, segments: Iterable[Segment]) -> None:

@@ -195,9 +195,10 @@ def _undo_plan(
     if change.outcome != "done":
         return None, _("This change cannot be undone because it did not succeed. The commands show how far it got.")
     try:
-        plan = from_json(str(entries[0].get("back", "")))
+        plan = from_json(str(entries[0].get("back", "")))  # the first entry stores the undo plan as "back"
     except (InvalidInput, IndexError):
         return None, _("No undo plan was recorded for this change.")
+    # later changes to the same resources, whose paths are in `touches`
     later = [other for other in changes if other.at > change.at and overlap(other.touches, change.touches)]
     names = _list_changes(later)
     if later and plan.risk is Risk.DESTRUCTIVE:

@@ -44,6 +44,7 @@ class NodeCandidate:
     Attributes:
         hosts: Its names and addresses.
         found_by: The name of the service.
+        confirmed: Whether it is a current member. False if it only appears in a configuration file.
     """
 
     hosts: tuple[str, ...]
@@ -59,6 +60,7 @@ class DiscoveredMachine:
         node: The login settings that were used.
         error: Why the visit failed. If set, only `node` and `found_as` are known.
         found_as: How it was found, or None for a node that was given.
+        scan: Its running cluster daemons, listening ports and addresses.
         detections: What each service reported, by subsystem id.
         detection_errors: Why a service could not be queried, by subsystem id.
         neighbours: The machines that its services list.

@@ -26,7 +26,7 @@ class UncheckedServicesDialog(FormDialog):
     """Produces a plan that dismisses the selected gaps (services that are not checked), or one that restores a warning.
 
     Attributes:
-        choices: The check box of each open gap, by gap key.
+        choices: The check box of each gap that is not dismissed yet, by gap key.
         restore_buttons: The button of each dismissal, by gap key.
     """
 

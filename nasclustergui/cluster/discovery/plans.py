@@ -1,4 +1,7 @@
-"""Plans that dismiss an unchecked service or restore its warning."""
+"""Plans that dismiss an unchecked service or restore its warning.
+
+Such a service, or a member of a service that is missing from the profile, is called a "gap".
+"""
 
 from __future__ import annotations
 

@@ -41,7 +41,7 @@ def drift(session: Session, options: Namespace) -> Exit:
         print_json({"differences": [drift_data(item) for item in report.drifts]})
     else:
         _print_report(report)
-    severities = {item.severity for item in report.details}
+    severities = {item.severity for item in report.unignored}
     if severities - {Severity.UNKNOWN}:
         return Exit.FAILED
     return Exit.UNREACHABLE if severities else Exit.OK
@@ -58,7 +58,7 @@ def _run_with_follow_up(session: Session, plan: Plan, options: Namespace) -> Exi
 
 def _print_report(report: DriftReport) -> None:
     """Print a few lines per entry, because a table would be too wide."""
-    *value_columns, status_column = drift_columns()[2:]
+    *value_columns, status_column = drift_columns()[2:]  # without Setting and Node, which are in `item.name`
     for item in report.drifts:
         print_line(f"{item.name}: {status_column.text(item)}")
         for column in value_columns:

@@ -147,6 +147,7 @@ def _timezone_drift(machines: Mapping[str, NodeSettings], key: KeyValue | None) 
 
 
 def _adopt_planner(name: str, key: KeyValue | None, value: str) -> DriftPlanner:
+    """Return a function that plans to write `value` to the etcd key `name`, whose current entry is `key`."""
     from nasclustergui.subsystems.etcd.keys.plans import plan_save
 
     return partial(plan_save, name.encode(), key, value.encode())

@@ -19,6 +19,7 @@ from nasclustergui.recording.file import parsing_recording
 from nasclustergui.recording.playback import Playback
 from nasclustergui.recording.recorder import Recorder
 
+# The two names under which a recording stores the result
 SOURCE = "configuration drift"
 REQUEST = "report"
 MAX_AGE = 300.0  # Seconds for which a recorded result is preferred to a comparison of the recorded states

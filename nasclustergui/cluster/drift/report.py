@@ -51,7 +51,7 @@ class DriftReport(NamedTuple):
         raise NotFound(_("There is no drift with the key “{key}”.").format(key=key), field="key")
 
     @property
-    def details(self) -> tuple[Drift, ...]:
+    def unignored(self) -> tuple[Drift, ...]:
         """The entries that are not ignored."""
         return tuple(item for item in self.drifts if not item.ignored)
 
@@ -73,6 +73,7 @@ def read_drift(session: Session, state: ClusterState, job: Job) -> DriftReport:
 
 
 def _with_plans_of(drift: Drift, other: Drift) -> Drift:
+    """Return the recorded drift with the planning functions of `other`, since functions cannot be recorded."""
     return drift._replace(enforce=other.enforce, adopt=other.adopt)
 
 

@@ -37,6 +37,7 @@ def _first_seen(drift: Drift) -> float | None:
 
 
 def drift_status(drift: Drift) -> tuple[str, str]:
+    """Return the display state and the label for the Status column."""
     if drift.ignored:
         return DisplayState.STOPPED, _("Ignored")
     labels = {Severity.UNKNOWN: _("Unknown"), Severity.INFO: _("Information")}

@@ -44,7 +44,9 @@ class DriftSection(ActionTable):
 
     def __init__(self, session: Session, jobs: Jobs) -> None:
         self._cluster_state = ClusterState(session.profile)
-        self._refresh_after = 1.0  # compare again once every reading is newer than this time; 0 if no comparison is due
+        # Compare again once every subsystem has been read after this Unix time; 0 if no comparison is due. The initial
+        # value lies in the distant past, so the first comparison follows the first complete state.
+        self._refresh_after = 1.0
         actions = (
             # The ID "edit" makes this the table's default action.
             RowAction(

@@ -45,6 +45,7 @@ class EffectList(FormScrollArea):
         super().__init__(box(col(self._list, None, gap=0)))
 
     def show_effects(self, effects: Sequence[tuple[str, Effect]]) -> None:
+        """Show the effects, each paired with the display state of its icon, such as "warn"."""
         while len(self.lines) < len(effects):
             self.lines.append(EffectRow())
             self._list.addWidget(self.lines[-1])

@@ -1,4 +1,7 @@
-"""Work out the impact of losing nodes or disks by combining the effects that each subsystem reports. No I/O."""
+"""Work out the impact of losing nodes or disks by combining the effects that each subsystem reports. No I/O.
+
+A "reading" is the state of a subsystem as it was last read from the cluster.
+"""
 
 from __future__ import annotations
 

@@ -13,7 +13,7 @@ from nasclustergui.core.impact import Effect, Harm, tolerance_text
 from nasclustergui.session.state import ClusterState
 
 Disks = Collection[tuple[str, str]]
-# all other levels are "critical"
+# The display state, which selects icon and colour, of each level of harm. All other levels are "critical".
 HARM_STATES = {Harm.NONE: "ok", Harm.REDUCED_REDUNDANCY: "warn", Harm.DEGRADED: "warn", Harm.UNKNOWN: "unknown"}
 
 
@@ -47,9 +47,9 @@ class FaultTolerance:
     """Which node failures the cluster currently tolerates.
 
     Attributes:
-        state: A theme state.
+        state: The display state: "ok", "warn" if there is a single point of failure, or "unknown".
         text: A sentence without a full stop, or "" if nothing is known.
-        unknown: What could not be determined.
+        unknown: A text that lists what could not be determined, or "".
         critical_sets: The smallest sets of one or two nodes whose loss causes an outage.
     """
 

@@ -29,6 +29,7 @@ class CollectedIncident(NamedTuple):
     """The collected data of an incident.
 
     Attributes:
+        draft: The unsaved incident bundle, which must be closed.
         log_errors: Why some logs are missing.
         logs_truncated: Whether some logs contain only their newest entries.
     """

@@ -34,7 +34,8 @@ from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import Banner, Field, Separator, button, col, label, row, side_by_side
 
 DEBOUNCE_MS = 600  # delay after the last keystroke in a field
-_TOUCHES = ("incident",)  # serializes the jobs, so that a draft is closed only after it has been saved
+# Jobs with the same resource path run in order, so the unsaved bundle (the draft) is closed only after it is saved.
+_JOB_RESOURCES = ("incident",)
 
 
 def part_labels() -> dict[str, str]:
@@ -228,7 +229,11 @@ class IncidentDialog(SmallDialog):
         self.save_button.set_enabled(False, _("The bundle is being saved."))
         failed = lambda error: finish("warn", *describe_error(error)[:2])  # noqa: E731
         self._jobs.submit_quiet(
-            owner=self, work=lambda: draft.save(path, excluded, anonymizer), done=saved, failed=failed, touches=_TOUCHES
+            owner=self,
+            work=lambda: draft.save(path, excluded, anonymizer),
+            done=saved,
+            failed=failed,
+            touches=_JOB_RESOURCES,
         )
 
     def _copy(self) -> None:
@@ -244,7 +249,7 @@ class IncidentDialog(SmallDialog):
 
     def _close_draft(self, collected: CollectedIncident) -> None:
         if self._saving:
-            self._jobs.submit_quiet(self, collected.draft.close, touches=_TOUCHES)
+            self._jobs.submit_quiet(self, collected.draft.close, touches=_JOB_RESOURCES)
         else:
             collected.draft.close()
 

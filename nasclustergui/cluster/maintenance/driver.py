@@ -35,7 +35,7 @@ MIN_FAILURE_POLLS = 4
 RECOVERY_TIMEOUT = 1200.0  # seconds allowed for a boot, or for a recovery without progress
 MAX_ETCD_LAG = 1000  # etcd log entries that a member may lag behind
 _READ_BOOT_ID = Command(("cat", "/proc/sys/kernel/random/boot_id"), timeout=5.0, root=False)
-_FAILED_STATES = ("critical", "stale", "unknown")  # states of components that do not work, or may not
+_FAILED_STATES = ("critical", "stale", "unknown")  # values of `component.row[0]` that mean: not known to work
 ComponentNames = Mapping[tuple[str, str], str]  # display name by (node, component key)
 
 
@@ -62,10 +62,12 @@ class MaintenanceDriver:
     """The plan driver for maintenance steps.
 
     Everything that worked on a node before its maintenance must work afterwards, and the other nodes must keep working
-    throughout.
+    throughout. For each step, the executor calls `check` before the command, `run` for the command, and `follow` to
+    wait for its effect if the step asks for that. A step without a node is the gate: it runs no command, and only waits
+    until the reboot check answers GO.
 
     Attributes:
-        turn: The node that was worked on last, for the window's status. It is current while its job is running.
+        turn: The node that was worked on last and its phase, for the window. Outdated once its job has ended.
     """
 
     runs_locally = True
@@ -101,6 +103,7 @@ class MaintenanceDriver:
             return Result(0, stdout="")  # the node went down before replying; `follow` confirms the reboot
 
     def follow(self, step: Step, job: Job) -> None:
+        """Wait until the node has booted, if the step has its old boot id as "boot", and until it has recovered."""
         node = step.args["node"]
         if boot := step.args.get("boot"):
             self._wait_for_boot(node, boot, job)
@@ -112,7 +115,7 @@ class MaintenanceDriver:
         """Read the cluster state. If no node responds at all, assume a network problem on our side and keep trying."""
         deadline = time.monotonic() + RECOVERY_TIMEOUT
         while True:
-            self._session.expire()
+            self._session.expire()  # discard cached data
             state = self._session.read_in_full(job)
             if any(node.online for node in state.nodes.nodes):
                 return state
@@ -127,7 +130,7 @@ class MaintenanceDriver:
         while True:
             state = self._read_state(job)
             checks = run_live_checks(self._session, state, (node,), job, will_reboot=will_reboot)
-            # this plan holds the cluster lock
+            # an empty LockStatus, because the cluster lock that this plan holds is no reason to wait
             decision = decide_reboot(state, (node,), LockStatus(), {(node,): checks.reasons})
             if decision.answer is RebootAnswer.GO:
                 job.seconds_left = None
@@ -158,8 +161,8 @@ class MaintenanceDriver:
         self._state_before = None
         working_before = working_components(before) if before is not None else {}
         failed = PersistentCondition()
-        last = ""
-        since = time.monotonic()
+        last_pending = ""
+        last_progress_at = time.monotonic()
         while True:
             state = self._read_state(job)
             working_now = working_components(state)
@@ -179,10 +182,10 @@ class MaintenanceDriver:
             if not pending:
                 job.seconds_left = None
                 return
-            if pending != last:
-                last = pending
-                since = time.monotonic()
-            if time.monotonic() - since > RECOVERY_TIMEOUT:
+            if pending != last_pending:
+                last_pending = pending
+                last_progress_at = time.monotonic()
+            if time.monotonic() - last_progress_at > RECOVERY_TIMEOUT:
                 text = _("{node} is back online but has not fully recovered: {problems}.").format(
                     node=node, problems=pending
                 )
@@ -250,8 +253,9 @@ def _lagging_component(state: ClusterState, node: str) -> str:
         ]
         if not own_sets or volume.status is not VolumeStatus.STARTED or volume.type is VolumeType.DISTRIBUTE:
             continue
-        if offline_brick := next((brick.name for brick_set in own_sets for brick in brick_set if brick.orphaned), ""):
-            return offline_brick
+        # an orphaned brick's process is running, but glusterd reports it as offline
+        if orphaned_brick := next((brick.name for brick_set in own_sets for brick in brick_set if brick.orphaned), ""):
+            return orphaned_brick
         if any(brick.heal_pending is None for brick_set in own_sets for brick in brick_set if brick.online):
             return _("heal status of {volume}").format(volume=volume.name)
         clean = (

@@ -62,8 +62,8 @@ class MaintenanceFacts:
         drains: The drain records in etcd, by node.
         records: The maintenance records, by node, or None if the cluster has no etcd.
         user: The current administrator.
-        live_check_effects: The results of the live reboot checks, for the nodes that were checked.
-        checked_boot_readiness: Whether those checks included boot readiness.
+        live_check_effects: The results of the reboot checks that query the nodes, for those that were checked.
+        checked_boot_readiness: Whether those checks included that all services would start again after a reboot.
     """
 
     state: ClusterState

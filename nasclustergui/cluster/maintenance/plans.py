@@ -2,6 +2,10 @@
 
 A node's drain and silence last as long as its own plan, however that ends. Pending work is recorded in etcd, so that
 any administrator can resume it.
+
+In the steps, `check="go"` makes the maintenance driver wait for a GO from the reboot check before the command (the
+gate), and `follow="back"` makes it wait afterwards until the node has recovered. `replannable` lets the executor
+rebuild a plan from fresh facts, and the `Recipe` in `follow_up` is the deferred call that builds the next node's plan.
 """
 
 from __future__ import annotations
@@ -78,8 +82,8 @@ def plan_maintenance(
 ) -> Plan:
     """Plan maintenance of the nodes, each starting once the previous one has recovered.
 
-    With `pause`, stop after the first node until the maintenance is resumed. Raises InvalidInput if no nodes or no work
-    are given.
+    With `pause`, only the first node is planned, and the others wait until the maintenance is resumed. Raises
+    InvalidInput if no nodes or no work are given.
     """
     nodes = maintenance_order(facts.state, names)
     if not nodes:
@@ -225,7 +229,10 @@ def _work_steps(node: str, work: MaintenanceWork, boot_id: str) -> Iterator[Step
 
 
 def _gate_args(node: str, work: MaintenanceWork) -> dict[str, str]:
-    """Return the gate's arguments. Without a reboot, disabled units do not block, since the work may enable them."""
+    """Return the driver's arguments for the reboot check.
+
+    With "reboots": "no", units that would not start at boot are no obstacle, since the work may be to enable them.
+    """
     return {"node": node} if work.reboot else {"node": node, "reboots": "no"}
 
 
@@ -256,8 +263,8 @@ def _drain_steps(facts: MaintenanceFacts, node: str, work: MaintenanceWork) -> t
     if node in facts.drains:
         return ()
     drain = Drain(node, facts.user, plan_time(), work.title.format(node=node))
-    mark, *others = drain_node_steps(DrainFacts(node, etcd, lifecycle_steps=lifecycle), drain)
-    return (as_bookkeeping(mark), *others)
+    record_step, *others = drain_node_steps(DrainFacts(node, etcd, lifecycle_steps=lifecycle), drain)
+    return (as_bookkeeping(record_step), *others)
 
 
 def _leftover_drain_steps(facts: MaintenanceFacts, node: str) -> Iterator[Step]:

@@ -22,7 +22,7 @@ from nasclustergui.subsystems.etcd.drain import DrainKey, parse_drain
 from nasclustergui.subsystems.etcd.model import NODES_PREFIX
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 
-MAX_PRECHECKED_NODES = 5  # nodes; each check queries the whole cluster and is repeated at the node's turn anyway
+MAX_PRECHECKED_NODES = 5  # each check queries the whole cluster, and is repeated at the node's turn anyway
 
 
 def read_maintenance_facts(
@@ -37,7 +37,7 @@ def read_maintenance_facts(
     if DRIVER not in session.drivers.builtin:
         session.drivers.builtin[DRIVER] = MaintenanceDriver(session)
         session.plan_input_readers[MaintenanceFacts] = partial(_reread_facts, session)
-    session.expire()
+    session.expire()  # discard cached data
     session.nodes.connect_all()
     tasks: dict[str, Callable[[Job], Any]] = {
         f"boot {name}": partial(read_boot_id, session, name) for name in session.nodes
@@ -74,6 +74,7 @@ def read_maintenance_facts(
 
 
 def _reread_facts(session: Session, previous: MaintenanceFacts, replanner: Replanner) -> MaintenanceFacts:
+    """Read the same facts again, when the executor rebuilds a plan from fresh state just before it runs."""
     return replanner.read_once(
         MaintenanceFacts,
         partial(

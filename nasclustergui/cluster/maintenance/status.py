@@ -12,7 +12,7 @@ from nasclustergui.cluster.maintenance.model import MaintenancePhase, silence_id
 from nasclustergui.cluster.verdict import MAINTENANCE_KEY_PREFIX
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.cluster_lock import LockState, LockStatus
-from nasclustergui.core.events import Event, Problem, Severity
+from nasclustergui.core.events import Event, Problem, Severity, Urgency
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import JobState
 from nasclustergui.core.resource_paths import resource_path
@@ -21,8 +21,8 @@ from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
 
-_UNFINISHED_KEY = "etcd/maintenance"  # offers to resume the maintenance, which makes no sense while it runs
-_URGENCY = 1  # ranks the maintenance above the healing that it causes
+# The key of the problem that offers to resume an unfinished maintenance. It is dropped while one is running.
+_UNFINISHED_KEY = "etcd/maintenance"
 
 
 @dataclass(frozen=True)
@@ -106,7 +106,7 @@ def with_maintenance(problems: tuple[Problem, ...], maintenance: RunningMaintena
         text=maintenance.text,
         subject=maintenance.node,
         since=maintenance.started_at,
-        urgency=_URGENCY,
+        urgency=Urgency.CAUSES_OTHER_PROBLEMS,  # ranks above the healing that it causes
         planned=True,
     )
     adjusted = (
@@ -123,12 +123,13 @@ def _is_expected(problem: Problem, maintenance: RunningMaintenance) -> bool:
         return False
     if problem.unreachable_node:
         return problem.unreachable_node == maintenance.node
-    # `nodes` is set if only redundancy is lost, which may be critical but is what a reboot does
+    # A problem that sets `nodes` only reports lost redundancy. That may be critical, but every reboot causes it.
     is_harmless = problem.severity < Severity.CRITICAL or bool(problem.nodes)
     return is_harmless and responsible_nodes(problem) == {maintenance.node}
 
 
 def _as_expected(problem: Problem, maintenance: RunningMaintenance) -> Problem:
+    """Return the problem as information that is silenced (`quiet`) and attributed to the maintenance (`planned`)."""
     reason = _("Expected during the maintenance of {node}.").format(node=maintenance.node)
     return replace(problem, severity=Severity.INFO, text=reason, todo=(), action=None, quiet=reason, planned=True)
 

@@ -115,7 +115,7 @@ class NodesPage(Page):
     # ---- Called by the window
 
     def use_session(self, session: Session, jobs: Jobs, monitor: MachineMonitor) -> None:
-        """Read machine details, and include the cluster lock and the live checks in the reboot check."""
+        """Read machine details, and extend the reboot check by the cluster lock and by checks that query the nodes."""
         self._monitor = monitor
         self._live_checks = LiveCheckReader(session, jobs, self)
         self.detail.reboot_check_bar.use_checks(self._live_checks, lambda: session.guard.lock_status)

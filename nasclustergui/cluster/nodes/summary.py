@@ -108,6 +108,7 @@ def component_facts(state: ClusterState, node: NodeState) -> list[Fact]:
     """Return the node's bricks and services, worst first."""
     facts = []
     components = [component for component in state.components_on(node.name) if component.name]
+    # a component's `row` is (severity, status, remark)
     components.sort(key=lambda component: SEVERITY.get(component.row[0], len(SEVERITY)))
     for component in components[:MAX_LISTED_COMPONENTS]:
         severity, status, remark = component.row

@@ -58,7 +58,7 @@ class CapacityLine(NamedTuple):
 
     @property
     def is_warning(self) -> bool:
-        is_full_soon = self.forecast is not None and self.forecast.likely < FULL_SOON_SECONDS
+        is_full_soon = self.forecast is not None and self.forecast.likely < FULL_SOON_SECONDS  # seconds until full
         is_nearly_full = (self.capacity.used_fraction or 0.0) >= NEARLY_FULL_FRACTION
         return is_full_soon or is_nearly_full or bool(self.capacity.warning)
 

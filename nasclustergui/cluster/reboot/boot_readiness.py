@@ -36,7 +36,7 @@ def host_daemons(scan: NodeDaemons) -> list[Daemon]:
 
 
 def without_dismissed(scan: NodeDaemons, node: str, state: ClusterState) -> NodeDaemons:
-    """Return the scan without the services that have been dismissed on this node, which are not checked at all."""
+    """Return the scan without the node's unchecked services ("gaps") whose warning an administrator has dismissed."""
     dismissed = {
         gap.service.id
         for gap in state.gaps

@@ -93,7 +93,7 @@ def decide_reboot(
 
     Args:
         lock: The state of the cluster lock.
-        checked: The results of `cluster.reboot.checks`, by the sorted names of the nodes.
+        checked: The results of the checks that query the nodes (`cluster.reboot.checks`), by the sorted node names.
     """
     names = tuple(sorted(set(nodes)))
     reasons = [*_lock_reasons(lock), *failure_effects(state, nodes)]

@@ -1,4 +1,4 @@
-"""The reboot reservation, which allows only one GO at a time in the whole cluster.
+"""The reboot reservation, with which the reboot check approves (GO) only one reboot at a time in the whole cluster.
 
 It is a file under /run on every online node, so it needs no etcd and expires by each node's own uptime.
 """
@@ -27,6 +27,7 @@ _LOCK_SCRIPT = r"""file=$1; exec 9>>"$file.lock" && flock -w 10 9 || exit 1
 now=$(cut -d . -f 1 /proc/uptime); expires=0; token=
 [ ! -f "$file" ] || read -r expires token _ < "$file"
 """
+# Both follow _LOCK_SCRIPT. $2: the token to replace or delete; $3: seconds to expiry; $4: the new token; $5: the JSON.
 _WRITE_SCRIPT = r"""[ "$expires" -gt "$now" ] 2>/dev/null && [ "$token" != "$2" ] && exit 75
 printf '%s %s %s\n' "$((now + $3))" "$4" "$5" > "$file.new" && mv -f "$file.new" "$file"
 """

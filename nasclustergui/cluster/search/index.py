@@ -1,4 +1,7 @@
-"""The items of one use of the search. Worker threads add to it while others search it."""
+"""The search index, built each time the search opens. Worker threads add to it while others search it.
+
+The `pacer` arguments insert short pauses into long loops, so that the GUI thread can run.
+"""
 
 from __future__ import annotations
 

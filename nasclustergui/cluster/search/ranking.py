@@ -35,7 +35,7 @@ def searchable_text(item: SearchItem) -> str:
 
 
 class Spelling(NamedTuple):
-    """One reading of a term, as the strings that find it anywhere, at the start of a word, and as a whole word."""
+    """A term as typed or as corrected: the strings that find it anywhere, at a word's start, and as a whole word."""
 
     part: str
     start: str

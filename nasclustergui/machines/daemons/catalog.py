@@ -12,7 +12,7 @@ class ClusterService:
     """A service that other nodes or clients depend on.
 
     Attributes:
-        id: Stable identifier, used in JSON output and in the keys of dismissals.
+        id: Stable identifier, used in JSON output and to store that a warning about the service is dismissed.
         name: The official product name.
         processes: Process names as in /proc/PID/comm (at most 15 characters). A trailing "*" is a wildcard.
         stateless: Whether an orchestrator can replace an instance with one on another node.

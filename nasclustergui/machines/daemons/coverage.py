@@ -27,7 +27,7 @@ class Gap:
         subject: The node that runs the service, or the member that is missing from the profile.
         reason: Why it is not checked, as a sentence.
         todo: How to close the gap, as a sentence.
-        blocks: The nodes whose reboot check can't return GO because of the gap. If empty, the gap is informational.
+        blocks: The nodes whose reboot is not approved because of the gap. If empty, the gap is informational.
         profile_can_fix: Whether extending the profile closes the gap.
     """
 
@@ -56,7 +56,7 @@ class DaemonInventory:
 
     Attributes:
         scans: Scan results by node, for the nodes that are online and were scanned.
-        rescheduled: IDs of containers that a checked orchestrator would reschedule on another node.
+        rescheduled: IDs of containers that a monitored orchestrator, such as Swarm, would restart on another node.
     """
 
     profile: Profile
@@ -80,7 +80,10 @@ class DaemonInventory:
         return next((node for node, scan in self.scans.items() if address_set.intersection(scan.addresses)), "")
 
     def could_be_offline_nodes(self, member_nodes: Sequence[str]) -> bool:
-        """Return whether all unidentified members ("") could be nodes of the profile that are offline."""
+        """Return whether all unidentified members of a service could be nodes of the profile that are offline.
+
+        `member_nodes` has the node name of each member, or "" if it is unidentified.
+        """
         unidentified = {node.name for node in self.profile.nodes} - set(self.scans) - set(member_nodes)
         return member_nodes.count("") <= len(unidentified)
 

@@ -127,6 +127,7 @@ def _parse_sensor(line: str) -> Sensor | None:
 
 
 def _parse_software(parts: Mapping[str, str]) -> Software:
+    # one line each for the operating system, the host name, the kernel release and the kernel version
     system = [*parts.get("system", "").splitlines(), "", "", "", ""]
     rows = [line.split("\t") for line in parts.get("packages", "").splitlines()]
     installed = {row[0]: row[1] for row in rows if len(row) == 3 and row[2] == "installed"}
@@ -150,7 +151,7 @@ def _parse_software(parts: Mapping[str, str]) -> Software:
 
 def _parse_failed_units(text: str) -> tuple[str, ...] | None:
     lines = [line.strip() for line in text.splitlines() if line.strip()]
-    if "@told" not in lines:
+    if "@told" not in lines:  # the script prints this marker if systemctl succeeded
         return None
     return tuple(line.split()[0] for line in lines if line != "@told")
 
@@ -234,7 +235,7 @@ def parse_updates(node: str, result: Result) -> AvailableUpdates:
 
 def _parse_needrestart(text: str) -> tuple[str, ...] | None:
     """Parse the "NEEDRESTART-SVC: ssh.service" lines of `needrestart -b`."""
-    if "@told" not in text.split():
+    if "@told" not in text.split():  # the script prints this marker if needrestart succeeded
         return None
     rows = (line.partition(": ") for line in text.splitlines())
     return tuple(value.strip() for name, _colon, value in rows if name == "NEEDRESTART-SVC")

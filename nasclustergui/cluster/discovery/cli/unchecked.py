@@ -1,4 +1,7 @@
-"""The `discovery` command: list unchecked services, dismiss them, or restore their warnings."""
+"""The `discovery` command: list unchecked services, dismiss them, or restore their warnings.
+
+A "gap" is a service that runs on a node, or a member of a service, that the application does not check.
+"""
 
 from __future__ import annotations
 
@@ -48,14 +51,14 @@ def discovery(session: Session, options: Namespace) -> Exit:
         _print_report(state, scans, unused)
     if state.discovery.dismissals_error:
         print_note(join_sentences(_("The dismissals could not be read."), state.discovery.dismissals_error))
-    if any(gap.blocks for gap in open_gaps(state)):
+    if any(gap.blocks for gap in open_gaps(state)):  # `blocks`: the nodes that it keeps from being rebooted
         return Exit.FAILED
     return Exit.UNREACHABLE if state.errors or None in scans.values() else Exit.OK
 
 
 def _read_state(session: Session, job: Job) -> ClusterState:
     state = session.read_all(job)
-    if state.gaps:
+    if state.gaps:  # then `read_all` has read the dismissals too
         return state
     return replace(state, discovery=session.discovery.add_dismissals(state.discovery, job))
 

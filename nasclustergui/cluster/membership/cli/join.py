@@ -1,4 +1,7 @@
-"""The commands `node preflight`, `add`, `join`, `undo-join` and `heartbeat …`."""
+"""The commands `node preflight`, `add`, `join`, `undo-join` and `heartbeat …`.
+
+The heartbeat is a systemd service on each node that keeps the node's registration in etcd alive.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""The commands `node drain`, `undrain`, `remove`, `promote` and `demote`."""
+"""The commands `node drain`, `undrain`, `remove`, `promote` and `demote`.
+
+Promoting makes a worker a manager, which is a node that is an etcd member; demoting reverses that.
+"""
 
 from __future__ import annotations
 

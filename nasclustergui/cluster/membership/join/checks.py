@@ -1,6 +1,9 @@
 """Preflight checks of the machine itself and of data left over from earlier clusters. No I/O.
 
 A machine that belongs to another GlusterFS pool or etcd cluster must leave it before it can join this one.
+
+The heartbeat is a systemd service on each node that keeps the node's registration in etcd alive. A manager is a node
+that is also an etcd member.
 """
 
 from __future__ import annotations

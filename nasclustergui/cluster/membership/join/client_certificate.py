@@ -1,4 +1,7 @@
-"""Issue the client certificate with which a node's heartbeat logs in to etcd."""
+"""Issue the client certificate with which a node's heartbeat logs in to etcd.
+
+The heartbeat is a systemd service on each node that keeps the node's registration in etcd alive.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +23,7 @@ KEY_PATH = "/etc/nascluster/etcd-client.key"
 
 @dataclass(frozen=True)
 class CertificateAuthority:
-    """The files of etcd's CA on this workstation. The key is only used locally and never copied."""
+    """The files of etcd's CA on this workstation. `key` is the path of its key, which is never copied to a node."""
 
     certificate_path: str = ""
     key: str = ""

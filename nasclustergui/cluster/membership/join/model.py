@@ -34,7 +34,7 @@ class JoinCheck(StrEnum):
     GLUSTERD = "glusterd"
     ETCD = "etcd"
     DISKS = "disks"
-    LEFTOVERS = "leftovers"
+    LEFTOVERS = "leftovers"  # data from an earlier cluster
 
 
 def check_title(check: JoinCheck) -> str:
@@ -89,10 +89,11 @@ class JoinFacts:
         node: The machine, from the profile or as entered.
         role: Its intended role.
         other_nodes: The other nodes of the profile.
-        node_errors: Why a member could not be queried, by name.
+        node_errors: Why one of them could not be queried, by name.
         machine: The system information of the machine.
         glusterd_config: The configuration that its glusterd has stored.
         connected_peers: The peers that its glusterd reports as connected.
+        heartbeat: The state of its heartbeat, the systemd service that keeps its registration in etcd alive.
         other_machines: The system information of the other nodes, by name.
         other_glusterd_configs: Their glusterd configuration, by name.
         clock_offsets: Each node's clock relative to this workstation, including the machine's own.
@@ -104,12 +105,12 @@ class JoinFacts:
         address: The address of the machine.
         resolved_by_machine: The addresses to which the machine resolves each name.
         resolved_by_nodes: The addresses to which each node resolves the machine's name.
-        outbound_ports: The ports that the machine can reach.
-        inbound_ports: The machine's ports that each node can reach.
+        outbound_ports: The result of connecting from the machine to each (address, port).
+        inbound_ports: For each node, the result of connecting to each (address, port) of the machine.
         heartbeat_login: The etcd login for its heartbeat, as far as its files show.
         login_error: What etcdctl printed when that login was tried; "" on success, None if not tried.
         needs_ca_certificate: Whether it lacks etcd's CA certificate and needs this workstation's copy.
-        lifecycle_steps: The steps of the other subsystems.
+        lifecycle_steps: What subsystems other than GlusterFS and etcd add to the join.
         etcd_users: The etcd users and roles, or None if our login may not list (and so not create) them.
         certificate_required: Whether etcd requires client certificates.
         glusterd_enabled: Whether its glusterd starts at boot, or None if unknown.

@@ -93,7 +93,7 @@ def required_inbound_ports(facts: JoinFacts) -> list[int]:
     ports = [22]
     if facts.hosts_bricks:
         ports += [GLUSTERD_PORT, FIRST_BRICK_PORT]
-    if facts.role == NodeRole.MANAGER:
+    if facts.role == NodeRole.MANAGER:  # a manager is an etcd member
         ports += [ETCD_CLIENT_PORT, ETCD_PEER_PORT]
     return ports
 
@@ -141,6 +141,7 @@ def check_ports(facts: JoinFacts, machine: MachineInspection) -> Iterator[JoinFi
         yield JoinFinding(
             JoinCheck.PORTS, Severity.UNKNOWN, text, _("The test needs bash or nc, and neither is installed.")
         )
+    # SILENT means that the connection timed out
     blocked = [state for state in states if state in (PortStatus.SILENT, PortStatus.UNREACHABLE)]
     if states and not blocked and untested < len(states):
         yield JoinFinding(JoinCheck.PORTS, Severity.OK, _("No firewall blocks connections to or from the other nodes"))

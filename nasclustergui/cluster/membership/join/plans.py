@@ -2,6 +2,10 @@
 
 A plan contains only the steps that are still missing, so an interrupted join is resumed by checking and planning again.
 The node joins the GlusterFS pool and etcd in an order that is safe for both.
+
+The heartbeat is a systemd service on each node that keeps the node's registration in etcd alive. A manager is a node
+that is also an etcd member. `lifecycle_steps` are what other subsystems add to the join, and a plan's `touches` are the
+resources that it locks.
 """
 
 from __future__ import annotations
@@ -390,6 +394,7 @@ def heartbeat_removal_steps(facts: JoinFacts) -> tuple[Step, ...]:
     has_own_user = facts.heartbeat is not None and facts.heartbeat.values.get(
         "ETCDCTL_USER"
     ) == etcd_registration.heartbeat_user(facts.name)
+    # `etcd_users` is the pair (user names, role names)
     user_exists = facts.etcd_users is not None and etcd_registration.heartbeat_user(facts.name) in facts.etcd_users[0]
     return (
         *heartbeat.removal_steps(facts.name),

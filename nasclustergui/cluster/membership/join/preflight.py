@@ -2,6 +2,8 @@
 
 Runs in worker threads and changes nothing. A machine that is not in the profile yet gets a connection of its own;
 otherwise the session's connection is used.
+
+The etcd login is that of the heartbeat, the systemd service that keeps a node's registration in etcd alive.
 """
 
 from __future__ import annotations
@@ -59,6 +61,7 @@ from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 FindingsCallback = Callable[[JoinCheck, tuple[JoinFinding, ...]], None]
 """Receives the findings of each check. May be called from any thread."""
 ReadTask = Callable[[Job], Any]
+_MACHINE_TASK = ""  # among tasks that are named after nodes, the one that runs on the joining machine
 POOL_LIST = Command(("gluster", "--mode=script", "--timeout=5", "pool", "list"), timeout=9.0)
 GLUSTERD_ENABLED = Command(("systemctl", "is-enabled", "glusterd"), timeout=10.0, root=False)
 
@@ -429,10 +432,10 @@ def _resolve_names(session: Session, facts: JoinFacts, target: Node, job: Job) -
     tasks: dict[str, ReadTask] = {
         name: partial(read.resolve_names, session.nodes[name], all_names) for name in facts.other_machines
     }
-    tasks[""] = partial(read.resolve_names, target, peer_names)
+    tasks[_MACHINE_TASK] = partial(read.resolve_names, target, peer_names)
     results = gather(tasks, job)
     resolved: dict[str, Any] = {node: result for node, result in results.items() if isinstance(result, dict)}
-    resolved_by_machine = resolved.pop("", {})
+    resolved_by_machine = resolved.pop(_MACHINE_TASK, {})
     hosts = {name: _node_address(session, facts, name, resolved) for name in peer_names}
     resolved_by_nodes = {node: result.get(facts.name, ()) for node, result in resolved.items()}
     facts = replace(
@@ -501,7 +504,7 @@ def _test_connections(session: Session, facts: JoinFacts, target: Node, job: Job
     pairs = [(facts.address, port) for port in required_inbound_ports(facts)]
     others = facts.other_machines if facts.address else ()
     tasks: dict[str, ReadTask] = {name: partial(read.probe_ports, session.nodes[name], pairs) for name in others}
-    tasks[""] = partial(read.probe_ports, target, required_outbound_ports(facts))
+    tasks[_MACHINE_TASK] = partial(read.probe_ports, target, required_outbound_ports(facts))
     if session.has(ETCD) and facts.etcd is not None:
         tasks["users"] = lambda inner: read_users_and_roles(session.of(ETCD).store(), inner) or False
     if _can_test_login(facts):
@@ -516,7 +519,7 @@ def _test_connections(session: Session, facts: JoinFacts, target: Node, job: Job
     login_error = results.get("login")
     return replace(
         facts,
-        outbound_ports=result if isinstance(result := results[""], dict) else {},
+        outbound_ports=result if isinstance(result := results[_MACHINE_TASK], dict) else {},
         inbound_ports={name: result for name in facts.other_machines if isinstance(result := results.get(name), dict)},
         login_error=login_error if isinstance(login_error, str) else None,
         etcd_users=users if isinstance(users := results.get("users"), tuple) else None,
@@ -535,7 +538,7 @@ def _without_unknown_user(login: HeartbeatLogin) -> HeartbeatLogin:
 
 
 def read_lifecycle_steps(session: Session, node: str, event: LifecycleEvent, job: Job) -> LifecycleSteps:
-    """Read the steps that the subsystems add to a lifecycle event, around those for the pool and etcd.
+    """Read the steps that other subsystems than GlusterFS and etcd add when a node joins, drains, undrains or leaves.
 
     Raises Cancelled, or the NasError of a subsystem that cannot be read.
     """

@@ -2,6 +2,8 @@
 
 Bricks are replaced one at a time, or emptied if they have no replica. Two bricks of a set never end up on the same
 node. The node can leave the pool and etcd only after all of its bricks have moved.
+
+A "part" (`RemovalPart`) is a piece of the removal plan: steps with their consequences, or the findings that block them.
 """
 
 from __future__ import annotations

@@ -43,7 +43,8 @@ class HostedBrick:
     """A brick on the node that is being removed.
 
     Attributes:
-        only_copy: Why the brick must not be removed, or None.
+        diagnosis: The condition of the brick and its directory, from which its replacement is planned.
+        only_copy: Set if the brick holds the only good copy of some files, and therefore must not be removed.
         destinations: Where it can move, best first.
     """
 
@@ -68,7 +69,7 @@ class NodeRemovalFacts:
         drains: The drains of all nodes.
         user: The administrator to name in the drain record.
         has_dedicated_etcd_user: Whether its heartbeat has a dedicated etcd user.
-        lifecycle_steps: The steps of the other subsystems.
+        lifecycle_steps: What subsystems other than GlusterFS and etcd add to the removal.
     """
 
     join_facts: JoinFacts
@@ -103,6 +104,8 @@ BrickDestinations = Mapping[str, BrickDestination | None]
 
 @dataclass(frozen=True)
 class RemovalPart:
+    """A part of a removal plan, or all of it: its steps, their consequences, and the findings that block it."""
+
     steps: tuple[Step, ...] = ()
     consequences: tuple[Consequence, ...] = ()
     findings: tuple[PreflightFinding, ...] = ()
@@ -116,7 +119,7 @@ class DrainFacts:
         key: The current drain record.
         gluster: The pool, or None if it could not be read.
         mounting_nodes: Nodes that mounted a volume through this one and would need it to mount again.
-        lifecycle_steps: The steps of the other subsystems.
+        lifecycle_steps: What subsystems other than GlusterFS and etcd add to the drain or undrain.
     """
 
     node: str

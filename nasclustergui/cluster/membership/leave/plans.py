@@ -1,6 +1,9 @@
 """Plans that drain, undrain or remove a node. No I/O.
 
 A plan contains only the remaining steps, in an order that keeps etcd and the pool safe wherever it is interrupted.
+
+"Demotion" is the removal of the node's etcd member. `lifecycle_steps` are what subsystems other than GlusterFS and etcd
+add to a plan, and a plan's `touches` are the resources that it locks.
 """
 
 from __future__ import annotations
@@ -176,6 +179,7 @@ def _detach_part(facts: NodeRemovalFacts, profile: Profile) -> RemovalPart:
         steps = plan_undo_join(join_facts, profile.name).steps
     except InvalidInput as error:
         return RemovalPart(findings=(finding_from_error(error),))
+    # the last step removes the node from the profile, and must stay last
     return RemovalPart((*force_detach_steps, *steps[:-1], *_etcd_cleanup_steps(facts, steps), steps[-1]), consequences)
 
 
@@ -210,6 +214,7 @@ def _without_bricks(facts: NodeRemovalFacts) -> GlusterState:
 
 
 def _leftover_consequences(facts: NodeRemovalFacts) -> Iterator[Consequence]:
+    """Yield what remains on the machine after its removal."""
     if facts.is_dead:
         text = _(
             "Its etcd and heartbeat would start again. Wipe it before reconnecting it, ideally by "

@@ -137,6 +137,7 @@ def read_removal_facts(session: Session, node: str, job: Job) -> NodeRemovalFact
     eligible = eligible_disks(known.with_disk_usage(disks), node, state, drains)
     login_error = inspection_failure(report).text if report.facts.machine is None and report.findings else ""
     key = results.get("drain") or DrainKey()
+    # the result of "users" is the pair (user names, role names)
     own_user = etcd_registration.heartbeat_user(node) in results.get("users", ((), ()))[0]
     facts = NodeRemovalFacts(
         join_facts=report.facts,

@@ -57,7 +57,8 @@ def _others_can_carry_load(peak_usage_by_node: Mapping[str, PeakUsage], swarm: D
     """
     others = [usage for name, usage in peak_usage_by_node.items() if name != node]
     cores, memory = (
-        sum(item) - max(item, default=0) for item in ([w.cores for w in others], [w.memory for w in others])
+        sum(item) - max(item, default=0)
+        for item in ([usage.cores for usage in others], [usage.memory for usage in others])
     )
     reserved = [service.spec.reserved_resources for service in swarm.services for _task in service.running]
     cpus = max(sum(usage.cores_used for usage in peak_usage_by_node.values()), sum(item.cpus for item in reserved))
@@ -83,6 +84,7 @@ def _has_local_duties(state: ClusterState, swarm: DockerState, node: str) -> boo
 
 
 def _can_leave(state: ClusterState, node: str) -> bool:
+    """Return whether no subsystem would block the node's removal or warn about it."""
     lifecycles = [
         item.lifecycle_steps(subsystem_state, node, LifecycleEvent.LEAVE)
         for item, subsystem_state in state.subsystem_states

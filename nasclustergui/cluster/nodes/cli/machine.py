@@ -48,6 +48,7 @@ def show(session: Session, options: Namespace) -> Exit:
         print_json(_reading_data(name, reading))
     else:
         _print_reading(reading)
+    # `health_label` returns (display state, label)
     failing = any(status_text.health_label(smart)[0] == "critical" for smart in reading.smart or ())
     return Exit.FAILED if failing else Exit.OK
 
@@ -118,7 +119,7 @@ def _as_json_lists(nodes_by_value: Mapping[Any, Iterable[str]]) -> dict[str, lis
 def _read_all_nodes(
     session: Session, read_node: Callable[[str, Job], None]
 ) -> tuple[dict[str, MachineDetails], dict[str, str]]:
-    """Return the readings of all nodes, and the errors of those that could not be read."""
+    """Return the details of all nodes, and the errors of those that could not be read."""
     machines = session.machines.details
 
     def read(job: Job) -> dict[str, str]:

@@ -52,7 +52,7 @@ def add_node_commands(commands: CommandGroup) -> None:
 
 
 def _add_reboot_commands(commands: CommandGroup) -> None:
-    names = _("a node of the profile; several nodes are rebooted at the same time")
+    names = _("a node of the profile; several nodes are checked for a simultaneous reboot")
     check_help = _("check whether a node can be rebooted now; exit status 0: GO, 75: WAIT, 1: NO")
     parser = commands.add_command("may-reboot", check_help, "cluster.reboot.cli:may_reboot")
     parser.add_argument("names", nargs="+", metavar="NAME", help=names)
@@ -77,7 +77,9 @@ def _add_maintain_command(commands: CommandGroup) -> None:
     work_options.add_argument(
         "--reboot", action="store_true", help=_("reboot and wait until the node has fully recovered")
     )
-    parser.add_argument("--pause", action="store_true", help=_("stop after one node until the maintenance is resumed"))
+    parser.add_argument(
+        "--pause", action="store_true", help=_("pause after each node until the maintenance is resumed")
+    )
     parser.add_argument("--end", action="store_true", help=_("discard the rest of an unfinished maintenance"))
 
 

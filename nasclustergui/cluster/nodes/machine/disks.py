@@ -31,9 +31,11 @@ class DisksView(TableWithNote):
         ]
         counts = [(_("Reallocated"), 96), (_("Pending"), 76), (_("Unreadable"), 94)]
         smart = [*counts, (_("Wear"), 60), (_("Power-on"), 88), (_("Temp"), 60)]
-        hide_below = {9: 1040, 4: 980, 8: 900}
+        hide_below = {9: 1040, 4: 980, 8: 900}  # column number → the table width that it is meant for
         name = _("Disks and file systems")
-        super().__init__([*space_columns, *smart], (2, 5, 6, 7, 8, 9, 10), hide_below, name)
+        super().__init__(
+            [*space_columns, *smart], right_aligned=(2, 5, 6, 7, 8, 9, 10), hide_below=hide_below, name=name
+        )
         self._general_note: tuple[str, str] = ("", "info")
         self.tree.row_changed.connect(lambda _key: self._update_note())
 
@@ -73,7 +75,7 @@ def disk_rows(state: ClusterState, node: str, facts: MachineFacts, smart: tuple[
         _disk_row(state, node, facts, device=d, smart=smart_by_device.get(d.path, fallback), mounted=mounted)
         for d in facts.devices or ()
     ]
-    rows += [_controller_disk_row(item) for item in smart or () if " -d " in item.device]
+    rows += [_controller_disk_row(item) for item in smart or () if " -d " in item.device]  # smartctl -d TYPE
     rows += [_array_row(array) for array in facts.arrays]
     placed = {mount for device in facts.devices or () for mount in device.mounts}
     rows += [_filesystem_row(item) for mount, item in mounted.items() if mount not in placed]

@@ -31,9 +31,9 @@ class HardwareView(QWidget):
     def show_reading(
         self, _state: ClusterState, node: NodeState, _reading: MachineDetails, facts: MachineFacts
     ) -> None:
-        self.machine.show_facts(machine_facts(facts.hardware), not node.online)
-        self.processor_card.show_facts(processor_facts(facts.hardware), not node.online)
-        self.temperature_card.show_facts(temperature_facts(facts.hardware), not node.online)
+        self.machine.show_facts(machine_facts(facts.hardware), stale=not node.online)
+        self.processor_card.show_facts(processor_facts(facts.hardware), stale=not node.online)
+        self.temperature_card.show_facts(temperature_facts(facts.hardware), stale=not node.online)
 
 
 def machine_facts(hardware: Hardware) -> list[Fact]:

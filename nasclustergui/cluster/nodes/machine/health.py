@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from nasclustergui.cluster.nodes.machine.status_text import skew_description, smart_unavailable_text, warning_signs
 from nasclustergui.core.disks import find_mount_point
-from nasclustergui.core.events import Action, Problem, Severity
+from nasclustergui.core.events import Action, Problem, Severity, Urgency
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.units import short_time
 from nasclustergui.machines.details.compare import WORKSTATION, ClockSkew, clock_skews
@@ -41,6 +41,7 @@ def known_clocks(state: ClusterState) -> dict[str, ClockOffset]:
 def components_on_disk(
     state: ClusterState, node: str, facts: MachineFacts | None, device: str
 ) -> tuple[NodeComponent, ...]:
+    """Return the node's components, such as bricks, whose data directory is on this disk."""
     disk = next((item for item in (facts.devices or () if facts else ()) if item.path == device), None)
     if facts is None or disk is None:
         return ()
@@ -87,7 +88,7 @@ def _disk_problems(state: ClusterState, node: str, reading: MachineDetails, smar
         todo=_disk_advice(components),
         action=_disk_action(node, components),
         subject=node,
-        urgency=1 if components else 0,
+        urgency=Urgency.CAUSES_OTHER_PROBLEMS if components else Urgency.NORMAL,
     )
 
 
@@ -108,7 +109,7 @@ def _disk_action(node: str, components: tuple[NodeComponent, ...]) -> Action:
     """Return the repair action of an offline brick, else of the first movable one, else a link to the disks."""
     repairable = sorted(
         (component for component in components if component.repair_action),
-        key=lambda component: component.row[0] != "critical",
+        key=lambda component: component.row[0] != "critical",  # row[0] is its severity
     )
     return (repairable[0].repair_action if repairable else None) or _show_disks_action(node)
 

@@ -17,8 +17,8 @@ from nasclustergui.ui.jobs.runner import Jobs
 
 POLL_INTERVAL_MS = 600_000  # disks fail over days and clocks drift over hours, so this is often enough
 FIRST_POLL_DELAY_MS = 30_000  # delay after a node comes online, when it is still busy
-SEEK_DEBOUNCE_MS = 300
-DEADLINE_MS = 300_000
+SEEK_DEBOUNCE_MS = 300  # delay after a jump in a recording
+DEADLINE_MS = 300_000  # time limit for one poll of all machines
 
 
 class MachineMonitor(QObject):

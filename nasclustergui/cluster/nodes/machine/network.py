@@ -21,7 +21,7 @@ class NetworkView(TableWithNote):
     def __init__(self) -> None:
         link = [(_("Interface"), -1), (_("Status"), 180), (_("Speed"), 100), (_("MTU"), 70), (_("Addresses"), 220)]
         columns = [*link, (_("MAC address"), 160), (_("Errors"), 70), (_("Dropped"), 76)]
-        super().__init__(columns, (3, 6, 7), {5: 1000, 2: 860}, _("Network interfaces"))
+        super().__init__(columns, right_aligned=(3, 6, 7), hide_below={5: 1000, 2: 860}, name=_("Network interfaces"))
 
     def show_reading(self, state: ClusterState, node: NodeState, _reading: MachineDetails, facts: MachineFacts) -> None:
         mismatches = mtu_mismatches(state)

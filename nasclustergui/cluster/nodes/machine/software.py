@@ -40,7 +40,7 @@ class SoftwareView(QWidget):
         self.setLayout(row((self.card, 5), (table, 7), gap=12, margins=(12, 12, 12, 4)))
 
     def show_reading(self, state: ClusterState, node: NodeState, reading: MachineDetails, facts: MachineFacts) -> None:
-        self.card.show_facts(software_facts(state, node.name, reading, facts), not node.online)
+        self.card.show_facts(software_facts(state, node.name, reading, facts), stale=not node.online)
         known = known_facts(state)
         rows = [version_row(item, node.name, len(known)) for item in compare_versions(known)]
         self.tree.update_rows(rows if node.online else list(map(as_stale, rows)))

@@ -1,4 +1,7 @@
-"""Describe SMART data, clocks, updates and kernels, for the window and the command line."""
+"""Describe SMART data, clocks, updates and kernels, for the window and the command line.
+
+A "theme state" is a name such as "ok" or "warn" that selects the icon and colour of a text.
+"""
 
 from __future__ import annotations
 
@@ -100,7 +103,10 @@ def time_service_text(time: TimeSync) -> str:
 
 
 def updates_text(updates: AvailableUpdates | None) -> tuple[str, str]:
-    """Return a summary of the pending updates and its theme state. Outdated package lists never give "none"."""
+    """Return a summary of the pending updates and its theme state.
+
+    With outdated package lists, it never claims that no updates are pending.
+    """
     if updates is None:
         return DASH, "unknown"
     if updates.updates is None:

@@ -36,6 +36,12 @@ class TableNote(QWidget):
 
 
 class TableWithNote(QWidget):
+    """A table below a `TableNote`.
+
+    `columns` are (title, width) pairs, with -1 for the main column. `hide_below` maps the number of each optional
+    column to the table width that it is meant for.
+    """
+
     def __init__(
         self, columns: Sequence[tuple[str, int]], right_aligned: Sequence[int], hide_below: dict[int, int], name: str
     ) -> None:

@@ -250,12 +250,12 @@ def test_ignored_drift_is_reported_again_when_it_changes(cluster: Cluster) -> No
     FilesDriver().run("", plan.steps[0].command, JOB)
     ignored = read_drift(session, state, JOB)
     assert keys(ignored.drifts) == ["toy/small", "toy/bell/node1"]
-    assert keys(ignored.details) == ["toy/small"]
+    assert keys(ignored.unignored) == ["toy/small"]
     toy.found = (one._replace(running_value="broken"),)
-    assert keys(read_drift(session, state, JOB).details) == [one.key]
+    assert keys(read_drift(session, state, JOB).unignored) == [one.key]
     FilesDriver().run("", plan_unignore(ignored, one.key, "lab").steps[0].command, JOB)
     toy.found = (one,)
-    assert keys(read_drift(session, state, JOB).details) == [one.key]
+    assert keys(read_drift(session, state, JOB).unignored) == [one.key]
 
 
 def test_recent_comparison_is_played_back_with_its_plans_and_without_secrets(cluster: Cluster, tmp_path: Path) -> None:

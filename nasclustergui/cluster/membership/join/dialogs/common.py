@@ -1,4 +1,7 @@
-"""Shared parts of the join dialogs: the background inspection, the list of checks and the etcd login form."""
+"""Shared parts of the join dialogs: the background inspection, the list of checks and the etcd login form.
+
+That login is for the heartbeat, the systemd service that keeps a node's registration in etcd alive.
+"""
 
 from __future__ import annotations
 
@@ -44,6 +47,7 @@ from nasclustergui.ui.widgets.parts import (
 )
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
+# Takes the job and a callback for each finished check and its findings, and returns the report.
 InspectFunction = Callable[[Job, Callable[[Any, Any], None]], Any]
 PlanFunction = Callable[[JoinReport, HeartbeatLogin, Job], Plan]
 _STATE_ORDER = {"critical": 0, "warn": 1, "info": 2}  # sort order; all other states follow in their original order
@@ -213,6 +217,7 @@ class JoinPlanningDialog(InspectionDialog):
 
 
 def check_status(findings: tuple[JoinFinding, ...]) -> tuple[str, str]:
+    """Return the display state and the label for the badge of one check."""
     if any(finding.blocks for finding in findings):
         return DisplayState.CRITICAL, _("Blocking")
     worst = max((f.severity for f in findings if not f.planned_fix), default=Severity.OK)

@@ -118,6 +118,7 @@ class JoinDialog(JoinPlanningDialog):
 
 
 def heartbeat_status(join_facts: JoinFacts) -> tuple[str, str]:
+    """Return the display state and the label for the heartbeat's badge."""
     heartbeat = join_facts.heartbeat or HeartbeatStatus()
     if heartbeat.version is None:
         return (
