@@ -86,11 +86,11 @@ def add_positionals(parser: argparse.ArgumentParser, *arguments: tuple[str, str]
 class CommandGroup:
     """The subcommands of one top-level command. `package` is the package that contains their handlers."""
 
-    def __init__(self, parsers: Any, package: str, add_options: AddCommonOptions) -> None:
-        """`parsers` is argparse's subparsers object, which has no public type."""
+    def __init__(self, parsers: Any, package: str, finish: AddCommonOptions) -> None:
+        """`parsers` is argparse's subparsers object, and `finish` adds the common options to each new command."""
         self._parsers = parsers
         self._package = package
-        self._add_common_options = add_options
+        self._add_common_options = finish
         self._groups: dict[str, Any] = {}
 
     def add_command(

@@ -120,26 +120,28 @@ def minimal_sets(sets: Iterable[frozenset[str]]) -> tuple[frozenset[str], ...]:
     return tuple(sorted(minimal_sets, key=lambda nodes: (len(nodes), sorted(nodes))))
 
 
-def tolerance_text(critical_sets: Collection[frozenset[str]], node_count: int) -> str:
+def tolerance_text(broken: Collection[frozenset[str]], nodes: int) -> str:
     """Describe which node failures are tolerated, as a sentence without a full stop.
 
-    `critical_sets` are the minimal sets of one or two nodes whose failure causes an outage, and `node_count` is the
-    number of nodes in the cluster.
+    Args:
+        broken: Not nodes that are down now, but the minimal sets of one or two nodes whose failure would cause an
+            outage.
+        nodes: The number of nodes in the cluster.
     """
-    if single_points := sorted(name for names in critical_sets if len(names) == 1 for name in names):
+    if single_points := sorted(name for names in broken if len(names) == 1 for name in names):
         text = ngettext(
             "Does not tolerate the failure of {nodes}",
             "Does not tolerate the failure of any of {nodes}",
             len(single_points),
         )
         return text.format(nodes=summarize_names(map(_display_name, single_points), 3))
-    if node_count < 3:
+    if nodes < 3:
         return _("Tolerates 1 node failure")
-    if not critical_sets:
+    if not broken:
         return _("Tolerates 2 node failures")
-    if len(critical_sets) > 2:
+    if len(broken) > 2:
         return _("Tolerates 1 node failure, but not always 2")
-    return _("Tolerates 1 node failure, and 2 except {pairs}").format(pairs=format_node_sets(*critical_sets))
+    return _("Tolerates 1 node failure, and 2 except {pairs}").format(pairs=format_node_sets(*broken))
 
 
 def format_node_sets(*sets: Collection[str]) -> str:

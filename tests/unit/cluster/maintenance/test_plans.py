@@ -99,7 +99,7 @@ def test_plan_begins_with_the_effect_on_clients(work: MaintenanceWork) -> None:
     fresh = cluster(gluster=state(with_backlogs(volume())), etcd=voters(True, True, True))
     first = plan_maintenance(replace(FACTS, state=fresh), ["node3"], work).consequences[0]
     assert (first.severity, first.title) == (Severity.OK, "Volumes and services stay available to clients")
-    assert "remains readable and writable" in first.text
+    assert "would remain readable and writable" in first.text
     assert "SMB or NFS" in first.text
 
 
