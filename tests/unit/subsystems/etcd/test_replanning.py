@@ -13,7 +13,6 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.core.plan_changes import describe_changes
 from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.core.recipe import Replanner
-from nasclustergui.subsystems.etcd import manager
 from nasclustergui.subsystems.etcd.access.model import AccessState, EtcdRole, EtcdUser
 from nasclustergui.subsystems.etcd.access.plans import plan_delete_user
 from nasclustergui.subsystems.etcd.manager import readers
