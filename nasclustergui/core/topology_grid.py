@@ -89,6 +89,11 @@ class TopologyGrid:
         self._add_racks(topology, max_columns, expanded)
         self.rows = _grid_rows(topology, max_rows, expanded)
 
+    def update_nodes(self, nodes: Sequence[TopologyNode]) -> None:
+        """Replace the columns' nodes with newer ones that need no other arrangement."""
+        by_key = {node.key: node for node in nodes}
+        self.columns = [column._replace(node=by_key.get(column.node.key, column.node)) for column in self.columns]
+
     def cells(self, row: int) -> Mapping[int, Sequence[TopologyMember]]:
         """Return the members of a row by column index, the most urgent first within a column."""
         if row not in self._cells:

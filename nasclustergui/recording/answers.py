@@ -6,7 +6,7 @@ import json
 import re
 import shlex
 from collections.abc import Mapping, Sequence
-from functools import lru_cache
+from functools import cache, lru_cache
 from hashlib import blake2b
 from typing import Any
 
@@ -138,6 +138,9 @@ def _mask_text_fast(text: str) -> str:
     return _mask_text_cached(text) if len(text) < _MAX_CACHED_LENGTH else _mask_text(text)
 
 
+_NEVER_MASKED = SCALAR_TYPES - {str}
+
+
 def _mask_value(data: Any, clean: TextTransform, secret: bool = False) -> Any:
     """Mask a value recursively. `clean` masks a text; `secret` says that the value's name marks it as a secret."""
     kind: type = type(data)
@@ -145,6 +148,11 @@ def _mask_value(data: Any, clean: TextTransform, secret: bool = False) -> Any:
         return HIDDEN if secret and data else clean(data)
     if kind in SCALAR_TYPES:
         return data
+    if (plain_fields := _independent_fields(kind)) is not None:
+        return {
+            stored: value if type(value := getattr(data, name)) in _NEVER_MASKED else _mask_value(value, clean, hidden)
+            for stored, name, hidden in plain_fields
+        }
     if (fields := stored_fields(kind)) is not None:
         # Each field is judged by its own name.
         data = {stored: getattr(data, name) for stored, name in fields.items()}
@@ -153,7 +161,9 @@ def _mask_value(data: Any, clean: TextTransform, secret: bool = False) -> Any:
         # A name/value pair.
         is_secret_pair = "value" in data and is_secret_name(str(data.get("key") or data.get("name")))
         return {
-            name: _mask_value(value, clean, secret or is_secret_name(name) or (is_secret_pair and name == "value"))
+            name: value
+            if type(value) in _NEVER_MASKED
+            else _mask_value(value, clean, secret or is_secret_name(name) or (is_secret_pair and name == "value"))
             for name, value in data.items()
         }
     if isinstance(data, tuple | list):
@@ -165,6 +175,18 @@ def _mask_value(data: Any, clean: TextTransform, secret: bool = False) -> Any:
         return HIDDEN
     simple = to_plain(data)
     return simple if type(simple) is kind else _mask_value(simple, clean, secret)
+
+
+@cache
+def _independent_fields(kind: type) -> tuple[tuple[str, str, bool], ...] | None:
+    """Return each field's stored name and attribute, and whether its name marks it as a secret.
+
+    Return None for a type without fields, and for a name/value pair, in which one field decides about another.
+    """
+    fields = stored_fields(kind)
+    if fields is None or "value" in fields:
+        return None
+    return tuple((stored, name, is_secret_name(stored)) for stored, name in fields.items())
 
 
 def _mark_secret_items(data: Sequence[Any]) -> tuple[list[Any], list[bool]]:

@@ -14,6 +14,7 @@ from typing import TYPE_CHECKING, Any, Concatenate, ParamSpec, Protocol, TypeVar
 from nasclustergui.core.codec import from_plain, type_hints
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
+from nasclustergui.core.state_cache import TIME_FIELDS
 from nasclustergui.recording import GAP_SECONDS
 from nasclustergui.recording.answers import dump_masked, read_error, write_error
 from nasclustergui.recording.file import parsing_recording
@@ -27,7 +28,6 @@ T = TypeVar("T")
 # A subsystem's two requests: its last good state, and why the latest refresh failed.
 STATE = "state"
 ERROR = "error"
-TIME_FIELDS = ("read_at", "status_at", "swarm_read_at")  # The fields of a state that only say when it was read.
 FRESH_SECONDS = 60.0  # Seconds. Timestamps this close to `read_at` advance with it while nothing else changes.
 
 

@@ -104,14 +104,15 @@ class ClusterController(QObject):
         # readings and their arrival times, not yet merged into `state`
         self._pending_readings: dict[str, tuple[object, float]] = {}
         self._evaluated_at = 0.0
+        self._node_verdict_inputs = _verdict_inputs(self.state.nodes)
         self._gap_keys: set[str] = set()
         self._disks_without_usage: tuple[Disk, ...] = ()
-        self._disks_basis: Mapping[str, Any] = {}  # the subsystem states from which `disks` was computed
+        self._disks_basis: tuple[object, ...] = ()  # the inputs from which `disks` was computed
         self._link_signal_pending = threading.Event()  # set while a `_link_changed` signal is queued
         self._unsubscribe: Callable[[], None] = lambda: None
         self._subsystems = {subsystem.id: subsystem for subsystem in configured_subsystems(session.profile)}
         self.pollers = {
-            name: Poller(jobs, manager.read, interval_ms, name=name, parent=self)
+            name: Poller(jobs, manager.read, interval_ms, name=name, parent=self, aligned=True)
             for name, manager in session.managers().items()
         }
         self.disk_poller = Poller(jobs, session.disks, DISK_POLL_MS, name="disks", parent=self)
@@ -256,7 +257,9 @@ class ClusterController(QObject):
         was_online = _online_names(self.state.nodes)
         online = _online_names(new)
         events = nodes_health.changes(self.state.nodes, new) if self.state.nodes.nodes else ()
-        if self._is_verdict_current and not events and _verdict_inputs(self.state.nodes) == _verdict_inputs(new):
+        inputs_before = self._node_verdict_inputs
+        self._node_verdict_inputs = _verdict_inputs(new)
+        if self._is_verdict_current and not events and self._node_verdict_inputs == inputs_before:
             self.state = replace(self.state, nodes=new)
             self.sampled.emit()
             return
@@ -336,7 +339,6 @@ class ClusterController(QObject):
 
     def _on_disks(self, disks: tuple[Disk, ...]) -> None:
         self._disks_without_usage = disks
-        self._disks_basis = {}
         self._merge()
 
     def _merge(self, **fields: Any) -> None:
@@ -351,9 +353,7 @@ class ClusterController(QObject):
 
     def _evaluate(self) -> None:
         self._evaluated_at = time.monotonic()
-        if self.state.states is not self._disks_basis:
-            self.disks = self.state.with_disk_usage(self._disks_without_usage)
-            self._disks_basis = self.state.states
+        self._update_disks()
         gap_keys = {gap.key for gap in self.state.gaps}
         if gap_keys - self._gap_keys:  # the scan may be older than the reading that contradicts it
             self._scan_again()
@@ -364,6 +364,14 @@ class ClusterController(QObject):
         self.verdict = compute_verdict(self.state, self.problems)
         self.event_log.add(self._headlines.update(self.verdict, wall_time()))
         self.changed.emit()
+
+    def _update_disks(self) -> None:
+        """Derive what uses each disk, unless the disks and the components on their nodes are unchanged."""
+        disks = self._disks_without_usage
+        basis = (disks, [self.state.components_on(disk.node) for disk in disks])
+        if basis != self._disks_basis:
+            self.disks = self.state.with_disk_usage(disks)
+        self._disks_basis = basis
 
     def set_leftovers(self, subsystem: str, nodes: frozenset[str]) -> None:
         """Record the nodes that still have leftovers of a subsystem to which they no longer belong."""
@@ -413,7 +421,7 @@ class ClusterController(QObject):
 
 def _verdict_inputs(state: NodesState) -> tuple[object, ...]:
     """Return the part of the nodes' state that affects the verdict. Metrics count only if they cause a problem."""
-    nodes = [(replace(node, sample=None, seen_at=None), node.sample is None) for node in state.nodes]
+    nodes = [{**vars(node), "sample": node.sample is None, "seen_at": None} for node in state.nodes]
     return nodes, nodes_health.problems(state)
 
 

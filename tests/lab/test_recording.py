@@ -13,12 +13,12 @@ import pytest
 
 from nasclustergui.core import clock
 from nasclustergui.core.job import Job
+from nasclustergui.core.state_cache import TIME_FIELDS
 from nasclustergui.machines.model import Link, NodeState
 from nasclustergui.recording.file import RecordingFile
 from nasclustergui.recording.metadata import recording_metadata
 from nasclustergui.recording.playback import Playback
 from nasclustergui.recording.recorder import Recorder
-from nasclustergui.recording.states import TIME_FIELDS
 from nasclustergui.session.playback import playback_session
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState

@@ -20,7 +20,7 @@ from nasclustergui.ui.charts.strip_chart import draw_legend
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.parts import ElidedLabel, Panel, col, label, row
 
-REFRESH_SECONDS = 3
+REFRESH_SECONDS = 5
 _MAX_MINUTES = 15
 _POINTS = 60
 _MAX_SAMPLE_AGE = 25.0  # Seconds. Recordings have a sample every 10 s.

@@ -81,12 +81,17 @@ class TotalsRow(QWidget):
         super().__init__()
         self.tiles: dict[str, TileWidget] = {}
         self._current: list[TileWidget] = []  # a subsystem may withdraw a tile
+        self._shown: list[tuple[OverviewTile, str]] = []
         self._row = row(gap=_GAP)
         self.setLayout(row(None, self._row, gap=0, margins=(0, 0, _GAP // 2, 0)))
 
     def set_state(self, state: ClusterState) -> None:
+        shown = list(_tiles_with_versions(state))
+        if shown == self._shown:
+            return
+        self._shown = shown
         self._current = []
-        for position, (tile, version) in enumerate(_tiles_with_versions(state)):
+        for position, (tile, version) in enumerate(shown):
             if tile.title not in self.tiles:
                 self.tiles[tile.title] = TileWidget(tile)
                 self._row.insertWidget(position, self.tiles[tile.title])

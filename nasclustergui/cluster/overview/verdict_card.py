@@ -84,8 +84,10 @@ class VerdictCard(Panel):
     def show_verdict(self, verdict: Verdict) -> None:
         old = self._verdict
         self._verdict = verdict
-        self._badge.set_state(verdict.state, verdict.label)
         self._since.set_text(_since_text(verdict.problem))
+        if verdict == old:
+            return
+        self._badge.set_state(verdict.state, verdict.label)
         self._title.set_text(verdict.title)
         self._text.set_text(verdict.text)
         self._text.setVisible(bool(verdict.text))

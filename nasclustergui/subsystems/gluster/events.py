@@ -58,6 +58,8 @@ def _volume_events(old: GlusterState, new: GlusterState) -> Iterator[Event]:
         if previous is None:
             yield _event(new, Severity.OK, _("Volume {volume} was created").format(volume=volume.name), volume.name)
             continue
+        if previous.without_free_space == volume.without_free_space:
+            continue
         yield from _status_events(previous, volume, new)
         yield from _brick_events(previous, volume, new)
         yield from _task_events(previous, volume, new)

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections import Counter
 from collections.abc import Mapping
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, fields
 from enum import StrEnum
 from functools import cached_property
+from operator import attrgetter
 from typing import NamedTuple
 
 from nasclustergui.core.i18n import pgettext
@@ -326,18 +327,35 @@ class Volume:
         """Return the total "size" or "free" of those sets for which it is known, or None if there are none."""
         return self._total(attribute, skip_unknown=True)
 
-    def _total(self, attribute: str, skip_unknown: bool = False) -> int | None:
+    def shared_total(self, attribute: str, volume_counts: Mapping[tuple[str, str], int]) -> int | None:
+        """Return the total "size" or "free" if each file system is split evenly among that many volumes."""
+        return self._total(attribute, volume_counts=volume_counts)
+
+    @cached_property
+    def bricks_per_file_system(self) -> Mapping[tuple[str, str], int]:
+        """How many of its bricks are on each known file system."""
+        return Counter(brick.file_system_id for brick in self.bricks if brick.file_system_id)
+
+    @cached_property
+    def without_free_space(self) -> tuple[object, ...]:
+        """A value that is equal for volumes that differ at most in the free bytes and inodes of their bricks."""
+        return _volume_values(self), *map(_brick_values, self.bricks)
+
+    def _total(
+        self, attribute: str, skip_unknown: bool = False, volume_counts: Mapping[tuple[str, str], int] = {}
+    ) -> int | None:
         """Sum an attribute over all sets. Bricks that share a file system split it evenly, as in GlusterFS itself."""
-        bricks_per_file_system = Counter(brick.file_system_id for brick in self.bricks)
         total = 0
         any_known = False
-        for brick_set in self.sets:
-            known = [
-                getattr(brick, attribute)
-                // (bricks_per_file_system[brick.file_system_id] if brick.file_system_id else 1)
-                for brick in brick_set
-                if not brick.arbiter and getattr(brick, attribute) is not None
-            ]
+        for group in self.sets:
+            known = []
+            for brick in group:
+                value = getattr(brick, attribute)
+                if brick.arbiter or value is None:
+                    continue
+                if file_system := brick.file_system_id:
+                    value //= self.bricks_per_file_system[file_system] * volume_counts.get(file_system, 1)
+                known.append(value)
             if not known and skip_unknown:
                 continue
             if not known:
@@ -345,6 +363,10 @@ class Volume:
             any_known = True
             total += min(known) * self.data_brick_count
         return total if any_known or not skip_unknown else None
+
+
+_volume_values = attrgetter(*(item.name for item in fields(Volume) if item.name != "bricks"))
+_brick_values = attrgetter(*(item.name for item in fields(Brick) if item.name not in ("free", "inodes_free")))
 
 
 class VolumeTraffic(NamedTuple):

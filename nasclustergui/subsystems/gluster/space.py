@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Mapping
-from dataclasses import dataclass, replace
+from collections.abc import Iterable, Sequence
+from dataclasses import dataclass
 
-from nasclustergui.subsystems.gluster.model import Brick, Volume
+from nasclustergui.core.state_cache import cached_while_unchanged, state_content
+from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume
 
 NEARLY_FULL_FRACTION = 0.85
 
@@ -47,28 +48,22 @@ def combined_space(volumes: Iterable[Volume]) -> tuple[int, int] | None:
     A file system that several volumes share is counted once.
     """
     known = [volume for volume in volumes if volume.usable is not None and volume.available is not None]
-    file_systems = [{brick.file_system_id for brick in volume.bricks} for volume in known]
-    volume_counts = Counter(
-        file_system for brick_file_systems in file_systems for file_system in brick_file_systems if file_system
-    )
-    shared = {file_system for file_system, volumes in volume_counts.items() if volumes > 1}
-    adjusted = [
-        volume if shared.isdisjoint(brick_file_systems) else _with_divided_space(volume, volume_counts)
-        for volume, brick_file_systems in zip(known, file_systems, strict=True)
-    ]
-    return (
-        (sum(volume.usable or 0 for volume in adjusted), sum(volume.available or 0 for volume in adjusted))
-        if adjusted
-        else None
-    )
+    if not known:
+        return None
+    total, free = _cached_total_and_free(known)
+    return total, free
 
 
-def _with_divided_space(volume: Volume, volume_counts: Mapping[tuple[str, str], int]) -> Volume:
-    """Return the volume with the size of each shared file system divided among the volumes that use it."""
-    bricks = []
-    for brick in volume.bricks:
-        volumes = volume_counts[brick.file_system_id] if brick.file_system_id else 1
-        if volumes > 1 and brick.size is not None and brick.free is not None:
-            brick = replace(brick, size=brick.size // volumes, free=brick.free // volumes)
-        bricks.append(brick)
-    return replace(volume, bricks=tuple(bricks))
+def _total_and_free(volumes: Sequence[Volume]) -> tuple[int, int]:
+    volume_counts = Counter(file_system for volume in volumes for file_system in volume.bricks_per_file_system)
+    total = sum(volume.shared_total("size", volume_counts) or 0 for volume in volumes)
+    free = sum(volume.shared_total("free", volume_counts) or 0 for volume in volumes)
+    return total, free
+
+
+_cached_total_and_free = cached_while_unchanged(_total_and_free, key=tuple)
+
+
+def health_inputs(state: GlusterState) -> dict[str, object]:
+    """Return the state's content without the free space and the traffic, which change all the time on a busy pool."""
+    return state_content(state) | {"volumes": [volume.without_free_space for volume in state.volumes], "traffic": None}

@@ -13,6 +13,7 @@ from nasclustergui.core.impact import Effect
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
+from nasclustergui.core.state_cache import cached_while_unchanged
 from nasclustergui.core.units import short_time
 from nasclustergui.machines.model import NodeState
 from nasclustergui.subsystem import Chart, Cluster, NodeComponent, OverviewTile, Subsystem, lazy_hook
@@ -35,14 +36,17 @@ from nasclustergui.core.units import DASH, size_parts
 from nasclustergui.subsystems.gluster.model import Volume
 from nasclustergui.subsystems.gluster.quorum_rules import Access, volume_access
 from nasclustergui.subsystems.gluster.safety import breaking_combinations
-from nasclustergui.subsystems.gluster.space import combined_space
+from nasclustergui.subsystems.gluster.space import combined_space, health_inputs
+
+_cached_problems = cached_while_unchanged(health.find_problems)
+_cached_components = cached_while_unchanged(node_components)
 
 
 class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
     id = "gluster"
     name = "GlusterFS"
-    impact = staticmethod(failure_effects)
-    critical_node_sets = staticmethod(breaking_combinations)
+    impact = staticmethod(cached_while_unchanged(failure_effects))
+    critical_node_sets = staticmethod(cached_while_unchanged(breaking_combinations, key=health_inputs))
     topology_rows = lazy_hook("topology")
     capacities = lazy_hook("topology")
     status_json = lazy_hook("status_text")
@@ -58,7 +62,9 @@ class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
         return GlusterManager(cluster.nodes, cluster.profile.hosts, cluster.profile.name)
 
     def problems(self, state: GlusterState, unreachable: Collection[str]) -> tuple[Problem, ...]:
-        return health.find_problems(state)
+        if state.status_error:  # Its problem names the time of the last status.
+            return health.find_problems(state)
+        return _cached_problems(state)
 
     def check_reboot(
         self, state: GlusterState, manager: GlusterManager, cluster: Cluster, nodes: frozenset[str], job: Job
@@ -117,7 +123,7 @@ class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
         return is_still_serving(state, node)
 
     def node_components(self, state: GlusterState, profile: Profile) -> Iterator[NodeComponent]:
-        return node_components(state, profile)
+        return iter(_cached_components(state, profile))
 
     def incomplete_nodes(self, state: GlusterState, profile: Profile) -> Mapping[str, str]:
         return nodes_outside_pool(state, profile)

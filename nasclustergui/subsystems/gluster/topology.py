@@ -7,6 +7,7 @@ from dataclasses import replace
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.impact import FailureScenario
+from nasclustergui.core.state_cache import cached_while_unchanged
 from nasclustergui.core.topology import Layer, TopologyMember, TopologyRow, online_count_text
 from nasclustergui.core.units import percent
 from nasclustergui.subsystem import Capacity
@@ -14,10 +15,10 @@ from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume, 
 from nasclustergui.subsystems.gluster.node_components import brick_node
 from nasclustergui.subsystems.gluster.quorum_rules import Access
 from nasclustergui.subsystems.gluster.safety import Availability, SetImpact, VolumeImpact, node_loss_impact
-from nasclustergui.subsystems.gluster.space import NEARLY_FULL_FRACTION, fullest_set
+from nasclustergui.subsystems.gluster.space import NEARLY_FULL_FRACTION, fullest_set, health_inputs
 
 
-def topology_rows(state: GlusterState, scenario: FailureScenario) -> Iterator[TopologyRow]:
+def _topology_rows(state: GlusterState, scenario: FailureScenario) -> Iterator[TopologyRow]:
     """Yield a row for each replica or disperse set, and one for all bricks of a plain distributed volume."""
     volumes = [_without_failed_disks(volume, scenario) for volume in state.volumes]
     # Evaluating access is slow, and needless for a volume that has all its bricks.
@@ -29,6 +30,9 @@ def topology_rows(state: GlusterState, scenario: FailureScenario) -> Iterator[To
     for volume in volumes:
         for row in _volume_rows(volume, impacts.get(volume.name), scenario):
             yield row.as_stale() if state.status_error else row
+
+
+topology_rows = cached_while_unchanged(_topology_rows, key=health_inputs)
 
 
 def _is_on_failed_disk(brick: Brick, scenario: FailureScenario) -> bool:
@@ -144,6 +148,7 @@ def _thin_arbiter_member(volume: Volume) -> TopologyMember:
     return member._replace(label=_("thin arbiter"), detail=path, icon="scale")
 
 
+@cached_while_unchanged
 def capacities(state: GlusterState) -> Iterator[Capacity]:
     """Yield the capacity of each started volume. A stopped volume reports no sizes."""
     for volume in state.volumes:

@@ -77,7 +77,10 @@ class MonitoringNode:
     failing_integrations: tuple[str, ...] = ()
 
     def component(self, name: str) -> MonitoringComponent:
-        return next((component for component in self.components if component.name == name), MonitoringComponent(name))
+        for component in self.components:
+            if component.name == name:
+                return component
+        return MonitoringComponent(name)
 
 
 @stored_as(scraped_by="by", scraped_at="at")

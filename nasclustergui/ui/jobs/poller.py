@@ -5,7 +5,7 @@ from __future__ import annotations
 import time
 from collections.abc import Callable
 
-from PySide6.QtCore import QObject, Signal, Slot
+from PySide6.QtCore import QObject, Qt, Signal, Slot
 
 from nasclustergui.core.errors import NasError, ServiceDown
 from nasclustergui.core.i18n import _
@@ -18,6 +18,14 @@ HIDDEN_FACTOR = 5  # Multiplies the interval while the result is not visible
 MAX_BACKOFF_MS = 30_000  # Upper limit of the backoff
 READ_TIMEOUT_MS = 20_000  # A read is cancelled after this time
 _MAX_BUSY_FRACTION = 0.5  # The interval grows if reading takes more than this fraction of the time
+_TIMER_TOLERANCE_MS = 5  # Rounding can start a read this much too early
+_MAX_ALIGNMENT_FRACTION = 0.2  # By how much of the interval a read may be brought forward
+
+
+def _alignment_step(due_ms: float, interval_ms: int) -> float:
+    """Return by how much to bring a read forward, so that after a few rounds it starts at a multiple of the interval."""
+    late_ms = (due_ms + _TIMER_TOLERANCE_MS) % interval_ms - _TIMER_TOLERANCE_MS
+    return min(max(late_ms, 0.0), _MAX_ALIGNMENT_FRACTION * interval_ms)
 
 
 class Poller(QObject):
@@ -29,6 +37,8 @@ class Poller(QObject):
         job: The read in progress, or None.
         failures: The number of consecutive failed reads.
         deadline_ms: How long a read may take.
+        aligned: Whether reads start at multiples of the interval, together with those of other aligned pollers. This
+            may shorten the time between two reads, but never lengthens it.
 
     Signals:
         state: Carries the result of `read`.
@@ -48,8 +58,10 @@ class Poller(QObject):
         name: str = "poll",
         deadline_ms: int = READ_TIMEOUT_MS,
         parent: QObject | None = None,
+        aligned: bool = False,
     ) -> None:
         super().__init__(parent)
+        self.aligned = aligned
         self.failures = 0
         self.deadline_ms = deadline_ms
         self._allowed_ms = deadline_ms  # For the read in progress
@@ -62,6 +74,7 @@ class Poller(QObject):
         self._visible = True
         self._last_duration_ms = self._started_at = 0.0  # `_started_at` is the monotonic start time of the last read
         self._next_timer = single_shot_timer(self, 0, self._start_read)
+        self._next_timer.setTimerType(Qt.TimerType.PreciseTimer)
         self._deadline_timer = single_shot_timer(self, deadline_ms, self._on_deadline)
 
     def start(self) -> None:
@@ -111,8 +124,11 @@ class Poller(QObject):
         """Schedule the next read relative to the start of the last one, so that a read's duration does not
         delay it.
         """
-        since_ms = 1000 * (time.monotonic() - self._started_at)
-        self._next_timer.start(max(0, round(self.interval_ms() - since_ms)))
+        interval_ms = self.interval_ms()
+        due_ms = 1000 * self._started_at + interval_ms
+        if self.aligned and interval_ms % self._base_interval_ms == 0 and not self.failures:
+            due_ms -= _alignment_step(due_ms, self._base_interval_ms)
+        self._next_timer.start(max(0, round(due_ms - 1000 * time.monotonic())))
 
     @Slot()
     def _start_read(self) -> None:

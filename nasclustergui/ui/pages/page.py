@@ -2,13 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from typing import TYPE_CHECKING, Any
 
 from PySide6.QtCore import Signal
 from PySide6.QtWidgets import QVBoxLayout, QWidget
 
 if TYPE_CHECKING:
+    from PySide6.QtGui import QShowEvent
+
     from nasclustergui.core.cluster_lock import LockStatus
     from nasclustergui.core.disks import Disk
     from nasclustergui.core.errors import NasError
@@ -45,6 +47,26 @@ class Page(QWidget):
     def __init__(self, parent: QWidget | None = None) -> None:
         super().__init__(parent)
         self.subtitle = ""
+        self._deferred_update: Callable[[], None] | None = None
+
+    def update_when_shown(self, update: Callable[[], None]) -> None:
+        """Call `update` now or, while another page covers this one, once it is shown. Only the latest call is kept.
+
+        Use it for expensive work that nothing outside the page depends on; the badge must always be current.
+        """
+        self._deferred_update = update
+        if self.isVisible() or not self.window().isVisible():
+            self._run_deferred_update()
+
+    def showEvent(self, event: QShowEvent) -> None:
+        self._run_deferred_update()
+        super().showEvent(event)
+
+    def _run_deferred_update(self) -> None:
+        update = self._deferred_update
+        self._deferred_update = None
+        if update is not None:
+            update()
 
     def set_page_layout(self, page_layout: PageLayout) -> None:
         """Fill the page with the layout that all pages share."""

@@ -81,8 +81,11 @@ class TopologyView(QTableView):
 
     def show_topology(self, topology: Topology) -> None:
         """Show this topology, keeping the current cell, the scroll position and what the user has expanded."""
-        if topology != self.topology:
-            self.topology = topology
+        before = self.topology
+        self.topology = topology
+        if _painted_parts(topology) == _painted_parts(before):
+            self.grid.update_nodes(topology.nodes)
+        else:
             self._arrange()
             self._update_accessibility()
 
@@ -398,6 +401,11 @@ class TopologyView(QTableView):
         if (name, description) != (self.accessibleName(), self.accessibleDescription()):
             self.setAccessibleName(name)
             self.setAccessibleDescription(description)
+
+
+def _painted_parts(topology: Topology) -> tuple[object, ...]:
+    """Return the topology without the CPU usage, which changes all the time but appears only in tooltips."""
+    return topology.rows, [{**vars(node), "cpu_percent": None} for node in topology.nodes]
 
 
 def _scroll_distance(start: int, length: int, visible_start: int, visible_end: int) -> int:

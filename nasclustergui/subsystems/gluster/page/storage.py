@@ -33,6 +33,7 @@ from nasclustergui.subsystems.gluster.page.volume_rows import (
 )
 from nasclustergui.subsystems.gluster.page.volume_stack import StaleVolumesBanner, VolumeStack
 from nasclustergui.subsystems.gluster.sections import pool_sections, volume_sections
+from nasclustergui.subsystems.gluster.space import health_inputs
 from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.detail_page import SUMMARY_TAB
@@ -143,6 +144,12 @@ class StoragePage(ServicePage):
             self.context.task_history.record_gap(wall_time())
         if state is self._state and error is self._error:
             return  # this is called after every reading of any subsystem
+        is_health_unchanged = (
+            error is self._error is None
+            and state is not None
+            and self._state is not None
+            and health_inputs(state) == health_inputs(self._state)
+        )
         self._error = error
         if state is not None and state is not self._state:
             self.row_cache.remember_sizes(self._state or GlusterState(), state)
@@ -150,7 +157,10 @@ class StoragePage(ServicePage):
             self.context.task_history.record(state)
             self.context.heal_history.record(state)
             self.proposals.set_state(state)
-        self._refresh()
+        if is_health_unchanged:  # and so is the badge
+            self.update_when_shown(self._refresh)
+        else:
+            self._refresh()
 
     def set_disks(self, disks: tuple[Disk, ...]) -> None:
         if disks is self._disks:

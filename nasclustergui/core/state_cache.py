@@ -1,0 +1,47 @@
+"""Reuses what was derived from a subsystem's state for as long as new readings only confirm that state."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from functools import wraps
+from typing import Any, TypeVar, TypeVarTuple
+
+from nasclustergui.core.i18n import language
+
+S = TypeVar("S")
+T = TypeVar("T")
+Arguments = TypeVarTuple("Arguments")
+
+TIME_FIELDS = ("read_at", "status_at", "swarm_read_at")  # The fields of a state that only say when it was read.
+
+
+def state_content(state: Any) -> dict[str, object]:
+    """Return a state's fields. Of its read times, only whether they are set is kept."""
+    values = {name: getattr(state, name) for name in state.__dataclass_fields__}
+    return values | {name: bool(values[name]) for name in TIME_FIELDS if name in values}
+
+
+def cached_while_unchanged(
+    derive: Callable[[S, *Arguments], Iterable[T]], key: Callable[[S], object] = state_content
+) -> Callable[[S, *Arguments], tuple[T, ...]]:
+    """Wrap a pure function so that it runs only if the state's content or another argument differs from the last call.
+
+    The function must use neither the clock nor the values of the read times. The wrapper is thread-safe.
+
+    Args:
+        derive: Takes a state and any further positional arguments.
+        key: Returns everything in the state that the result depends on.
+    """
+    last: tuple[object, tuple[T, ...]] = (None, ())
+
+    @wraps(derive)
+    def wrapper(state: S, /, *arguments: *Arguments) -> tuple[T, ...]:
+        nonlocal last
+        inputs = (key(state), arguments, language())
+        last_inputs, result = last
+        if inputs != last_inputs:
+            result = tuple(derive(state, *arguments))
+        last = (inputs, result)  # Keep the newest inputs, whose parts the next call can compare by identity.
+        return result
+
+    return wrapper
