@@ -23,7 +23,7 @@ _MAX_ALIGNMENT_FRACTION = 0.2  # By how much of the interval a read may be broug
 
 
 def _alignment_step(due_ms: float, interval_ms: int) -> float:
-    """Return by how much to bring a read forward, so that after a few rounds it starts at a multiple of the interval."""
+    """Return by how much to bring a read forward, so that it soon starts at a multiple of the interval."""
     late_ms = (due_ms + _TIMER_TOLERANCE_MS) % interval_ms - _TIMER_TOLERANCE_MS
     return min(max(late_ms, 0.0), _MAX_ALIGNMENT_FRACTION * interval_ms)
 
