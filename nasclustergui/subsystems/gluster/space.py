@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable
 from dataclasses import dataclass
 
 from nasclustergui.core.state_cache import cached_while_unchanged, state_content
@@ -50,18 +50,18 @@ def combined_space(volumes: Iterable[Volume]) -> tuple[int, int] | None:
     known = [volume for volume in volumes if volume.usable is not None and volume.available is not None]
     if not known:
         return None
-    total, free = _cached_total_and_free(known)
+    total, free = _cached_total_and_free(tuple(known))
     return total, free
 
 
-def _total_and_free(volumes: Sequence[Volume]) -> tuple[int, int]:
+def _total_and_free(volumes: tuple[Volume, ...]) -> tuple[int, int]:
     volume_counts = Counter(file_system for volume in volumes for file_system in volume.bricks_per_file_system)
     total = sum(volume.shared_total("size", volume_counts) or 0 for volume in volumes)
     free = sum(volume.shared_total("free", volume_counts) or 0 for volume in volumes)
     return total, free
 
 
-_cached_total_and_free = cached_while_unchanged(_total_and_free, key=tuple)
+_cached_total_and_free = cached_while_unchanged(_total_and_free, key=lambda volumes: volumes)
 
 
 def health_inputs(state: GlusterState) -> dict[str, object]:

@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.events import Action, Event, Problem
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.impact import Effect
+from nasclustergui.core.impact import Effect, FailureScenario
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
@@ -39,14 +39,14 @@ from nasclustergui.subsystems.gluster.safety import breaking_combinations
 from nasclustergui.subsystems.gluster.space import combined_space, health_inputs
 
 _cached_problems = cached_while_unchanged(health.find_problems)
+_cached_effects = cached_while_unchanged(failure_effects)
+_cached_critical_sets = cached_while_unchanged(breaking_combinations, key=health_inputs)
 _cached_components = cached_while_unchanged(node_components)
 
 
 class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
     id = "gluster"
     name = "GlusterFS"
-    impact = staticmethod(cached_while_unchanged(failure_effects))
-    critical_node_sets = staticmethod(cached_while_unchanged(breaking_combinations, key=health_inputs))
     topology_rows = lazy_hook("topology")
     capacities = lazy_hook("topology")
     status_json = lazy_hook("status_text")
@@ -65,6 +65,12 @@ class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
         if state.status_error:  # Its problem names the time of the last status.
             return health.find_problems(state)
         return _cached_problems(state)
+
+    def impact(self, state: GlusterState, scenario: FailureScenario) -> tuple[Effect, ...]:
+        return _cached_effects(state, scenario)
+
+    def critical_node_sets(self, state: GlusterState, losses: int) -> tuple[frozenset[str], ...]:
+        return _cached_critical_sets(state, losses)
 
     def check_reboot(
         self, state: GlusterState, manager: GlusterManager, cluster: Cluster, nodes: frozenset[str], job: Job
