@@ -161,7 +161,7 @@ def _parse_consequence(data: Mapping[str, Any]) -> Consequence:
 
 
 def _parse_step(data: Mapping[str, Any]) -> Step:
-    texts = {field_name(Plan, key): _get(data, key, str) for key in _STEP_TEXTS}
+    texts = {field_name(Step, key): _get(data, key, str) for key in _STEP_TEXTS}
     return Step(
         **texts,
         command=_parse_command(_as_dict(data["command"])),

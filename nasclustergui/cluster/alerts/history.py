@@ -180,6 +180,7 @@ def _change_event(change: AuditedChange) -> Event:
     titles = {
         "done": (Severity.OK, _("Done: {title}")),
         "failed": (Severity.CRITICAL, _("Failed: {title}")),
+        "not in effect": (Severity.CRITICAL, _("Applied, but not in effect: {title}")),
         "cancelled": (Severity.INFO, _("Cancelled: {title}")),
         "unknown": (Severity.CRITICAL, _("Outcome unknown: {title}")),
     }

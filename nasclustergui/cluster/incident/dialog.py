@@ -70,8 +70,8 @@ class IncidentDialog(SmallDialog):
         self._job: Job | None = None
         self._saving = False
         self._name_mapping = ""
-        self._exact_times = {_format_time(at): at for at in time_range}  # the fields only show minutes
-        self.since, self.until_edit = (QLineEdit(text) for text in self._exact_times)
+        self._initial_range = time_range  # used while a field is unchanged, because the fields only show minutes
+        self.since, self.until_edit = (QLineEdit(_format_time(at)) for at in time_range)
         self._fields = Field(_("From"), self.since), Field(_("To"), self.until_edit)
         self.part_boxes = {name: QCheckBox(text) for name, text in part_labels().items()}
         self._sizes = {name: label("", "caption", "text3") for name in self.part_boxes}
@@ -115,10 +115,11 @@ class IncidentDialog(SmallDialog):
     def time_range(self) -> tuple[float, float] | None:
         """Return the range as Unix times, or None after marking an invalid field."""
         times = []
-        for field, edit in zip(self._fields, (self.since, self.until_edit), strict=True):
+        for field, edit, initial in zip(self._fields, (self.since, self.until_edit), self._initial_range, strict=True):
             field.set_invalid("")
             try:
-                times.append(self._exact_times.get(edit.text()) or parse_past_time(edit.text(), self._session))
+                is_unchanged = edit.text() == _format_time(initial)
+                times.append(initial if is_unchanged else parse_past_time(edit.text(), self._session))
             except InvalidInput as error:
                 field.set_invalid(str(error))
         if len(times) == 2 and times[0] >= times[1]:

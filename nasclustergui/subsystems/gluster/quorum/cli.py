@@ -96,7 +96,8 @@ def _status_json(volume: Volume, status: QuorumStatus) -> dict[str, Any]:
         "sets": [_set_json(set_quorum) for set_quorum in status.sets],
         "losses": [
             {"what": loss.name, "brick_of": loss.parent_node or None, "gone_already": loss.already_down}
-            | pick_fields(loss.impact, "reach lost_share server_quorum_lost loses_unhealed_files")
+            | pick_fields(loss.impact, "reach lost_share server_quorum_lost")
+            | {"unhealed_lost": loss.impact.loses_unhealed_files}
             for loss in status.losses
         ],
     }

@@ -202,3 +202,13 @@ def test_default_time_ranges() -> None:
     assert default_time_range(0, NOW) == (NOW - 3600, NOW)
     assert default_time_range(NOW - 7200, NOW) == (NOW - 7800, NOW)
     assert default_time_range(NOW - 3 * 86400, NOW) == (NOW - 3 * 86400 - 600, NOW - 3 * 86400 + 3600)
+
+
+def test_range_whose_ends_read_the_same(qtbot: QtBot, session: Session, jobs: Jobs) -> None:
+    """This happens within one minute, and in the hour that repeats when daylight saving time ends."""
+    start = NOW // 60 * 60 - 60
+    dialog = IncidentDialog(session, jobs, (start, start + 30))
+    qtbot.addWidget(dialog)
+    assert dialog.since.text() == dialog.until_edit.text()
+    assert dialog.time_range() == (start, start + 30)
+    dialog.reject()

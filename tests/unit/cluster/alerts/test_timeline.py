@@ -10,10 +10,12 @@ from pathlib import Path
 import pytest
 
 from nasclustergui.cluster.alerts.event_nodes import EventNodes
+from nasclustergui.cluster.alerts.history import _change_event
 from nasclustergui.cluster.alerts.incidents import group_events
 from nasclustergui.cluster.alerts.timeline import UnwatchedPeriod, merge_events, unwatched_periods
 from nasclustergui.core.events import Event, Severity
 from nasclustergui.local import timeline_store
+from nasclustergui.local.audit_reader import AuditedChange
 from nasclustergui.local.timeline_store import Segment, delete_old_segments, read_segments, write_segment
 from tests.support import cluster_scenes
 
@@ -96,3 +98,8 @@ def test_oldest_files_are_deleted(tmp_path: Path, monkeypatch: pytest.MonkeyPatc
     monkeypatch.setattr(timeline_store, "MAX_TOTAL_BYTES", (tmp_path / "window-3.json").stat().st_size)
     delete_old_segments(tmp_path, now)
     assert [segment.number for segment in read_segments(tmp_path)] == [3]
+
+
+@pytest.mark.parametrize("outcome", ["failed", "unknown", "not in effect"])
+def test_audited_change_that_did_not_succeed_is_critical(outcome: str) -> None:
+    assert _change_event(AuditedChange("1", 100.0, "Stop data", outcome=outcome)).severity is Severity.CRITICAL
