@@ -116,7 +116,7 @@ class Offline:
         for name, value in list(vars(holder).items()):
             if value is OPENED:
                 patch.setattr(holder, name, self._opened)
-            elif isinstance(value, FunctionType) and name != "__init__" and _is_reader(value):
+            elif isinstance(value, FunctionType) and name not in ("__init__", "__repr__") and _is_reader(value):
                 patch.setattr(holder, name, self._fake_reader(value))
             elif inspect.isclass(value) and value.__module__ == getattr(holder, "__name__", "") and value != Executor:
                 self._patch_readers(value, patch)
