@@ -44,10 +44,10 @@ def killed_brick(lab: Lab) -> Iterator[None]:
 
 
 @contextmanager
-def powered_off_node(lab: Lab) -> Iterator[None]:
-    lab.poweroff(4)
+def unplugged_node(lab: Lab) -> Iterator[None]:
+    lab.unplug(4)
     yield
-    lab.poweron(4)
+    lab.plug(4)
 
 
 @contextmanager
@@ -63,7 +63,7 @@ def disconnected_workstation(lab: Lab) -> Iterator[None]:
         yield
 
 
-FAULTS = (killed_brick, powered_off_node, frozen_node, disconnected_workstation)
+FAULTS = (killed_brick, unplugged_node, frozen_node, disconnected_workstation)
 
 
 def run() -> Iterator[Figure]:
