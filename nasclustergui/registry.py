@@ -41,7 +41,7 @@ class Entry(NamedTuple):
         package: The subsystem's package, whose `subsystem.py` defines SUBSYSTEM. Empty for a cluster-wide page.
         commands: Help text for its command group, or "" if it has no commands.
         page: Whether it has a page.
-        profile: Whether its `profile_form.py` defines a PART of the profile form.
+        profile: Whether it adds fields to the cluster profile's form, as the class `PART` in its `profile_form.py`.
         group: A `Group`, or the heading of a sidebar group of its own.
         tab_of: The ID of the page that shows this page as a tab. It then has no sidebar entry.
         keywords: English words that find the page in the search, separated by spaces.
@@ -230,8 +230,8 @@ def page_modules(profile: Profile) -> Iterator[tuple[Subsystem[Any, Any], Any]]:
     """Yield each subsystem that the cluster has, with its `page` module.
 
     The module defines `make`, which creates a `ServicePage` from a session and the window's job runner. If the
-    subsystem has actions outside its page, it also defines `FLOW`, a `Flow` class that takes the session, the job
-    runner and the window.
+    subsystem has actions outside its page, it also defines `FLOW`, a `Flow` class that handles them and takes the
+    session, the job runner and the window.
     """
     for entry, subsystem in subsystem_entries():
         if subsystem.absence_error(profile) is None:

@@ -2,6 +2,9 @@
 
 A new subsystem is a package and one entry in `registry.py`. It overrides the hooks that apply to it and inherits the
 defaults for the rest. Hooks are pure functions of the subsystem's own state, unless they receive the cluster.
+
+A reading is one call of `Manager.read`. A plan is a list of steps that the user reviews before it runs, and a driver is
+the object that runs a step, usually the subsystem's manager.
 """
 
 from __future__ import annotations
@@ -81,7 +84,7 @@ class Cluster(Protocol):
 class Manager(ABC, Generic[S]):
     """Reads the state of one service and runs the steps of its plans, in worker threads.
 
-    `check`, `run`, `follow` and `verify` are described in `execution.driver`.
+    For each step, the executor calls `check`, `run`, `follow` and `verify`, in that order; see `execution.driver`.
 
     Attributes:
         runs_locally: Whether its steps run on this workstation, so that they need not name a node.
@@ -135,7 +138,7 @@ class Manager(ABC, Generic[S]):
         return ()
 
     def plan_input_readers(self) -> Mapping[type, Reader]:
-        """Return a function to re-read each type of state that plans are built from."""
+        """Return a function to re-read each type of state, so that a plan can be rebuilt just before it runs."""
         return {}
 
     def expire(self) -> None:
@@ -230,7 +233,7 @@ class NodeActionGroup(Enum):
 
 
 class NodeAction(NamedTuple):
-    """An entry in a node's context menu. Selecting it emits the command "ID:NODE", which a page or flow handles.
+    """An entry in a node's context menu. Selecting it emits the command "ID:NODE", which the window dispatches.
 
     Attributes:
         id: For example "terminal.open".
@@ -445,7 +448,7 @@ class NodeHooks(Generic[S]):
         """Return a row for each thing that spans nodes, such as a replica set.
 
         The scenario is empty unless a failure is simulated; each row's state is then what it would be after that
-        failure. The caller marks the members on failed nodes, and everything from a stale reading.
+        failure. The caller itself marks members on failed nodes as failed, and outdated rows as stale.
         """
         return ()
 
@@ -484,7 +487,7 @@ class LifecycleHooks(Generic[S]):
 
 
 class PlanHooks(Generic[S]):
-    """Hooks that comment on any plan, including those of other subsystems."""
+    """Hooks that add warnings and suggestions to any plan, including those of other subsystems."""
 
     def plan_consequence(self, state: S, plan: Plan) -> Consequence | None:
         """Describe how this subsystem will react to another subsystem's plan."""

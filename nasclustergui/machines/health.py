@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterable, Iterator, Sequence
 
 from nasclustergui.core.errors import Unreachable
-from nasclustergui.core.events import Action, Event, Problem, Severity
+from nasclustergui.core.events import Action, Event, Problem, Severity, Urgency
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.units import NBSP, percent, short_time, size
 from nasclustergui.machines.model import Link, NodesState, NodeState
@@ -57,7 +57,7 @@ def _all_unreachable_problems(state: NodesState, powered_on: Collection[str]) ->
         text=join_sentences(cause, text),
         todo=todo,
         action=retry,
-        urgency=5,
+        urgency=Urgency.CLUSTER_BLOCKED,
     )
 
 
@@ -82,7 +82,7 @@ def _connection_problems(node: NodeState) -> Iterator[Problem]:
             todo=todo,
             action=log_in,
             subject=node.name,
-            urgency=1,
+            urgency=Urgency.CAUSES_OTHER_PROBLEMS,
             unreachable_node=node.name,
         )
     if node.link is not Link.LOST:
@@ -96,7 +96,8 @@ def _connection_problems(node: NodeState) -> Iterator[Problem]:
     name = node.name
     steps = (check, _("Do not reboot other nodes until {node} is back online.").format(node=name))
     retry = Action("nodes.retry", name, _("Connect now"))
-    urgency = 4 if node.hangs else 1  # list a hung node before the services that hang because of it
+    # List a hung node before the services that hang because of it.
+    urgency = Urgency.NODE_BLOCKED if node.hangs else Urgency.CAUSES_OTHER_PROBLEMS
     yield Problem(
         key=key,
         severity=Severity.CRITICAL,
@@ -112,7 +113,7 @@ def _connection_problems(node: NodeState) -> Iterator[Problem]:
 
 
 def refusal_title(nodes: Sequence[NodeState]) -> str:
-    """Return the title for a refused connection. The nodes must all have the same `untrusted` value."""
+    """Return the title for a refused connection. The cause (host key or login) must be the same for all nodes."""
     names = ", ".join(node.name for node in nodes)
     if nodes[0].untrusted:
         return _("No connection to {names}: a host key is not trusted").format(names=names)

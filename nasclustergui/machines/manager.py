@@ -52,7 +52,7 @@ class NodesManager:
         return check_result(node, command, self._nodes[node].run(command, job))
 
     def follow(self, step: Step, job: Job) -> None:
-        """Do nothing: commands of this driver leave no background work to follow."""
+        """Do nothing: commands of this driver start no background work to wait for."""
         assert not step.follow, step.follow
 
     def close(self) -> None:
@@ -60,7 +60,7 @@ class NodesManager:
 
     def read(self) -> NodesState:
         """Return the current state. Does no I/O and never blocks, so it can be called from any thread."""
-        return self._build_state({name: feed.sample for name, feed in self._sampler.feeds.items()}, sampled=True)
+        return self._build_state({name: feed.sample for name, feed in self._sampler.feeds.items()}, from_sampler=True)
 
     def read_once(self, job: Job, gap: float, wait: float) -> NodesState:
         """Take one sample of each node that connects within `wait` seconds, for use without a running sampler.
@@ -68,19 +68,19 @@ class NodesManager:
         `gap` is the time in seconds between the two measurements needed for rates. Unreachable nodes are included in
         the state and marked as such.
         """
-        if self._sampler.catch_up():
+        if self._sampler.catch_up():  # True only for a recording, whose samples are already there.
             return self.read()
         self._nodes.connect_all()
         return self._build_state(
             gather({node: partial(_sample_when_connected, self._nodes[node], gap, wait) for node in self._nodes}, job)
         )
 
-    def _build_state(self, results: Mapping[str, Sample | NasError | None], sampled: bool = False) -> NodesState:
+    def _build_state(self, results: Mapping[str, Sample | NasError | None], from_sampler: bool = False) -> NodesState:
         now = wall_time()
-        states = tuple(self._build_node_state(name, results.get(name), sampled) for name in self._nodes)
+        states = tuple(self._build_node_state(name, results.get(name), from_sampler) for name in self._nodes)
         return NodesState(states, now, {state.name: state for state in states})
 
-    def _build_node_state(self, name: str, result: Sample | NasError | None, sampled: bool) -> NodeState:
+    def _build_node_state(self, name: str, result: Sample | NasError | None, from_sampler: bool) -> NodeState:
         sample = result if isinstance(result, Sample) else None
         profile = self._nodes[name].profile
         info = self._nodes.link(name)
@@ -89,7 +89,7 @@ class NodesManager:
         error = info.error
         if link is Link.CONNECTING and error is not None:
             link = Link.LOST  # a failed first attempt is indistinguishable from a lost connection
-        if link is Link.ONLINE and sampled and sample is not None and feed.missed_replies >= MISSES_BEFORE_PROBE:
+        if link is Link.ONLINE and from_sampler and sample is not None and feed.missed_replies >= MISSES_BEFORE_PROBE:
             hint = _("Check its console: it may be overloaded, frozen or disconnected from the network.")
             link = Link.LOST
             error = CommandTimeout(name, _("connected, but not responding"), hint=hint)
@@ -116,15 +116,15 @@ class NodesManager:
         nodes = [self._nodes[name] for name in online]
         results = gather({node.name: partial(read_disks, node, node.profile.rack) for node in nodes}, job)
         with self._lock:
-            self._disks.update({name: a for name, a in results.items() if not isinstance(a, Exception)})
+            self._disks.update({name: disks for name, disks in results.items() if not isinstance(disks, Exception)})
             return tuple(disk for name in self._nodes for disk in self._disks.get(name, ()))
 
 
 def _sample_when_connected(node: SshNode, gap: float, wait: float, job: Job) -> Sample | None:
     """Sample the node as soon as it is connected. Return None if it isn't connected within `wait` seconds."""
     try:
-        with Deadline(wait, job) as watch:
-            node.link.transport(watch)
+        with Deadline(wait, job) as deadline:
+            node.link.transport(deadline)
     except DeadlineExceeded:
         return None
     return sample_once(node, gap, job=job)

@@ -24,7 +24,7 @@ done"""
 
 
 def install_packages(packages: Sequence[str]) -> Command:
-    """Refresh the package lists, then install the packages ("name" or "name=version")."""
+    """Return the command that refreshes the package lists and installs the packages ("name" or "name=version")."""
     return shell(APT_INSTALL_FUNCTION + 'apt_install "$@"', *packages, timeout=900.0)
 
 

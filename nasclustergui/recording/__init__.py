@@ -2,7 +2,7 @@
 
 SUFFIX = ".nasrec"
 DEMO = "demo:"  # Used in place of a file name for the bundled demo recording.
-LOGS = "logs"  # The first word of log streams' names, and the request that lists a node's logs.
+LOGS = "logs"  # The first word of log streams' names, and the key under which the list of a node's logs is stored.
 GAP_SECONDS = 120.0  # This many seconds without data count as a gap in the recording.
 # The parts that an export can omit: command-line name → first word of the streams' names.
 OPTIONAL_PARTS = {"metrics": "metrics", "events": "story", "keys": "etcd", "logs": "logs", "changes": "audit"}

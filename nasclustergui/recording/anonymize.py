@@ -56,7 +56,7 @@ class Anonymizer:
 
     Attributes:
         replacements: The replacements so far, from old to new.
-        kept_words: Words that should have been replaced but that the application needs.
+        kept_words: Those of `extra_words` that are not replaced, because the application needs to recognize them.
     """
 
     def __init__(

@@ -21,8 +21,8 @@ from nasclustergui.recording.limits import is_time, too_large
 from nasclustergui.recording.text_transform import TextTransform, transform_text
 from nasclustergui.remote.ssh.link import LinkInfo, LinkState
 
-_MAX_CACHED_LENGTH = 2048  # Texts shorter than this are cached.
-_MAX_LINK_BYTES = 2**17  # Limited because all connection changes are kept in memory.
+_MAX_CACHED_LENGTH = 2048  # The masked form of texts shorter than this is cached.
+_MAX_LINK_BYTES = 2**17  # Per recorded SSH connection state; playback keeps all of them in memory.
 _NAME_PATTERN = re.compile(r"[\w./-]+")
 # An error is stored under its class name. A renamed class keeps the name that it was first stored under.
 _RENAMED_ERRORS: Mapping[str, type[NasError]] = {
@@ -55,6 +55,7 @@ def _digest(content: str | bytes) -> str:
 
 
 def write_result(answer: Result | NasError) -> bytes:
+    """Serialize a command's result, or the error that it raised."""
     if isinstance(answer, NasError):
         return dump_masked({"error": write_error(answer)})
     return dump_masked({"status": answer.status, "stdout": answer.stdout, "stderr": answer.stderr})
@@ -82,7 +83,7 @@ def write_error(error: NasError) -> dict[str, Any]:
 def read_error(data: dict[str, Any]) -> NasError:
     """Deserialize an error, falling back to a base class if its class is unknown.
 
-    Call it within `parsing_recording`.
+    Call it within `parsing_recording`, which turns errors from malformed data into InvalidRecording.
     """
     stored_name = str(data["class"])
     kind = _RENAMED_ERRORS.get(stored_name) or getattr(errors, stored_name, None)
@@ -97,11 +98,12 @@ def read_error(data: dict[str, Any]) -> NasError:
     }
     error.__dict__ |= {"hint": "", "details": ""} | attributes
     for name in ("hint", "details", "node") if issubclass(kind, errors.NodeError) else ("hint", "details"):
-        from_plain(str, getattr(error, name))
+        from_plain(str, getattr(error, name))  # Raises unless it is a string.
     return error
 
 
 def write_link(info: LinkInfo) -> bytes:
+    """Serialize the state of an SSH connection."""
     error = write_error(info.error) if info.error is not None else None
     return dump_masked({"state": info.state, "since": info.since, "error": error})
 
@@ -131,7 +133,7 @@ def _mask_text(text: str) -> str:
     return transform_text(text, mask_secrets)
 
 
-_mask_text_cached = lru_cache(4096)(_mask_text)  # A state's short texts repeat in every reading.
+_mask_text_cached = lru_cache(4096)(_mask_text)  # A state's short texts repeat at every poll.
 
 
 def _mask_text_fast(text: str) -> str:
@@ -141,16 +143,16 @@ def _mask_text_fast(text: str) -> str:
 _NEVER_MASKED = SCALAR_TYPES - {str}
 
 
-def _mask_value(data: Any, clean: TextTransform, secret: bool = False) -> Any:
-    """Mask a value recursively. `clean` masks a text; `secret` says that the value's name marks it as a secret."""
+def _mask_value(data: Any, mask: TextTransform, secret: bool = False) -> Any:
+    """Mask a value recursively. `mask` masks a text; `secret` says that the value's name marks it as a secret."""
     kind: type = type(data)
     if kind is str:
-        return HIDDEN if secret and data else clean(data)
+        return HIDDEN if secret and data else mask(data)
     if kind in SCALAR_TYPES:
         return data
     if (plain_fields := _independent_fields(kind)) is not None:
         return {
-            stored: value if type(value := getattr(data, name)) in _NEVER_MASKED else _mask_value(value, clean, hidden)
+            stored: value if type(value := getattr(data, name)) in _NEVER_MASKED else _mask_value(value, mask, hidden)
             for stored, name, hidden in plain_fields
         }
     if (fields := stored_fields(kind)) is not None:
@@ -163,18 +165,18 @@ def _mask_value(data: Any, clean: TextTransform, secret: bool = False) -> Any:
         return {
             name: value
             if type(value) in _NEVER_MASKED
-            else _mask_value(value, clean, secret or is_secret_name(name) or (is_secret_pair and name == "value"))
+            else _mask_value(value, mask, secret or is_secret_name(name) or (is_secret_pair and name == "value"))
             for name, value in data.items()
         }
     if isinstance(data, tuple | list):
         return [
-            _mask_value(value, clean, secret or follows_secret_name)
+            _mask_value(value, mask, secret or follows_secret_name)
             for value, follows_secret_name in zip(*_mark_secret_items(data), strict=True)
         ]
     if isinstance(data, Secret):
         return HIDDEN
     simple = to_plain(data)
-    return simple if type(simple) is kind else _mask_value(simple, clean, secret)
+    return simple if type(simple) is kind else _mask_value(simple, mask, secret)
 
 
 @cache

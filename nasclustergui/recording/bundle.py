@@ -1,4 +1,4 @@
-"""Assembles an incident bundle for a time range, which can then be saved with different options.
+"""Assembles an incident bundle: a recording of one time range for sharing, which can be saved with different options.
 
 In addition to the contents of a recording, it has the audit log's entries; see `recording.audit_stream`.
 """
@@ -30,7 +30,7 @@ from nasclustergui.recording.recorder import METRICS
 from nasclustergui.recording.text_transform import identity
 from nasclustergui.recording.workstation_filter import WorkstationFilter
 
-READINGS = "readings"
+READINGS = "readings"  # The part that holds all recorded responses; the other parts are streams.
 PARTS = (READINGS, METRICS, EVENT_STREAM, ETCD, LOGS, AUDIT)  # All but the first are optional.
 
 

@@ -106,7 +106,7 @@ class RecordedKeyStore:
 class PlaybackKeys:
     """The recorded keys at the playback position. Thread-safe.
 
-    Reads the file that contains that position from its start, and only as far as needed.
+    Replays the changes from the start of the file that contains that position, and reads only as far as needed.
     """
 
     def __init__(self, playback: Playback) -> None:

@@ -1,5 +1,7 @@
 """Records etcd: its responses in the same way as those of nodes, and its keys as one listing followed by
 every change.
+
+A recording stores each response under a source (a node, etcd or a subsystem) and a request (a key for what was read).
 """
 
 from __future__ import annotations
@@ -22,17 +24,17 @@ from nasclustergui.remote.etcd.users import readable_ranges
 
 T = TypeVar("T")
 ETCD = "etcd"  # The source of etcd's responses, and the name of its key stream.
-READABLE = "readable"  # The request that records whether keys can be read.
+READABLE = "readable"  # The key under which it is recorded whether etcd's keys could be read.
 
 OWN_PREFIX = b"/cluster/"  # The application's own keys. Only these are recorded if the store exceeds the limits below.
 MAX_KEYS = 20_000
 MAX_BYTES = 8 << 20
 _PAGE_SIZE = 500  # Keys per page.
 _RETRY_DELAY = 30.0  # Seconds before retrying an unavailable etcd.
-_EXTRAS_INTERVAL = 300.0  # Seconds between reads of data that is otherwise only read when its section is open.
+_EXTRAS_INTERVAL = 300.0  # Seconds between reads of data that is otherwise only read while its tab is open.
 
 KeyRange = tuple[bytes, bytes | None]
-ReadExtras = Callable[[Job], None]
+ReadExtras = Callable[[Job], None]  # Makes further etcd queries, so that their responses are recorded.
 
 
 class EtcdRecorder:

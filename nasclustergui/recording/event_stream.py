@@ -20,9 +20,9 @@ class EventBatch(NamedTuple):
 
     Attributes:
         at: The Unix time.
-        events: The events detected in readings.
+        events: The changes detected between two polls of the cluster.
         problem_starts: The start time of each ongoing problem, by key.
-        plan_events: The outcomes of users' changes.
+        plan_events: The outcomes of the plans that users ran.
         language: The language of the texts.
     """
 

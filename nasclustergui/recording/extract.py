@@ -27,8 +27,8 @@ class ExtractSpec(NamedTuple):
         until: The end, in Unix time.
         map_text: Transforms texts.
         map_time: Transforms times, preserving their order.
-        excluded_streams: The first words of the streams to omit.
-        map_body: Transforms a response or stream entry, given its request or stream name.
+        excluded_streams: The kinds of streams to omit. The kind is the first word of a name such as "metrics node1".
+        map_body: Transforms a response or stream entry, given the key or stream name that it is stored under.
     """
 
     since: float
@@ -95,6 +95,7 @@ def _stream_entries(spec: ExtractSpec, source: RecordingFile, name: str) -> Iter
 def _merge_listings(entries: Iterable[StreamEntry]) -> bytes | None:
     """Merge etcd listings and changes into one listing, or return None if there is no listing."""
     listing: dict[str, Any] | None = None
+    # By key. A row is [key, value (None if deleted), create_revision, mod_revision, version, lease].
     rows: dict[str, list[Any]] = {}
     for entry in entries:
         data = json.loads(entry.data)

@@ -1,6 +1,10 @@
 """The recording file, which stores responses with their validity periods, and streams.
 
-See docs/design/recordings.md.
+It is an SQLite database. A response is stored under a source (a node, etcd or a subsystem) and a request (a key for
+what was read, such as a command line). A stream is a named series of timestamped entries, such as metrics.
+
+Tables: `about` holds the metadata, `question` the sources and requests, `answer` the response bodies, and `said`
+which response applied to which request in which period. See docs/design/recordings.md.
 """
 
 from __future__ import annotations
@@ -31,9 +35,9 @@ FORMAT = 1  # PRAGMA user_version
 APPLICATION_ID = 0x4E415352  # PRAGMA application_id: "NASR"
 _BUSY_TIMEOUT = 30.0  # Seconds to wait for a concurrent reader or writer on a slow disk.
 _WINDOW = 32 * 1024  # The size of deflate's window, in bytes.
-_PACKED_BLOCK = 8 * 1024  # A stream starts a new block beyond this compressed size.
+_MAX_COMPRESSED_BLOCK = 8 * 1024  # A stream starts a new block beyond this compressed size.
 _FRAME = struct.Struct("<dI")  # Unix time, length
-_UNPACKED_BLOCK = 4 * 2**20  # A stream starts a new block beyond this uncompressed size.
+_MAX_UNCOMPRESSED_BLOCK = 4 * 2**20  # A stream starts a new block beyond this uncompressed size.
 _MALFORMED_DATA_ERRORS = (TypeError, ValueError, LookupError, AttributeError, OverflowError, RecursionError)
 T = TypeVar("T")
 
@@ -75,7 +79,7 @@ class _Block:
 
     @property
     def is_full(self) -> bool:
-        return len(self.compressed) > _PACKED_BLOCK or self._uncompressed_size > _UNPACKED_BLOCK
+        return len(self.compressed) > _MAX_COMPRESSED_BLOCK or self._uncompressed_size > _MAX_UNCOMPRESSED_BLOCK
 
 
 class RecordedAnswer(NamedTuple):
@@ -362,7 +366,7 @@ def _batches(entries: Iterable[StreamEntry]) -> Iterator[list[StreamEntry]]:
     batch: list[StreamEntry] = []
     length = 0
     for entry in entries:
-        if length > _UNPACKED_BLOCK and entry.at > batch[-1].at:
+        if length > _MAX_UNCOMPRESSED_BLOCK and entry.at > batch[-1].at:
             yield batch
             batch = []
             length = 0

@@ -23,6 +23,7 @@ LATEST_TIME = 32_503_680_000  # The year 3000, which every platform can still fo
 _SELECT_SCHEMA_SQL = (
     "SELECT type, name, sql FROM sqlite_master WHERE name NOT LIKE 'sqlite_stat_' OR type != 'table' LIMIT 100"
 )
+# The table `said` holds the periods in which responses applied, and `question` what was asked of whom.
 _INVALID_ROW = """
 SELECT 1 FROM said WHERE NOT coalesce(since BETWEEN 0 AND :latest AND until BETWEEN 0 AND :latest, 0)
 UNION ALL SELECT 1 FROM stream

@@ -1,4 +1,7 @@
-"""Plays back recordings: a settable clock, and the responses that were current at its time."""
+"""Plays back recordings: a settable clock, and the responses that were current at its time.
+
+A recording stores each response under a source (a node, etcd or a subsystem) and a request (a key for what was read).
+"""
 
 from __future__ import annotations
 
@@ -18,7 +21,7 @@ from nasclustergui.recording.file import InvalidRecording, RecordedAnswer, Recor
 
 TICK_INTERVAL = 0.5  # Seconds between checks for new data as playback advances.
 Gaps = tuple[tuple[float, float], ...]
-SETTLE_SECONDS = 5.0  # Seconds that a newly started application needs to read the cluster.
+SETTLE_SECONDS = 5.0  # Skipped after a gap, since the restarted application needed that long to read the cluster.
 FRESH_SECONDS = 60.0  # A response counts as current for this many seconds after it was last seen.
 
 
@@ -85,7 +88,7 @@ class Playback:
             file.close()
 
     def answer(self, source: str, request: str, at: float | None = None) -> RecordedAnswer | None:
-        """Return the latest response at `at` or the playback position, or None if there was no request yet."""
+        """Return the latest response at `at` or the playback position, or None if none had been recorded by then."""
         now = self.clock.now() if at is None else at
         for file in reversed(self.files):
             if (recorded := file.answer(source, request, now)) is not None:
@@ -106,8 +109,8 @@ class Playback:
     def node_answer(self, node: str, request: str, any_node: bool) -> RecordedAnswer:
         """Return a node's response, like `answer`. Raises NotRecorded, so that the caller tries the next node.
 
-        `any_node` means that all nodes would respond alike, so a stale response is skipped if another node has a newer
-        one.
+        `any_node` means that all nodes would respond alike, so a stale response counts as not recorded if another
+        node has a newer one.
         """
         recorded = self.answer(node, request)
         if recorded is None:

@@ -41,7 +41,7 @@ class PlaybackEtcdClient(EtcdClient):
         self.keys = PlaybackKeys(playback)
 
     def recorded_call(self, request: Callable[[], str], kind: Callable[[], Any], _call: Callable[[], T]) -> T:
-        """Return the recorded result of a call."""
+        """Return the recorded result of a call. `request()` gives its key in the recording, and `kind()` its type."""
         recorded = self._recorded_answer(request())
         if recorded is None:
             raise StoreError(_("This etcd data is not in the recording."))
@@ -64,7 +64,7 @@ class PlaybackEtcdClient(EtcdClient):
         """Emulate the reply to `KV.Range`."""
         if job is not None:
             job.check()
-        self._recorded_answer(READABLE)
+        self._recorded_answer(READABLE)  # Raises the recorded error if etcd was unreadable at that time.
         start, end = _decode_range(request.key, request.range_end)
         store, revision = self.keys.current()
         if not revision:

@@ -93,7 +93,8 @@ class PlaybackNode(SshNode):
             job.check()
         if (error := self.link.info.error) is not None:
             raise error
-        recorded = self.playback.node_answer(self.name, command_key(command), bool(command.lock))
+        # A command that takes a cluster-wide lock, such as gluster's, gives the same response on every node.
+        recorded = self.playback.node_answer(self.name, command_key(command), any_node=bool(command.lock))
         note_response_time(recorded.until)
         return replace(read_result(recorded.body), at=recorded.until)
 
@@ -205,6 +206,7 @@ class PlaybackSampler(Sampler):
             feed.filesystems = feed.sample.filesystems
             if self.on_sample is not None:
                 self.on_sample(name, feed.sample)
+        # With this many missed replies, the node is shown as not responding.
         feed.missed_replies = (
             MISSES_BEFORE_PROBE if feed.sample is not None and now - feed.sample.at > SILENCE_SECONDS else 0
         )

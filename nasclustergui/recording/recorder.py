@@ -1,4 +1,8 @@
-"""Buffers incoming data cheaply, and writes it to the recording from a background thread."""
+"""Buffers incoming data cheaply, and writes it to the recording from a background thread.
+
+A response is stored under a source (a node, etcd or a subsystem) and a request (a key for what was read, such as a
+command line). A stream is a named series of timestamped entries.
+"""
 
 from __future__ import annotations
 
@@ -24,9 +28,9 @@ METRICS_INTERVAL = 10.0  # Seconds between recorded samples of a node. Rates are
 
 DF_MARKER = b"\n@df\n"  # Marks a reply that includes the file systems, sent every 30 s.
 
-LINK = "link"
-METRICS = "metrics"
-FACTS = "facts"
+LINK = "link"  # The request key for the state of a node's SSH connection.
+METRICS = "metrics"  # The first word of the name of a node's metrics stream.
+FACTS = "facts"  # The request key for a node's operating system, kernel and CPU count.
 
 OpenFile = Callable[[float], RecordingFile | None]
 
@@ -78,7 +82,7 @@ class Recorder:
         self.record_answer(node, LINK, hash((info.state, str(info.error))), lambda: write_link(info))
 
     def record_sample(self, node: str, reply: bytes, *, facts: bool) -> None:
-        """Record a reply of the metrics loop: the node's facts, or a subset of its samples."""
+        """Record a reply of the metrics loop: the node's static facts, or a sample if the next one is due."""
         now = time.time()
         if facts:
             self.record_answer(node, FACTS, hash(reply), lambda: reply)

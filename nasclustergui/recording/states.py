@@ -1,6 +1,6 @@
 """Records each state of a subsystem as it is read, and replays it at the playback position.
 
-Recording the individual responses would not be enough, because a state also depends on earlier readings.
+Recording the individual responses would not be enough, because a state also depends on earlier polls.
 """
 
 from __future__ import annotations
@@ -25,7 +25,8 @@ if TYPE_CHECKING:
 
 P = ParamSpec("P")
 T = TypeVar("T")
-# A subsystem's two requests: its last good state, and why the latest refresh failed.
+# The two keys under which a subsystem is recorded: its last good state, and the error of its latest refresh (an empty
+# object if that succeeded).
 STATE = "state"
 ERROR = "error"
 FRESH_SECONDS = 60.0  # Seconds. Timestamps this close to `read_at` advance with it while nothing else changes.
@@ -42,6 +43,7 @@ class StateRecorder:
     """Records or replays the states of one subsystem.
 
     Args:
+        subsystem: The subsystem's ID, under which its states are stored.
         name: The service's display name.
         read_method: The manager's `read` method, whose return annotation gives the state's type.
         fallback_state: The state for recordings that lack this subsystem, or None if every recording has it.
@@ -64,9 +66,9 @@ class StateRecorder:
         self._source = source
         self._fallback_state = fallback_state
         self.last: tuple[Any, float] = (None, 0.0)
-        self._last_recorded: Any = None
+        self._last_recorded: Any = None  # Without its read times.
         self._decoded: tuple[float, Any] = (0.0, None)  # The last decoded state and its start time; decoding is slow.
-        self._fingerprint = 0
+        self._state_version = 0  # Increases whenever the state changes, so that the recorder can skip repeats.
 
     def read(self, read_live: Callable[[], T]) -> T:
         """Run `read_live` and record its result or error. During playback, replay the recorded one instead."""
@@ -84,11 +86,11 @@ class StateRecorder:
             data = {"error": write_error(error)}
             recorder.record_answer(self._id, ERROR, hash((type(error), str(error))), lambda: dump_masked(data))
             raise
-        if (timeless := _shift_times(state, new_read_at=None)) != self._last_recorded:
-            self._last_recorded = timeless
-            self._fingerprint = self._fingerprint + 1
-        recorder.record_answer(self._id, STATE, self._fingerprint, lambda: dump_masked(state))
-        recorder.record_answer(self._id, ERROR, 0, lambda: dump_masked({}))
+        if (without_times := _shift_times(state, new_read_at=None)) != self._last_recorded:
+            self._last_recorded = without_times
+            self._state_version += 1
+        recorder.record_answer(self._id, STATE, self._state_version, lambda: dump_masked(state))
+        recorder.record_answer(self._id, ERROR, fingerprint=0, write=lambda: dump_masked({}))
         return state
 
     def past_states(self, count: int, step: float) -> Iterator[tuple[float, Any]]:
@@ -107,20 +109,20 @@ class StateRecorder:
 
     def _replay(self, playback: Playback) -> Any:
         now = playback.clock.now()
-        attempt = playback.answer(self._id, ERROR)
-        # A recording starts shortly before the first reading is complete.
-        if attempt is None or now - attempt.until > GAP_SECONDS:
+        last_refresh = playback.answer(self._id, ERROR)
+        # A recording starts shortly before the first state has been read, so look ahead for that state.
+        if last_refresh is None or now - last_refresh.until > GAP_SECONDS:
             begin = playback.next_change_after(self._id, ERROR, now)
             if begin is None or begin - now > FRESH_SECONDS:
-                if attempt is None and self._fallback_state is not None:
+                if last_refresh is None and self._fallback_state is not None:
                     return self._fallback_state
                 raise NasError(_("There is no recorded state of {service} at that time.").format(service=self._name))
-            attempt = playback.answer(self._id, ERROR, begin)
+            last_refresh = playback.answer(self._id, ERROR, begin)
             now = begin
         with parsing_recording():
-            if attempt is not None and (data := json.loads(attempt.body)):
+            if last_refresh is not None and (data := json.loads(last_refresh.body)):
                 raise read_error(data["error"])
-        return self._recorded_state(playback, now, now if attempt is None else attempt.until)[0]
+        return self._recorded_state(playback, now, now if last_refresh is None else last_refresh.until)[0]
 
     def _last_good(self, playback: Playback) -> tuple[Any, float]:
         try:
@@ -146,10 +148,10 @@ class StateRecorder:
 
 def _shift_times(state: Any, new_read_at: float | None) -> Any:
     """Shift the state's read times so that it was read at `new_read_at`, or clear them if `new_read_at` is None."""
-    read = getattr(state, "read_at", 0.0)
-    times = {name: at for name in TIME_FIELDS if (at := getattr(state, name, 0.0)) and read - at < FRESH_SECONDS}
+    read_at = getattr(state, "read_at", 0.0)
+    times = {name: at for name in TIME_FIELDS if (at := getattr(state, name, 0.0)) and read_at - at < FRESH_SECONDS}
     return replace(
-        state, **{name: 0.0 if new_read_at is None else at + new_read_at - read for name, at in times.items()}
+        state, **{name: 0.0 if new_read_at is None else at + new_read_at - read_at for name, at in times.items()}
     )
 
 

@@ -12,8 +12,8 @@ from nasclustergui.local.paths import data_dir
 from nasclustergui.recording.text_transform import transform_body
 
 _CERTIFICATE_PATTERN = re.compile(r"-----BEGIN CERTIFICATE-----[^-]*+-----END CERTIFICATE-----")
-_OWN_FILES = "own_files"  # The request for the profile's certificates; see `remote.etcd.certs`.
-_ALSO_ON_NODES = ("/etc/", "/dev/")
+_OWN_FILES = "own_files"  # The key under which the profile's certificates are recorded; see `remote.etcd.certs`.
+_ALSO_ON_NODES = ("/etc/", "/dev/")  # Paths below these are left unchanged, since they may refer to files on a node.
 
 
 class WorkstationFilter:
@@ -34,7 +34,7 @@ class WorkstationFilter:
         self._encoded_paths = [json.dumps(path)[1:-1].encode() for path in names]
 
     def __call__(self, request: str, body: bytes) -> bytes:
-        """Filter the response to a request, or an entry of the stream with that name."""
+        """Filter recorded data. `request` is the key or the stream name that it is stored under."""
         if request == _OWN_FILES:
             body = transform_body(body, lambda text: _CERTIFICATE_PATTERN.sub(HIDDEN, text))
         if any(path in body for path in self._encoded_paths):

@@ -41,7 +41,7 @@ def measure_outage(address: str, port: int, path: str, seconds: float, job: Job)
     begin = time.monotonic()
     tries = 0
     success_times = [begin]
-    clients = DaemonPool("client", 40)
+    clients = DaemonPool("client", 40)  # Enough threads for all probes that can overlap.
 
     def probe() -> None:
         if is_serving(address, port, path):

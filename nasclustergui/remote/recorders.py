@@ -1,4 +1,7 @@
-"""The interfaces through which connections report what they receive. `nasclustergui.recording` implements them."""
+"""The interfaces through which connections report what they receive. `nasclustergui.recording` implements them.
+
+A recording stores a cluster's responses in a file, so that they can be played back later.
+"""
 
 from __future__ import annotations
 

@@ -29,7 +29,7 @@ MISSES_BEFORE_REOPEN = 10  # Missed replies before the session is reopened.
 OPEN_TIMEOUT = 10.0
 REOPEN_DELAY = 5.0  # Seconds after a failure to open the session.
 PROBE_TIMEOUT = 3.0  # Seconds for a node with missed replies to answer a keepalive.
-SAMPLE_GAP = 0.3
+SAMPLE_GAP = 0.3  # Seconds between the two measurements of `sample_once`.
 
 OnSample = Callable[[str, Sample], None]
 
@@ -37,7 +37,7 @@ OnSample = Callable[[str, Sample], None]
 # Each node runs a POSIX shell loop that sends one reply per request line and ends at EOF.
 READ = b"r\n"  # Counters.
 READ_WITH_DF = b"d\n"  # Counters and file systems.
-FACTS = b"f\n"
+FACTS = b"f\n"  # Operating system, kernel and CPU count.
 END = b"\n@end\n"  # Includes the preceding newline, because a mount point may end in @end.
 
 # - It works in dash, bash and BusyBox sh, for any user and in containers. Files that a kernel lacks are omitted.
@@ -174,7 +174,7 @@ class Sampler:
             self._thread.join(1.0)
 
     def catch_up(self) -> bool:
-        """Update `feeds` to the current time without I/O, and return whether that is possible."""
+        """Update `feeds` to the current time without I/O, and return whether that is possible: only in playback."""
         return False
 
     def _run(self) -> None:

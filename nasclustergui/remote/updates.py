@@ -105,6 +105,7 @@ class UpdateChecker:
         return release
 
     def _load_state(self) -> dict[str, float]:
+        """Return the Unix times of the last check ("looked") and of the newest accepted manifest ("issued")."""
         try:
             data = json.loads(read_limited(self._state_file, DEFAULT_LIMIT))
             return {key: float(data[key]) for key in ("looked", "issued") if key in data}

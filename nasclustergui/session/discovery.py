@@ -1,4 +1,7 @@
-"""The cluster daemons that run on the nodes, and the unchecked services that the user has dismissed."""
+"""The cluster daemons that run on the nodes, and the unchecked services that the user has dismissed.
+
+A gap is a part of the cluster that the application does not check. Dismissing it stops the warning about it.
+"""
 
 from __future__ import annotations
 
@@ -68,14 +71,14 @@ def _modules(all_subsystems: tuple[Subsystem[Any, Any], ...]) -> tuple[tuple[Sub
 
 
 def known_services() -> tuple[ClusterService, ...]:
-    """Return the catalog's services and those defined by subsystems."""
+    """Return all services that a scan can recognize: the built-in catalog, plus those defined by subsystems."""
     services = {service.id: service for service in CATALOG}
     services |= {service.id: service for _subsystem, module in discovery_modules() for service in module.SERVICES}
     return tuple(services.values())
 
 
 class DiscoveryReader:
-    """Scans the nodes of one cluster, in worker threads. The result is recorded."""
+    """Scans the nodes of one cluster, in worker threads. The result is stored in recordings."""
 
     def __init__(self, cluster: Cluster) -> None:
         self._cluster = cluster

@@ -12,10 +12,10 @@ class DriverTables:
     """The merged tables of the given modules, imported on first use. Each module defines only the tables it needs.
 
     Attributes:
-        checks: From `CHECKS`: the function for each `Step.check`.
-        follows: From `FOLLOWS`: the function for each `Step.follow`.
+        checks: From `CHECKS`: the function for each `Step.check`, a precondition tested just before the step.
+        follows: From `FOLLOWS`: the function for each `Step.follow`, which waits for the work that the step started.
         runs: From `RUNS`: the function that runs a command, by the command's first arguments.
-        verifiers: From `VERIFIERS`: the function for each `Postcondition.verifier`.
+        verifiers: From `VERIFIERS`: the function for each `Postcondition.verifier`, which reads back the effect.
     """
 
     def __init__(self, package: str, *modules: str) -> None:

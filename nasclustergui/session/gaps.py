@@ -1,4 +1,4 @@
-"""Finds services that run on the nodes but that no subsystem checks. No I/O."""
+"""Finds coverage gaps: services and cluster members that exist, but that no subsystem checks. No I/O."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ class DiscoveredCluster(Protocol):
 
 
 def find_gaps(state: DiscoveredCluster) -> tuple[Gap, ...]:
-    """Return everything that exists but is not checked, including dismissed gaps."""
+    """Return everything that exists but is not checked, including gaps that a user has dismissed."""
     if not state.discovery.scans:
         return ()
     inventory = _inventory(state)
@@ -67,8 +67,8 @@ def _inventory(state: DiscoveredCluster) -> DaemonInventory:
         scan = state.discovery.scans.get(node.name)
         if node.online and scan is not None and not scan.error:
             scans[node.name] = scan
-    rescheduled: set[str] = set()
+    rescheduled: set[str] = set()  # Containers that an orchestrator restarts elsewhere if their node fails.
     for subsystem, module in discovery_modules():
-        if hasattr(module, "rescheduled_containers") and (reading := state.of(subsystem)) is not None:
-            rescheduled.update(module.rescheduled_containers(reading))
+        if hasattr(module, "rescheduled_containers") and (subsystem_state := state.of(subsystem)) is not None:
+            rescheduled.update(module.rescheduled_containers(subsystem_state))
     return DaemonInventory(state.profile, scans, frozenset(rescheduled))

@@ -17,6 +17,8 @@ ProfileEdit = Callable[[Profile], Profile]
 
 
 class ProfileDriver:
+    """Runs profile steps. For each step, the executor calls `check`, `run`, `follow` (wait) and `verify`."""
+
     runs_locally = True
 
     def __init__(self, change: Callable[[ProfileEdit], None], stored: Callable[[], Profile] | None = None) -> None:

@@ -46,8 +46,8 @@ if TYPE_CHECKING:
     from nasclustergui.recording.recorder import Recorder
     from nasclustergui.remote.etcd.client import EtcdClient
 
-CONNECT_TIMEOUT = 8.0  # How long a single reading waits for the nodes to connect.
-SAMPLE_GAP = 0.25  # Seconds between the two samples that a single reading needs for rates.
+CONNECT_TIMEOUT = 8.0  # Seconds that a one-time read, as on the command line, waits for the nodes to connect.
+SAMPLE_GAP = 0.25  # Seconds between the two samples that a one-time read needs for rates.
 SHORT_GRACE = 0.5  # Extra seconds for a slow node that its peers also report as offline.
 LONG_GRACE = 3.0  # Extra seconds for any other slow node; enough for three lost packets.
 
@@ -66,8 +66,8 @@ class Session:
         guard: The cluster lock.
         file: The profile's file, which plans may edit, or None.
         live: Whether the cluster is polled until the session is closed.
-        drivers: The drivers for plan steps, by name.
-        plan_input_readers: Re-read planning inputs that span several subsystems.
+        drivers: The objects that run the steps of plans, by the name in `Step.driver`.
+        plan_input_readers: By type, the functions with which `replan` re-reads data that spans several subsystems.
         on_change: Called from a background thread with a subsystem's ID when its state has changed. Set it before
             `start`.
         playback: The recording that is replayed, or None for a live cluster.
@@ -113,7 +113,7 @@ class Session:
         return subsystem.absence_error(self.profile) is None
 
     def of(self, subsystem: Subsystem[S, M]) -> M:
-        """Return the subsystem's manager.
+        """Return the subsystem's manager, the object that reads its state and runs its plan steps.
 
         Raises InvalidInput, with a hint, if the cluster does not have the service.
         """
@@ -154,6 +154,7 @@ class Session:
         return provider.etcd_client()
 
     def changed(self, subsystem: str) -> None:
+        """Request an early refresh of the subsystem with this ID."""
         self.on_change(subsystem)
 
     # ---- Changes
@@ -206,7 +207,7 @@ class Session:
         self.machines.start(on_sample)
 
     def disks(self, job: Job | None = None) -> tuple[Disk, ...]:
-        """Return the nodes' disks, without their bricks; see `ClusterState.with_disk_usage`."""
+        """Return the nodes' disks. `ClusterState.with_disk_usage` adds which volumes use them."""
         return self.machines.disks(job)
 
     def connect_and_read_disks(self, job: Job) -> tuple[Disk, ...]:
@@ -249,17 +250,17 @@ class Session:
             read_at=read_at,
             discovery=discovery,
         )
-        if not state.gaps:  # The usual case, which saves a request to etcd.
+        if not state.gaps:  # No unchecked services, so there is no need to ask etcd which ones were dismissed.
             return state
         return replace(state, discovery=self.discovery.add_dismissals(discovery, job))
 
     def _read_once(self, subsystem: Subsystem[S, Any], job: Job) -> S:
-        """Create the manager in the reading's own thread, so that no reading waits for the imports of a later one."""
+        """Create the manager in the thread that reads it, so that no subsystem waits for another's imports."""
         state: S = self.of(subsystem).read_once(job)
         return state
 
     def read_in_full(self, job: Job) -> ClusterState:
-        """Like `read_all`, but also read the slow details that a one-time verdict needs."""
+        """Like `read_all`, but also read the slow details that a one-time health assessment needs."""
         state = self.read_all(job)
         if not all(node.online for node in state.nodes.nodes):  # A service might block waiting for the offline node.
             return state

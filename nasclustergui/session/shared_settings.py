@@ -67,8 +67,8 @@ def parse(texts: Mapping[str, str], folder: str, kind: type[T]) -> tuple[dict[st
 def put(title: str, key: str, value: object, before: object = None, local_cluster: str = "") -> Step:
     """Return a step that writes a key, or deletes it if `value` is None. Its undo restores `before`.
 
-    For a cluster without etcd, pass its name as `local_cluster`. Use this in a `replannable` function, so that
-    rebuilding the plan detects concurrent changes.
+    For a cluster without etcd, pass its name as `local_cluster`. Use this in a `replannable` function: its plan is
+    rebuilt from fresh state before it runs, which detects concurrent changes.
     """
     args = SHOW_STDIN if local_cluster else {}
     undo = _command(key, before, local_cluster)
@@ -141,7 +141,7 @@ class FilesDriver:
         return Result(0, stdout="")
 
     def follow(self, step: Step, job: Job) -> None:
-        """Do nothing: there is no background work."""
+        """Do nothing: there is no background work to wait for."""
 
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
         key = condition.args["path"]
@@ -149,7 +149,7 @@ class FilesDriver:
             text = _read_file(Path(step.command.argv[-1]))
         else:
             assert self._cluster is not None
-            text = read(self._cluster, key, job).get("")
+            text = read(self._cluster, key, job).get("")  # With the whole key as the prefix, the rest is "".
         if text is None:
             return _("{key} does not exist.").format(key=key) if "sha256" in condition.args else ""
         if "sha256" not in condition.args:

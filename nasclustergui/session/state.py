@@ -1,4 +1,7 @@
-"""Everything that is known about the cluster at one time: the nodes and the state of each subsystem."""
+"""Everything that is known about the cluster at one time: the nodes and the state of each subsystem.
+
+A reading is one attempt to read a subsystem's state.
+"""
 
 from __future__ import annotations
 
@@ -21,7 +24,8 @@ from nasclustergui.session.gaps import find_gaps
 from nasclustergui.subsystem import NodeComponent, Role, Subsystem
 
 S = TypeVar("S")
-# Seconds after a node's last sample. A reading that ended earlier may have started while the node was still up.
+# A reading shows that an unreachable node still responds only if it ended this many seconds after the node's last
+# metrics sample. One that ended earlier may have started before the node became unreachable.
 READING_MARGIN = 12.0
 
 
@@ -49,7 +53,7 @@ class ClusterState:
 
     @cached_property
     def gaps(self) -> tuple[Gap, ...]:
-        """Everything that exists in the cluster but is not checked, including dismissed gaps."""
+        """Everything that exists in the cluster but is not checked, including what users have dismissed."""
         return find_gaps(self)
 
     def of(self, subsystem: Subsystem[S, Any]) -> S | None:
@@ -111,7 +115,7 @@ class ClusterState:
     def outage_description(self, node: NodeState) -> str:
         """Describe in full sentences how an unreachable node affects users, or return "" if nothing has been read yet.
 
-        A stale state can tell the effect of losing a node, but is not used for a node that is known to be running.
+        If a subsystem's latest reading failed, its older state is used, unless the node is known to be running.
         """
         candidates = (
             subsystem

@@ -1,4 +1,7 @@
-"""The resource paths of plans about nodes, and the subsystems that a plan may have changed. No I/O."""
+"""The resource paths of plans about nodes, and the subsystems that a plan may have changed. No I/O.
+
+A plan lists the resources that it changes as paths in `Plan.touches`. Plans whose paths overlap never run together.
+"""
 
 from __future__ import annotations
 

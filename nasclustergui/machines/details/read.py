@@ -25,16 +25,16 @@ class MachineInspector:
     def __init__(self, nodes: Nodes) -> None:
         self._nodes = nodes
         self._lock = threading.Lock()
-        self._readings: dict[str, MachineDetails] = {}
+        self._details: dict[str, MachineDetails] = {}
 
     def latest(self, name: str) -> MachineDetails | None:
         """Return the node's cached details, however old, or None. Does no I/O."""
         with self._lock:
-            return self._readings.get(name)
+            return self._details.get(name)
 
     def clear_cache(self) -> None:
         with self._lock:
-            self._readings.clear()
+            self._details.clear()
 
     def read_facts(self, name: str, job: Job) -> None:
         """Read hardware, disks, network, software and clock. Raises NasError, in which case older values are kept."""
@@ -66,9 +66,9 @@ class MachineInspector:
         gather({name: partial(read_node, name) for name in names}, job)
 
     def _read_and_store(self, name: str, part: str, read: Callable[[Node], object], **extra_fields: object) -> None:
-        """Run a read and store its result and time, or its error."""
+        """Run a read and store its result and time, or its error. `part` names a field of `MachineDetails`."""
         try:
-            with collect_response_times() as read_times:
+            with collect_response_times() as read_times:  # Filled only while a recording is played back.
                 value = read(self._nodes[name])
         except NasError as error:
             self._store(name, error=str(error), hint=error.hint)
@@ -77,5 +77,5 @@ class MachineInspector:
 
     def _store(self, name: str, **parts: object) -> None:
         with self._lock:
-            cached = self._readings.get(name, MachineDetails())
-            self._readings[name] = replace(cached, **parts)  # type: ignore[arg-type]  # the keys are field names
+            cached = self._details.get(name, MachineDetails())
+            self._details[name] = replace(cached, **parts)  # type: ignore[arg-type]  # the keys are field names

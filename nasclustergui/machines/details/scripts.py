@@ -1,7 +1,8 @@
 """Read-only POSIX shell scripts that inspect a machine. Their output is divided into sections by `@@NAME` lines.
 
 `guard SECONDS COMMAND…` copes with a process that can't even be killed, such as one waiting for a dead disk: the
-command holds only a pipe, and the script continues without it.
+command holds only a pipe, and the script continues without it. `s NAME` starts a section, and the line `@told` marks
+that the command before it succeeded.
 """
 
 from __future__ import annotations

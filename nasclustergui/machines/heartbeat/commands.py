@@ -1,4 +1,8 @@
-"""Commands and plan steps that inspect, install and remove the heartbeat service."""
+"""Commands and plan steps that inspect, install and remove the heartbeat service.
+
+The heartbeat is a systemd service on each node that keeps the node registered in etcd, with keys bound to a lease.
+A step's `follow` names what the etcd driver waits for after the command.
+"""
 
 from __future__ import annotations
 
@@ -263,7 +267,7 @@ def _is_stopped() -> Postcondition:
 def _file_has_content(path: str, text: str, *, password_follows: bool = False) -> Postcondition:
     """Return the postcondition that the file has this content, compared by checksum.
 
-    A trailing password is excluded.
+    With `password_follows`, the file may continue with the password, which is not compared.
     """
     content = text.encode()
     if password_follows:

@@ -1,4 +1,7 @@
-"""The files that make up the heartbeat on a node: script, systemd unit and settings."""
+"""The files that make up the heartbeat on a node: script, systemd unit and settings.
+
+The heartbeat is a service that keeps the node registered in etcd for as long as it is up.
+"""
 
 from __future__ import annotations
 

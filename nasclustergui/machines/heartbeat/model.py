@@ -1,4 +1,4 @@
-"""Settings and status of a node's heartbeat service."""
+"""Settings and status of a node's heartbeat, the service that keeps the node registered in etcd."""
 
 from __future__ import annotations
 

@@ -39,7 +39,7 @@ class MachineInspection:
         etcd_data_dir: The etcd data directory if it contains member data, otherwise "".
         existing_files: Those of the requested paths that exist.
         leftover_bricks: Former brick directories, mapped to their volume ID.
-        bricks_known: False if getfattr is not installed.
+        bricks_known: Whether `leftover_bricks` could be determined, which needs getfattr.
         added_host_names: Host names in the /etc/hosts lines that the application added.
     """
 

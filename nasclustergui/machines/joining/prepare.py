@@ -1,6 +1,6 @@
 """Commands that prepare a machine for joining: add names to /etc/hosts and move leftover state aside.
 
-Each command has a counterpart that undoes it. Leftovers are only renamed, never deleted.
+Each command has a counterpart that undoes it. Old GlusterFS and etcd data is only renamed, never deleted.
 """
 
 from __future__ import annotations
@@ -68,6 +68,7 @@ def restore_gluster(backup_dir: str) -> Command:
 
 
 def set_etcd_aside(data_dir: str, backup_dir: str) -> Command:
+    """Return the command that stops and disables etcd, and renames its data directory to `backup_dir`."""
     return shell(ASIDE_ETCD_SCRIPT, data_dir, backup_dir, timeout=60.0)
 
 

@@ -99,6 +99,7 @@ def measure_clock(node: Node, job: Job) -> ClockOffset:
     for _try in range(CLOCK_TRIES):
         sent_at = wall_time()
         result = check_result(node.name, CLOCK, node.run(CLOCK, job))
+        # Only a replayed result has `at`: the time when it was recorded.
         span = (sent_at, wall_time()) if result.at is None else (result.at, result.at)
         measurements.append(parse_clock(node.name, result, *span))
     return min(measurements, key=lambda offset: offset.uncertainty)

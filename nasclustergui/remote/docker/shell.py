@@ -1,4 +1,4 @@
-"""Opens a shell in a container, in the terminal that the application was started from."""
+"""Runs a remote command, such as a container's shell, in the terminal that the application was started from."""
 
 from __future__ import annotations
 

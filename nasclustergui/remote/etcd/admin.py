@@ -54,6 +54,7 @@ class EtcdAdmin(EtcdSession):
         `endpoint` must be the leader's. Other members forward the request without the login, which fails without any
         response if authentication is enabled (seen with 3.4.23, where the leader logs "auth: user name is empty").
         """
+        # The stubs lack MemberPromoteRequest, which has the same wire format as MemberRemoveRequest.
         self._call_member(
             endpoint, _unary_call("Cluster.MemberPromote", messages().MemberRemoveRequest(ID=member_id), job)
         )

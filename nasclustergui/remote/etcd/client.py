@@ -4,6 +4,8 @@ Every call blocks for up to `seconds` (8 by default), so never make one on the G
 `ambiguous` set if a write may or may not have happened), InvalidInput for an invalid key or an unusable file in the
 profile, and Cancelled as soon as the job is cancelled or the client closed. Keys and values are bytes; strings are
 encoded as UTF-8. gRPC and the messages from `etcd3` are imported on the first call.
+
+The results of methods marked `@recorded` are stored in recordings and replayed from them.
 """
 
 from __future__ import annotations
@@ -103,7 +105,10 @@ class EtcdClient(EtcdAdmin, EtcdLeases):
     def replay(
         self, key: str | bytes, start_revision: int = 1, until: int = 0, *, newest: int = 1000, job: Job | None = None
     ) -> KeyHistory:
-        """Return the history of one key from `start_revision` on. See `watch.replay`."""
+        """Return the history of one key from `start_revision` on, limited to the `newest` events.
+
+        `until` is the revision of its last change, or 0 if that is unknown. See `watch.replay`.
+        """
         span = wire.key_range(key, prefix=False)
 
         def attempt(link: MemberConnection, _seconds_left: float) -> KeyHistory:

@@ -19,6 +19,7 @@ _RETRYABLE_TEXTS = (
 _LOGIN_TEXTS = ("invalid auth token", "revision of auth store is old", "user name is empty")
 _WRONG_PASSWORD = ("invalid user id or password",)
 _REFUSED_TEXTS = ("unhealthy cluster",)  # A definite refusal, although its status is UNAVAILABLE.
+# After one of these errors, a write was certainly not applied.
 _NEVER_SENT = (
     "failed to connect",
     "errors resolving",
@@ -86,7 +87,7 @@ class RpcFailed(Exception):
 
 @dataclass(frozen=True)
 class CallContext:
-    """The details of a call that an error message needs: the user, the key, and whether it was a write."""
+    """The details of a call that an error message needs: the user, the key (`subject`), and whether it writes."""
 
     user: str = ""
     subject: str = ""

@@ -41,8 +41,9 @@ class EtcdLeases(EtcdSession):
     @recorded
     def leases(self, *, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None) -> tuple[int, ...]:
         """Return the IDs of all leases. Requires etcd 3.3 or later."""
+        # The stubs lack this method, so messages with the same wire format stand in; see `rpc.unary_methods`.
         reply = self._call("Lease.LeaseLeases", messages().StatusRequest(), seconds=seconds, job=job)
-        return tuple(int(entry.memberID) for entry in reply.alarms)  # See `rpc.unary_methods`.
+        return tuple(int(entry.memberID) for entry in reply.alarms)
 
     @recorded
     def time_to_live(

@@ -31,10 +31,12 @@ _COMPARE_TARGETS = {  # (enum value, field name)
     CompareTarget.LEASE: (4, "lease"),
 }
 _ALARM_NAMES = {1: "NOSPACE", 2: "CORRUPT"}
+_ALARM_DEACTIVATE = 2  # AlarmRequest.AlarmAction
+_EVENT_DELETE = 1  # Event.EventType
 # Field numbers in rpc.proto.
-_STATUS_ERRORS = 8
-_STATUS_IN_USE = 9
-_MEMBER_LEARNER = 5
+_STATUS_ERRORS = 8  # StatusResponse.errors
+_STATUS_IN_USE = 9  # StatusResponse.dbSizeInUse
+_MEMBER_LEARNER = 5  # Member.isLearner
 # `fragment` in WatchCreateRequest and WatchResponse, since etcd 3.4.
 _WATCH_FRAGMENT = 8
 _REPLY_FRAGMENT = 7
@@ -114,7 +116,7 @@ def watch_events(reply: Any) -> tuple[WatchEvent, ...]:
 
 
 def _event(event: Any) -> WatchEvent:
-    kind = EventKind.DELETE if event.type == 1 else EventKind.PUT
+    kind = EventKind.DELETE if event.type == _EVENT_DELETE else EventKind.PUT
     return WatchEvent(kind, key_value(event.kv), key_value(event.prev_kv) if event.HasField("prev_kv") else None)
 
 
@@ -170,4 +172,4 @@ def alarms(reply: Any) -> tuple[Alarm, ...]:
 
 def disarm_request(alarm: Alarm) -> Any:
     kind = next(number for number, name in _ALARM_NAMES.items() if name == alarm.kind)
-    return messages().AlarmRequest(action=2, memberID=alarm.member_id, alarm=kind)
+    return messages().AlarmRequest(action=_ALARM_DEACTIVATE, memberID=alarm.member_id, alarm=kind)

@@ -150,7 +150,7 @@ class _FailoverCall(Generic[T]):
         self._attempt = attempt
         self._access = access
         self._context = context
-        self.result: list[T] = []
+        self.result: list[T] = []  # Empty until an attempt succeeds; then its only item is the result.
         self.failures: dict[int, RpcFailed] = {}
         self._maybe_applied = False
 
@@ -308,7 +308,10 @@ class EtcdSession:
         return reply
 
     def recorded_call(self, request: Callable[[], str], _kind: Callable[[], Any], call: Callable[[], T]) -> T:
-        """Run `call` and record its result. Playback overrides this; see `recorded.recorded`."""
+        """Run `call` and record its result under the key `request()`.
+
+        Playback overrides this, and decodes the recorded result as the type `_kind()`. See `recorded.recorded`.
+        """
         return call() if self.recorder is None else self.recorder.record_call(request(), call)
 
     def _call_any(

@@ -16,7 +16,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.remote.etcd.types import Compare, CompareTarget, Delete, Put, to_bytes
 
-KEYS_WRITTEN = "keys.written"
+KEYS_WRITTEN = "keys.written"  # The name of the verifier that reads back the keys of a transaction.
 _QUOTED_STRING = r'("(?:[ !#-\[\]-~]|\\(?:["\\nrt]|x[0-9a-f]{2}))*")'
 _COMPARE_PATTERN = re.compile(rf"({'|'.join(CompareTarget)})\({_QUOTED_STRING}\) = {_QUOTED_STRING}")
 _PUT_PATTERN = re.compile(rf"put (?:--lease=([0-9a-f]+) )?-- {_QUOTED_STRING} {_QUOTED_STRING}")

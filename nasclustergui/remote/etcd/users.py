@@ -119,7 +119,7 @@ def auth_enabled(client: EtcdClient, job: Job | None = None) -> bool:
 
 
 def log_in(client: EtcdClient, user: str, password: Secret, job: Job | None = None) -> None:
-    """Test a login. Raises StoreError, with `login` set if etcd rejects it."""
+    """Test a login. Raises StoreError, with `login_failed` set if etcd rejects it."""
     try:
         _authenticate(client, user, password, job)
     except StoreError as error:

@@ -221,7 +221,7 @@ def replay(
     seconds: float,
     job: Job | None = None,
 ) -> KeyHistory:
-    """Read all events since revision `start`, or since a later compaction.
+    """Read all events since revision `start`, or since a later compaction, and keep the `newest` ones.
 
     `until` is the revision of an event known to exist, which ends the reading. With 0, as for a deleted key, reading
     ends after `IDLE_TIMEOUT` seconds without events; etcd sends the history within about 0.1 s. Raises RpcFailed, also

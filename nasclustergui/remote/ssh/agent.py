@@ -104,7 +104,7 @@ class SshAgent:
         if kind != _AGENT_SIGN_RESPONSE:
             hint = _("The agent may be locked, or waiting for a touch or a confirmation. Reconnect when it is ready.")
             message = _("the SSH agent refused to sign with the key “{key}”")
-            raise KeyProblem(message, hint, secret=True, key=self.keys.get(key, ""))
+            raise KeyProblem(message, hint, secret_refused=True, key=self.keys.get(key, ""))
         return reply.get_binary()
 
     def _problem(self, error: Exception, waited: float = REPLY_TIMEOUT) -> KeyProblem:

@@ -165,10 +165,10 @@ class _LoginAttempt:
             hint = _("Reconnect to enter it again. It is not retried automatically, to avoid locking the account.")
             return SecretRefused(self.node, self.rejection_message, hint=hint, details=details)
         problem = next(
-            (problem for problem in self.problems if problem.wrong_passphrase), next(iter(self.problems), None)
+            (problem for problem in self.problems if problem.secret_refused), next(iter(self.problems), None)
         )
         if problem is not None:
-            kind = SecretRefused if problem.wrong_passphrase else LoginRefused
+            kind = SecretRefused if problem.secret_refused else LoginRefused
             all_problems = "\n".join(str(problem) for problem in self.problems)
             return kind(self.node, str(problem), hint=problem.hint, details=f"{all_problems}\n{details}")
         if "Too many authentication failures" in details:

@@ -21,9 +21,9 @@ MAX_DEPTH = 16  # Of nested includes, as in OpenSSH.
 MAX_SIZE = 4 * 2**20  # In bytes, per file.
 MAX_LINES = 200_000  # Counted once for each time a file is included.
 _FILE_COST = 20  # Extra lines charged for each included file.
-Stamp = tuple[tuple[str, int, int], ...]
+Stamp = tuple[tuple[str, int, int], ...]  # The path, modification time and size of each file.
 # Write permission bits.
-_GROUP = 0o020
+_WRITABLE_BY_GROUP = 0o020
 _WRITABLE_BY_OTHERS = 0o002
 
 _BLANKS = " \t\r\n"
@@ -35,8 +35,8 @@ _WORD_PATTERN = re.compile(r'([^ \t\r\n"=]*)(?:"([^"]*)"[ \t\r\n]*|[ \t\r\n]*=[ 
 class ConfigLine:
     """One setting.
 
-    `location` is "FILE:LINE", `arguments` are its arguments without any comment, and `rest` is the raw text after the
-    keyword.
+    `location` is "FILE:LINE", `arguments` are its arguments without any comment, and `raw_arguments` is the raw text
+    after the keyword.
     """
 
     location: str
@@ -121,7 +121,7 @@ def _is_safe(status: os.stat_result) -> bool:
 
     if status.st_uid not in (0, os.getuid()) or status.st_mode & _WRITABLE_BY_OTHERS:
         return False
-    if not status.st_mode & _GROUP:
+    if not status.st_mode & _WRITABLE_BY_GROUP:
         return True
     try:
         user = pwd.getpwuid(os.getuid())

@@ -51,6 +51,7 @@ class Connector:
         configured = config.defaults.known_hosts
         # The profile's known_hosts file.
         self._profile_known_hosts = Path(configured).expanduser() if configured else None
+        # Where the keys that the user accepts are stored.
         self._accepted = HostKeys((), self._profile_known_hosts or own_known_hosts)
         self._lock = threading.Lock()
         self._host_keys: dict[tuple[Path, ...], HostKeys] = {}

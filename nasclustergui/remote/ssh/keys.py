@@ -34,13 +34,14 @@ from nasclustergui.local.files import DEFAULT_LIMIT, read_limited
 class KeyProblem(Exception):
     """A key cannot be used.
 
-    `wrong_passphrase` means that a passphrase was wrong. Keyword arguments fill the message's and hint's placeholders.
+    `secret_refused` means a wrong passphrase or an agent that refused to sign; neither is retried automatically. Other
+    keyword arguments fill the message's and hint's placeholders.
     """
 
-    def __init__(self, template: str, hint: str = "", secret: bool = False, **values: object) -> None:
+    def __init__(self, template: str, hint: str = "", secret_refused: bool = False, **values: object) -> None:
         super().__init__(template.format(**values))
         self.hint = hint.format(**values)
-        self.wrong_passphrase = secret
+        self.secret_refused = secret_refused
 
 
 class KeyFiles:
@@ -91,7 +92,7 @@ class KeyFiles:
             self._credentials.forget_rejected("passphrase", str(path))
             message = _("the passphrase for the key file {file} is incorrect")
             hint = _("Reconnect to enter it again.")
-            raise KeyProblem(message, hint, secret=True, file=path) from error
+            raise KeyProblem(message, hint, secret_refused=True, file=path) from error
 
 
 def _check_file(path: Path) -> tuple[int, int]:

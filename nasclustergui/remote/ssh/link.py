@@ -186,7 +186,10 @@ class NodeLink:
         self._wake_waiters()
 
     def _start_attempt(self, callers_wait: bool) -> None:
-        """Start a connection attempt unless one is running. The lock must be held."""
+        """Start a connection attempt unless one is running. The lock must be held.
+
+        With `callers_wait`, `transport` waits for its outcome instead of raising the previous error at once.
+        """
         self._retry_at = 0.0
         self._callers_wait = self._callers_wait or callers_wait
         if not self._connecting and not self._closed:

@@ -103,6 +103,7 @@ class SshNode:
         quiet: bool = False,
         factory: CommandFactory | None = None,
     ) -> Result:
+        """Run the command, with sudo if needed. With `quiet`, the user is never prompted for the sudo password."""
         transport = self._transport(deadline)
 
         def execute(line: str, stdin: bytes, prompt: StderrPrompt | None) -> Result:
@@ -115,7 +116,7 @@ class SshNode:
         return execute(command.line(), command.input(), prompt=None)
 
     def _transport(self, deadline: Deadline) -> SshTransport:
-        """Return the connection. Errors are marked as not sent."""
+        """Return the connection. An error gets `sent = False`, since the command cannot have reached the node."""
         try:
             return self.link.transport(deadline)
         except NodeError as error:

@@ -83,7 +83,7 @@ class SessionPool:
         return self.run(transport, line, stdin=b"", prompt=None, deadline=deadline)
 
     def open_extra(self, transport: SshTransport, deadline: Deadline) -> SshChannel:
-        """Open a session that occupies no slot. If the server has none to spare, wait as a command would."""
+        """Open a session outside the pool's limit. If the server has none to spare, wait as a command would."""
         from nasclustergui.remote.ssh.channel import ChannelRefused, open_channel
 
         with self._translate_errors(transport):

@@ -44,7 +44,7 @@ class StderrPrompt:
     answer: Callable[[], bytes]
 
 
-Execute = Callable[[str, bytes, StderrPrompt | None], Result]
+Execute = Callable[[str, bytes, StderrPrompt | None], Result]  # Takes a command line, its input and a prompt to answer.
 
 
 class Sudo:

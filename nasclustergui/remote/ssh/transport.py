@@ -121,7 +121,7 @@ class SshChannel(paramiko.Channel):
             .add_string(term)
             .add_int(columns)
             .add_int(lines)
-            .add_int(0)
+            .add_int(0)  # Width and height in pixels: unknown.
             .add_int(0)
         )
         self.transport.post(size.add_string(_UTF8_MODES))

@@ -31,6 +31,7 @@ exit 1;
 
 CHECKSUM_DIGITS = 12
 _STATE_DIR = "/var/lib/nascluster/haproxy"  # must match script.sh
+# Exit statuses of the scripts in resources/balancer; `rejection_error` explains all of them.
 EXIT_REFUSED = 5
 EXIT_OTHER_FILES = 13
 _PROBE_SCRIPT = """\
@@ -59,6 +60,7 @@ def checksum(raw: bytes) -> str:
 
 
 def _socket_script(*names: str) -> str:
+    """Return the named Perl scripts, preceded by the helpers that talk to HAProxy's stats socket."""
     return perl_source("service.pl", "talk.pl", *names)
 
 
@@ -149,8 +151,8 @@ def send_to_socket(*lines: str) -> Command:
 def read(previous_stamp: str = "", *, fresh: bool = False) -> Command:
     """Read the whole state of a node in one call.
 
-    Parts that have not changed since the reading with the given stamp are omitted. `fresh` makes keepalived report its
-    state now; otherwise it does so once a minute.
+    `previous_stamp` is the version marker from the previous output; parts that have not changed since are omitted.
+    `fresh` makes keepalived report its state now; otherwise it does so once a minute.
     """
     argv = ("perl", "-e", _socket_script("keepalived.pl", "read.pl"), previous_stamp, *(["fresh"] if fresh else []))
     return Command(argv, timeout=10.0 if fresh else 6.0, recorded=False, only_reads=True)

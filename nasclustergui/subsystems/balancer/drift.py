@@ -28,8 +28,9 @@ VipIdentity = tuple[str, int]  # the addresses as written in keepalived.conf, an
 
 
 def drifts(state: BalancerState, _manager: object, _cluster: Cluster, _job: Job) -> Iterator[Drift]:
-    """Yield all drift; see `Subsystem`. Files may legitimately differ while a configuration is pending
-    confirmation.
+    """Yield all drift. Files may legitimately differ while a configuration is pending confirmation.
+
+    A drift's `enforce` plans restoring the desired value, and `adopt` plans making the differing value the desired one.
     """
     if state.usable_hosts and not any(host.pending_config for host in state.hosts):
         yield from _file_drift(state)
@@ -41,7 +42,7 @@ def drifts(state: BalancerState, _manager: object, _cluster: Cluster, _job: Job)
 
 
 def _file_drift(state: BalancerState) -> Iterator[Drift]:
-    # on a tie, prefer the loaded one
+    # The most common file is the desired one. On a tie, prefer one that HAProxy has loaded.
     desired = most_common(host.text for host in sorted(state.usable_hosts, key=lambda host: host.stale))
     source = next(host.node for host in state.usable_hosts if host.text == desired)
     for host in state.usable_hosts:

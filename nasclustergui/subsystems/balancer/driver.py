@@ -1,4 +1,4 @@
-"""Checks that run before a plan step, and functions that monitor it afterwards.
+"""Checks that run before a plan step, and functions that monitor its effect afterwards.
 
 The manager calls `CHECKS[step.check](step)` and `FOLLOWS[step.follow](read, step, job)`.
 """

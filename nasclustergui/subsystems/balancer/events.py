@@ -1,4 +1,4 @@
-"""Events of load balancers and virtual IPs between two readings."""
+"""Events of load balancers and virtual IPs between two consecutive states."""
 
 from __future__ import annotations
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from nasclustergui.core.events import Action, Problem, Severity
+from nasclustergui.core.events import Action, Problem, Severity, Urgency
 from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.units import short_time
 from nasclustergui.subsystems.balancer.certificates import expiry_problems
@@ -100,7 +100,7 @@ def _balancer_problems(balancer: Balancer) -> Iterator[Problem]:
         todo=advice,
         action=show,
         subject=balancer.name,
-        urgency=2 if is_down else 0,
+        urgency=Urgency.SERVICE_OUTAGE if is_down else Urgency.NORMAL,
         caused_by_nodes=tuple(server.node or server.name for server in down_servers),
         explained_by=explained_by,
     )
@@ -162,7 +162,7 @@ def _host_problems(state: BalancerState) -> Iterator[Problem]:
             todo=(advice, *bind_advice),
             action=action,
             subject=host.node,
-            urgency=1,
+            urgency=Urgency.CAUSES_OTHER_PROBLEMS,
             explained_by=explained_by,
             caused_by_nodes=(host.node,),
         )
@@ -236,6 +236,7 @@ def _configuration_problems(state: BalancerState) -> Iterator[Problem]:
 
 
 def holders(address: VirtualIp) -> tuple[str, ...]:
+    """Return the nodes that currently have the virtual IP; normally exactly one."""
     return tuple(router.node for router in address.routers if router.holds_address)
 
 
@@ -282,7 +283,7 @@ def _failover_problems(state: BalancerState, address: VirtualIp) -> Iterator[Pro
             todo=(advice,),
             action=start,
             subject=name,
-            urgency=2,
+            urgency=Urgency.SERVICE_OUTAGE,
             caused_by_problems=(f"balancer/host/{without_haproxy[0]}",),
         )
     elif mismatched := [router.node for router in address.routers if router.mismatched]:
@@ -371,6 +372,6 @@ def _holder_problems(state: BalancerState, address: VirtualIp) -> Iterator[Probl
         todo=(advice,),
         action=show,
         subject=address.name,
-        urgency=1,
+        urgency=Urgency.CAUSES_OTHER_PROBLEMS,
         caused_by_nodes=_missing_router_nodes(state, address) if len(holder_nodes) <= 1 else (),
     )

@@ -143,8 +143,8 @@ def _vip_effects(state: BalancerState, address: VirtualIp, scenario: FailureScen
         )
 
 
-def breaking(state: BalancerState, losses: int) -> Iterator[frozenset[str]]:
-    """See `Subsystem.critical_node_sets`."""
+def critical_node_sets(state: BalancerState, losses: int) -> Iterator[frozenset[str]]:
+    """Yield the sets of at most `losses` nodes whose joint failure causes an outage."""
     groups = {frozenset(host.node for host in state.hosts if host.running and not host.error)}
     for address in state.virtual_ips:
         candidates = frozenset((*holders(address), *address.standby_nodes))

@@ -15,7 +15,7 @@ from nasclustergui.subsystems.balancer.model import AdminState, BalancerState
 
 
 def lifecycle_steps(state: BalancerState, node: str, event: LifecycleEvent) -> LifecycleSteps:
-    """Return the load balancer steps for a lifecycle event of a node."""
+    """Return the load balancer's part of the plan that adds, drains, undrains or removes the node."""
     servers = [(balancer, server) for balancer in state.balancers for server in balancer.servers if server.node == node]
     if event == LifecycleEvent.JOIN:
         text = _("Drag it onto a load balancer on the Load balancer page, or run: nasclustergui balancer add-server")
@@ -76,7 +76,7 @@ def _leave_steps(state: BalancerState, node: str, servers: plans.BalancerServers
     blockers = tuple(_leave_blockers(state, node))
     duties = tuple(_remaining_duties(state, node))
     if blockers or not servers:
-        return LifecycleSteps((), duties, blockers)
+        return LifecycleSteps(consequences=duties, blockers=blockers)
     try:
         new_config = plans.common_config(remaining)
         for balancer, server in servers:

@@ -135,6 +135,7 @@ class BalancerManager(Manager[BalancerState]):
         raise NotFound(_("There is no version “{name}”.").format(name=name), field="version")
 
     def _query_history(self, node: str, command: Command, legacy_args: tuple[str, ...], job: Job) -> Result:
+        """Run the command. In playback, fall back to the key that older recordings derive from `legacy_args`."""
         try:
             return self._nodes[node].run(command, job)
         except NasError:
@@ -150,22 +151,23 @@ class BalancerManager(Manager[BalancerState]):
         return result
 
     def check(self, step: Step, job: Job) -> None:
-        """Run the step's check; see `driver`."""
+        """Check the step's precondition, if it names one."""
         if step.check:
             CHECKS[step.check](step)
 
     def follow(self, step: Step, job: Job) -> None:
-        """Monitor the step; see `driver`."""
+        """Monitor the effect of the step's command, if the step names a function for that."""
         if step.follow:
             FOLLOWS[step.follow](self.read, step, job)
 
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
-        """Verify a postcondition; see `postconditions`."""
+        """Read the nodes that the postcondition names. Return "" if it holds, otherwise what was observed."""
         fresh = condition.verifier == "keepalived"
         readings = {name: self._read_node(name, fresh, job) for name in condition.args["nodes"].split()}
         return VERIFIERS[condition.verifier](build_state(readings, {}), condition.args)
 
     def plan_input_readers(self) -> Mapping[type, Reader]:
+        """Return how to read a fresh state when a plan is rebuilt just before it runs."""
         return {BalancerState: lambda _old, replanner: replanner.read_once(BalancerState, self.read)}
 
 

@@ -45,6 +45,7 @@ def is_set_at_boot(setting: str) -> Command:
 
 
 def plan_set_at_boot(node: str, setting: str, cluster: str) -> Plan:
+    """Plan enabling the setting in /etc/sysctl.d. While it runs, the plan locks the virtual IPs (`touches`)."""
     title = _("Allow HAProxy on {node} to bind virtual IPs after a reboot").format(node=node)
     path = f"/etc/sysctl.d/60-{setting}.conf"
     postcondition = command_succeeds(_("{setting} is set at boot").format(setting=setting), is_set_at_boot(setting))

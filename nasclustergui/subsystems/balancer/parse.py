@@ -58,7 +58,7 @@ class HaproxyReading:
     """The parsed output of one node.
 
     Attributes:
-        stamp: Passed to `commands.read` next time.
+        stamp: A version marker. Passed to `commands.read` next time, so that the node omits unchanged parts.
         cached_parts: The parts that the node omits while they are unchanged.
     """
 
@@ -83,6 +83,7 @@ def parse_reading(node: str, result: Result, previous: HaproxyReading | None = N
     if previous and previous.stamp == stamp:
         parts = {**previous.cached_parts, **parts}
     sections = {name: part.decode("utf-8", "replace") for name, part in parts.items() if name not in ("file", "vrrp")}
+    # The part "said" is HAProxy's reply to `show info` and `show stat`.
     info, _blank, stat = sections.get("said", "").partition("\n\n")
     try:
         stats = parse_stats(stat.strip())
@@ -167,6 +168,11 @@ def _parse_server_row(row: Sequence[str], columns: Mapping[str, int]) -> Backend
 
 
 def _parse_host(node: str, text: bytes, sections: Mapping[str, str], info: str, stats: ServerStats) -> HaproxyNode:
+    """Build the node from its configuration `text`, the other parts of the output, and the reply to `show info`.
+
+    Parts: "silent" is present if the stats socket did not reply, "written" is the configuration's modification time,
+    "trial" describes a configuration that is pending confirmation, and "reverted" the last automatic rollback.
+    """
     if reason := _limit_error(text, sections):
         return HaproxyNode(node, error=reason)
     if "silent" in sections:

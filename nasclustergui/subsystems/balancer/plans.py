@@ -1,8 +1,10 @@
 """Pure functions that plan changes to load balancers.
 
-A new configuration is checked on all HAProxy nodes before the first one loads it. The others follow once that node
+A new configuration is checked on all HAProxy nodes before the first one loads it. The others follow if that node
 still serves clients. A failed plan leaves nothing behind: every node is told to roll back, and it also does so by
 itself unless the configuration is confirmed in time.
+
+`@replannable` lets a plan be rebuilt from fresh state just before it runs. `touches` lists the resources that it locks.
 """
 
 from __future__ import annotations
@@ -133,7 +135,7 @@ def config_steps(state: BalancerState, new: bytes, title: str, risk: Risk = Risk
             risk=risk,
             undo_text=_("Undo: restore the old configuration"),
             undo=commands.undo(),
-            follow="" if host is hosts[-1] else "serves",
+            follow="" if host is hosts[-1] else "serves",  # Watch that it still serves clients before the next node.
             postconditions=(postconditions.runs_configuration(host.node, new),),
             undo_postconditions=(postconditions.config_is_rolled_back(host.node, running=False),),
         )

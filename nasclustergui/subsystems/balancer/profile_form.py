@@ -12,7 +12,7 @@ from nasclustergui.ui.widgets.parts import Field, col, label
 
 
 class BalancerProfileForm(ProfilePart):
-    """The `ProfilePart` for load balancers."""
+    """Edits the list of HAProxy nodes in a cluster profile."""
 
     def __init__(self) -> None:
         super().__init__()

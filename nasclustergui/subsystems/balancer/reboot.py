@@ -25,7 +25,7 @@ MAX_PROBES = 5  # servers without a health check that are probed per load balanc
 def check_reboot(
     state: BalancerState, manager: BalancerManager, cluster: Cluster, nodes: frozenset[str], job: Job
 ) -> Iterator[Effect]:
-    """See `Subsystem.check_reboot`."""
+    """Yield what only fresh queries reveal: whether the other nodes can take over, and these would start again."""
     scenario = FailureScenario(nodes)
     already_reported = {effect.title for effect in impact(state, scenario)}
     fresh = manager.read_hosts(job, fresh=True)
@@ -174,7 +174,7 @@ def _unknown_effect(service: str, node: str, result: Result) -> Effect:
 def pending_recovery(
     before: BalancerState | None, state: BalancerState, manager: BalancerManager, cluster: Cluster, node: str, job: Job
 ) -> Iterator[str]:
-    """See `Subsystem.pending_recovery`. Anything that was already failing before the reboot is not waited for."""
+    """Yield what has not come back on the node yet. Anything that was failing before the reboot is left out."""
     if state.host(node) is not None:
         state = manager.read_hosts(job, fresh=True)
         if (before is None or before.runs_on(node)) and not state.runs_on(node):

@@ -1,4 +1,4 @@
-"""Derive the `server` line of a new server from its siblings, adapting the options that are specific to one server."""
+"""Derive the `server` line of a new server from those of the same backend, adapting server-specific options."""
 
 from __future__ import annotations
 

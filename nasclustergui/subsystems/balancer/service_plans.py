@@ -16,7 +16,7 @@ from nasclustergui.subsystems.balancer.listeners import is_balanced
 from nasclustergui.subsystems.balancer.model import BalancerState, HaproxyNode
 from nasclustergui.subsystems.balancer.postconditions import ADMIN_STATES, DRIVER, haproxy_runs
 
-TOUCHES = (resource_path(DRIVER),)
+TOUCHES = (resource_path(DRIVER),)  # What these plans lock while they run: everything about the load balancers.
 
 
 @replannable

@@ -14,7 +14,7 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import DASH, count
 from nasclustergui.subsystem import Chart, Cluster, NodeComponent, OverviewTile, Subsystem, lazy_hook
 from nasclustergui.subsystems.balancer import events, health
-from nasclustergui.subsystems.balancer.impact import breaking, impact
+from nasclustergui.subsystems.balancer.impact import critical_node_sets, impact
 from nasclustergui.subsystems.balancer.model import BackendServer, Balancer, BalancerState, HaproxyNode, ServerStatus
 
 if TYPE_CHECKING:
@@ -25,7 +25,7 @@ class BalancerSubsystem(Subsystem[BalancerState, "BalancerManager"]):
     id = "balancer"
     name = "HAProxy"
     impact = staticmethod(impact)
-    critical_node_sets = staticmethod(breaking)
+    critical_node_sets = staticmethod(critical_node_sets)
     search_items = lazy_hook("search")
     topology_rows = lazy_hook("topology")
     drifts = lazy_hook("drift")
@@ -54,6 +54,7 @@ class BalancerSubsystem(Subsystem[BalancerState, "BalancerManager"]):
 
     def next_action(self, plan: Plan) -> tuple[str, Action] | None:
         """Ask for confirmation after a plan that loaded a new configuration."""
+        # Only plans that change the configuration lock this resource, and only steps that load one can be undone.
         if "balancer/config" not in plan.touches or not any(step.undo for step in plan.steps):
             return None
         return _("The new configuration is pending confirmation. Check that everything works"), Action(

@@ -84,8 +84,8 @@ def plan_failover_test(state: BalancerState, name: str, cluster: str) -> Plan:
         risk=Risk.CAUTION,
         undo_text=_("Ends automatically"),
         undo=Command(("sh", "-c", f"systemctl stop {_FAILOVER_TEST_UNIT} 2>/dev/null; {_RESUME_KEEPALIVED}")),
-        check="reached",
-        follow="drill",
+        check="reached",  # Beforehand: this workstation must reach the virtual IP.
+        follow="drill",  # Afterwards: probe it and measure the outage.
         args={"name": name, "address": address, "port": port, "path": path, "seconds": str(seconds)},
         postconditions=(observed_by_follow(_("Exactly one node holds {address}").format(address=address)),),
     )
@@ -101,7 +101,7 @@ def plan_failover_test(state: BalancerState, name: str, cluster: str) -> Plan:
         steps=(step,),
         consequences=consequences,
         undo=undo,
-        touches=TOUCHES,
+        touches=TOUCHES,  # Locks the virtual IPs against other plans.
         seconds=total_seconds,
         icon="timer",
     )

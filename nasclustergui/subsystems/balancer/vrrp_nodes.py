@@ -32,9 +32,9 @@ class WriteMode(StrEnum):
     CHECK = "check"  # validate the file, but change nothing
     CHECK_ADDRESS_FREE = "free"  # likewise, and make sure that no other host uses the address
     UPDATE = ""  # keepalived only has to be running afterwards
-    TAKE_ADDRESS = "take"
-    STAND_BY = "stay"
-    DROP_ADDRESS = "drop"
+    TAKE_ADDRESS = "take"  # the node must get the address
+    STAND_BY = "stay"  # the node must not claim the address
+    DROP_ADDRESS = "drop"  # the node must release the address
 
 
 def write_config(new: bytes, old: bytes, mode: WriteMode, address: str = "", seconds: int = 0) -> Command:
@@ -185,13 +185,13 @@ def virtual_ips(nodes: Mapping[str, KeepalivedReading]) -> tuple[VirtualIp, ...]
             for address in link_addresses
         }
         running = {instance.name: instance for instance in keepalived.running_instances}
-        link_addresses = [
+        local_instances = [
             instance
             for instance in _effective_instances(keepalived)
             if instance.addresses and _is_fully_parsed(instance)
         ]
-        matches = _match_instances(link_addresses, by_name)
-        for instance in link_addresses:
+        matches = _match_instances(local_instances, by_name)
+        for instance in local_instances:
             name = matches.get(instance.name) or _unused_name(instance.name, node, by_name)
             known = by_name.get(name, replace(instance, name=name, routers=()))
             actual = running.get(instance.name, instance)

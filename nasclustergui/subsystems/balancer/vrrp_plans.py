@@ -26,7 +26,7 @@ from nasclustergui.subsystems.balancer.vrrp_nodes import WriteMode
 
 # A node takes over after a little more than three missed advertisements.
 WAIT_SECONDS = {WriteMode.TAKE_ADDRESS: 10, WriteMode.STAND_BY: 4}
-TOUCHES = (resource_path("balancer", "address"),)
+TOUCHES = (resource_path("balancer", "address"),)  # What these plans lock while they run: the virtual IPs.
 # priorities of a new virtual IP: 200, 190, 180 …
 TOP_PRIORITY = 200
 PRIORITY_STEP = 10

@@ -22,7 +22,8 @@ from nasclustergui.subsystems.docker.model import ServiceSpec
 
 InspectData = Mapping[str, Any]
 
-# Keys of HostConfig that are translated below, or that Docker fills in by itself.
+# Keys of HostConfig that are translated, or that Docker fills in by itself. `FLAGS` lists the options of
+# `docker service create`; `flag.container` is the path of the same setting in a container's inspect data.
 _HANDLED = {
     *(flag.container.split(".")[1] for flag in FLAGS.values() if flag.container.startswith("HostConfig.")),
     *("AutoRemove", "Binds", "Mounts", "Tmpfs", "MemoryReservation", "NetworkMode", "PortBindings", "RestartPolicy"),

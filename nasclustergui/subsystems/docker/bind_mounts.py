@@ -80,26 +80,30 @@ def find_bind_mounts(
     for container in containers:
         container_mounts: Sequence[MountInfo] | None = None
         for source, destination in data_binds(container):
-            outer = mount_of(source, node_mounts)
-            if outer is None or outer.filesystem == "autofs":
+            node_mount = mount_of(source, node_mounts)
+            if node_mount is None or node_mount.filesystem == "autofs":
                 continue
-            inner = None
-            if outer.mount_point != "/":
+            container_mount = None
+            if node_mount.mount_point != "/":
                 container_mounts = mounts_in(container) if container_mounts is None else container_mounts
-                inner = next((mount for mount in reversed(container_mounts) if mount.mount_point == destination), None)
+                container_mount = next(
+                    (mount for mount in reversed(container_mounts) if mount.mount_point == destination), None
+                )
             underlying_devices = {
-                mount.device for mount in node_mounts if mount != outer and mount_of(outer.mount_point, [mount])
+                mount.device
+                for mount in node_mounts
+                if mount != node_mount and mount_of(node_mount.mount_point, [mount])
             }
             yield BindMount(
                 container=container.name,
                 service=container.service,
                 source=source,
-                mount_point=outer.mount_point,
-                filesystem=outer.filesystem,
-                device=outer.device,
-                sees_hidden_directory=inner is not None
-                and inner.device != outer.device
-                and inner.device in underlying_devices,
+                mount_point=node_mount.mount_point,
+                filesystem=node_mount.filesystem,
+                device=node_mount.device,
+                sees_hidden_directory=container_mount is not None
+                and container_mount.device != node_mount.device
+                and container_mount.device in underlying_devices,
             )
 
 

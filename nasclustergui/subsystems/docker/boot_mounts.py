@@ -47,7 +47,7 @@ def check_boot_mounts(
 def evaluate_boot_mount(
     node: str, binds: Sequence[BindMount], line: str, docker_after: Collection[str]
 ) -> Iterator[Effect]:
-    """Evaluate one mount point, given its line from boot_mounts.sh."""
+    """Evaluate one mount point, given its line from boot_mounts.sh and the units that Docker starts after."""
     unit, unit_state, automount_state, fstab_options = line.split()
     options = set(fstab_options.split(","))
     path = binds[0].mount_point

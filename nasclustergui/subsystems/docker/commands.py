@@ -41,7 +41,7 @@ def docker(*words: str, timeout: float = DEFAULT_TIMEOUT, stdin: bytes = b"", se
 def join_swarm(address: str, role: str) -> Command:
     """Build the join command with a placeholder token.
 
-    The driver substitutes the real token for the role when it runs.
+    The real join token for the role is fetched and substituted only when the step runs.
     """
     address = f"[{address}]" if ":" in address else address
     return docker("swarm", "join", "--token", Secret(f"token of a {role}"), f"{address}:2377", timeout=60)
@@ -54,8 +54,9 @@ def container_shell(container_id: str, *, terminal: bool = True) -> tuple[str, .
 
 
 def masked_value(entry: str, flag: str = "") -> str:
-    """Return a setting's value with secrets masked. "NAME=value" is judged by its name, and an argument by the
-    preceding one.
+    """Return a setting's value with secrets masked.
+
+    In "NAME=value", the name decides whether the value is secret. In a command line, the preceding argument does.
     """
     if flag in _COMMAND_LINES:
         return mask_secrets(_masked_command_line(entry))

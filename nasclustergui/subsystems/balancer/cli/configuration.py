@@ -25,7 +25,7 @@ from nasclustergui.subsystems.balancer.subsystem import BALANCER
 def show(session: Session, options: Namespace) -> Exit:
     state = read_state(session)
     if not options.node:
-        plans.common_config(state)
+        plans.common_config(state)  # Raises if the nodes' configurations differ.
     host = next((host for host in state.usable_hosts if options.node in ("", host.node)), None)
     if host is None:
         raise NotFound(_("{node} is not an available HAProxy node.").format(node=options.node), field="node")

@@ -126,12 +126,13 @@ def run_planner(session: Session, options: Namespace, planner: Callable[..., Pla
 
 
 def _plan_handler(planner: Callable[..., Plan], names: str = "") -> Callable[[Session, Namespace], Exit]:
-    """Return a handler that passes the named options to `planner`."""
+    """Return a handler that passes options to `planner`. `names` lists them, separated by spaces."""
     return lambda session, options: run_planner(session, options, planner, *pick_fields(options, names).values())
 
 
 delete = _plan_handler(plans.plan_delete, "name")
 remove_server = _plan_handler(plans.plan_remove_server, "name server")
+# `kind` is the name of the subcommand: drain, maint or ready.
 set_server_state = _plan_handler(plans.plan_server_state, "name server kind")
 set_weight = _plan_handler(plans.plan_weight, "name server weight")
 confirm = _plan_handler(plans.plan_confirm)

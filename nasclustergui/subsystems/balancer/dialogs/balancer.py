@@ -51,7 +51,7 @@ class BalancerDialog(FormDialog):
         self._state = state
         self._profile = profile
         self._name = name
-        self._filling = True
+        self._filling = True  # Suppresses `refresh` while the form is being filled.
         self._reader = reader or BackgroundReader()
         self._certificates: dict[str, tuple[Certificate, ...]] = {}  # by path; only those read so far
         self._spec = read_spec(plans.common_config(state), name) if name else None

@@ -78,6 +78,7 @@ class HaproxyConfigDialog(ValidatingDialog):
         return plans.plan_replace(self._state, self._original.raw, self.text(), self._cluster, self._certificates)
 
     def refuse(self, error: NasError) -> None:
+        """Show why the configuration was rejected."""
         self.result_label.set_text(join_sentences(str(error), error.hint))
 
     def _on_edited(self) -> None:

@@ -54,7 +54,7 @@ class ServerRowEditor:
 
 
 class ServersField(QWidget):
-    """A list of selectable servers. `watch` is called with the editors of each new row."""
+    """A list of selectable servers. `watch` gets each new row's editors, so that the form revalidates on edits."""
 
     def __init__(self, profile: Profile, watch: Callable[..., object]) -> None:
         super().__init__()

@@ -29,7 +29,7 @@ class StatisticsTab(IntEnum):
 class _TableView(ContentStack):
     """Shows a table from `tables`.
 
-    `text_widths` are the widths of the leading text columns; the other columns are numeric.
+    `text_widths` are the widths of the leading text columns, with -1 for the main one. The others are numeric.
     """
 
     def __init__(

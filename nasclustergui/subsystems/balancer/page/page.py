@@ -94,8 +94,8 @@ class BalancerPage(ServicePage):
 
     def set_state(self, state: BalancerState | None, error: NasError | None = None) -> None:
         if state is self._state and error is self._error:
-            return  # called after every reading of any subsystem
-        # a recording returns the same reading until the next one, which would be charted as a rate of 0
+            return  # this is called whenever any subsystem has been polled
+        # Playback repeats a state until the next recorded one. Charting the repeats would show a rate of 0.
         is_repeated = error is None and self._error is None and state == self._state
         self._state = state
         self._error = error
@@ -190,7 +190,9 @@ class BalancerPage(ServicePage):
         """Fill the charts from the recording. If that fails, they start at the playback position."""
         self._needs_recorded_traffic = False
         self._traffic_job.cancel()
-        self._traffic_job = self.body.reader.read(self, load_recorded_traffic, self._on_recorded_traffic, bool)
+        self._traffic_job = self.body.reader.read(
+            self, load_recorded_traffic, self._on_recorded_traffic, failed=lambda _error: None
+        )
 
     def _on_recorded_traffic(self, history: MetricHistory | None) -> None:
         if history is not None:

@@ -203,6 +203,7 @@ def balancer_tree() -> DropTree:
     headers = [(_("Load balancer / server"), -1), (_("Address"), 180), (_("Mode"), 64), (_("Status"), state)]
     headers += [(_("Sessions"), 84), (_("New sessions"), 168), (_("Errors"), 76), (_("Weight"), 72)]
     name = _("Load balancers and their servers")
+    # Optional column → the view width in pixels that it is meant for: mode, weight, address and new sessions.
     hide_below = {2: 1200, 7: 980, 1: 900, 5: 720}
     return DropTree(headers, right_aligned=(4, 5, 6, 7), hide_below=hide_below, name=name, severity_first=False)
 

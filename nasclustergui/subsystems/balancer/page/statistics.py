@@ -17,7 +17,7 @@ from nasclustergui.ui.charts.statistics_pane import StatisticsPane
 from nasclustergui.ui.charts.strip_chart import StripChart
 from nasclustergui.ui.widgets.parts import ElidedLabel, Tree, button, col, row
 
-GAP_SECONDS = 45.0  # readings are up to 15 s apart, or more if a node is slow
+GAP_SECONDS = 45.0  # a longer pause breaks a chart's line; polls are up to 15 s apart, more if a node is slow
 COUNTERS = ("requests", "failed", "errors", "bytes_in", "bytes_out")
 GAUGES = ("sessions", "rate", "response")
 TOTAL = ""  # the name of the sum of all load balancers in the history

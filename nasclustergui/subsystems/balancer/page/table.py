@@ -39,7 +39,7 @@ from nasclustergui.ui.widgets.parts import (
 )
 
 NODE_MIME_TYPE = "application/x-nasclustergui-node"  # the MIME type of a dragged node
-SPARKLINE_READINGS = 40
+SPARKLINE_READINGS = 40  # the number of points in a sparkline
 
 
 class BalancersSection(Section):
@@ -135,7 +135,7 @@ class BalancersSection(Section):
     # ---- Display
 
     def set_state(self, state: BalancerState, error: NasError | None) -> None:
-        """Show a new reading, or the error that prevented it."""
+        """Show a new state, or the error that kept it from being read."""
         if error is None:
             self._read_at = wall_time()
         self.state = state
@@ -173,7 +173,7 @@ class BalancersSection(Section):
         self._update_buttons()
 
     def _collapsed(self) -> set[str]:
-        """Return the load balancers whose servers are not visible, filtered or selected."""
+        """Return the collapsed load balancers, except the selected one. None count as collapsed while filtering."""
         if self._filter_text or self._only_balancer or self.status_filter.currentData():
             return set()
         names = {balancer.name for balancer in self.state.balancers} - {self._selected_names()[0]}
@@ -226,7 +226,7 @@ class BalancersSection(Section):
             self.open_requested.emit(self._selected_names()[0])
 
     def propose_plan(self, planner: Callable[..., Plan], *args: object) -> None:
-        """Propose the plan that `planner` builds from the latest state, `args` and the cluster name."""
+        """Show for review the plan that `planner` builds from the latest state, `args` and the cluster name."""
         self.propose(lambda: planner(self.state, *args, self._profile.name))
 
     def open_dialog(self, dialog_class: Callable[..., ValidatingDialog], *args: object) -> None:
@@ -238,7 +238,7 @@ class BalancersSection(Section):
         return plans.plan_add_node(state, key.partition("/")[0], node, self._profile)
 
     def _drop_feedback(self, key: str, node: str) -> tuple[str, str]:
-        """Return the tone and text for a drop target: the plan's title, or why there is no plan."""
+        """Return the color role and text for a drop target: the plan's title, or why there is no plan."""
         try:
             return "info", self._plan_add_node(self.state, key, node, "").title
         except NasError as error:

@@ -50,7 +50,7 @@ def router_badge(router: VrrpRouter, is_duplicate: bool) -> StatusBadge:
 
 
 class VirtualIpCard(Panel):
-    """The card of one virtual IP. `section` proposes its plans and opens its dialog."""
+    """The card of one virtual IP. `section` shows its plans for review and opens its dialog."""
 
     def __init__(self, name: str, section: BalancersSection) -> None:
         self._move_to = partial(section.propose_plan, plan_move_vip, name)

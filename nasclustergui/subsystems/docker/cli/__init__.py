@@ -75,7 +75,7 @@ def _positional_help(*options: str) -> dict[str, str]:
 
 
 def _simple_commands() -> dict[str, str]:
-    """Return the commands that take only names as arguments, with their help texts."""
+    """Return the commands that take only positional arguments, as "GROUP COMMAND ARGUMENT…" → help text."""
     return {
         "service rollback service": _("roll back the last change of a service"),
         "service restart service": _("replace a service's tasks, keeping its settings and image"),
@@ -224,6 +224,8 @@ def _add_spec_options(parser: argparse.ArgumentParser) -> None:
     for name, flag in FORM_FLAGS.items():
         if name == "name":  # a positional argument
             continue
-        action, text = ("append", repeated_help) if flag.key is not None else ("store", single_help)
+        is_repeatable = flag.key is not None
+        action, text = ("append", repeated_help) if is_repeatable else ("store", single_help)
         text = text.format(example=flag.example).replace("%", "%%")
+        # The "=" in `dest` keeps these apart from the command's other options.
         group.add_argument(f"--{name}", action=action, dest=f"={name}", metavar="VALUE", help=text)

@@ -167,7 +167,7 @@ def create_or_update_service(session: Session, options: Namespace) -> Exit:
 
 
 def _given_flags(options: Namespace) -> dict[str, Any]:
-    """Return the service flags that were given."""
+    """Return the service flags that were given. The parser stores each one as "=NAME"."""
     return {name: value for name in FORM_FLAGS if (value := getattr(options, f"={name}", None)) is not None}
 
 

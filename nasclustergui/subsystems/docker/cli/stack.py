@@ -47,7 +47,7 @@ def deploy(session: Session, options: Namespace) -> Exit:
 
 
 def redeploy(session: Session, options: Namespace) -> Exit:
-    """Deploy from the saved source.
+    """Deploy again from the files and variables that were saved on this workstation at the last deployment.
 
     `--var` takes precedence over a saved value, which takes precedence over the environment.
     """

@@ -15,7 +15,7 @@ from nasclustergui.subsystems.docker.spec import SettingChange, differences
 class StackChange(NamedTuple):
     """A change to a service, or to a network, volume, secret or config (named like "secret shop_key").
 
-    `kind` is "new", "changed", "gone" (no longer in the file) or "same".
+    `service` is the name in either case. `kind` is "new", "changed", "gone" (no longer in the file) or "same".
     """
 
     service: str
@@ -31,7 +31,7 @@ def compare_stack(state: DockerState, stack: ComposeStack) -> tuple[StackChange,
         if definition.differences:
             changes.append(StackChange(name, "changed", definition.differences))
         elif definition.match is DefinitionMatch.MISSING and "data" in definition.entry:
-            # networks and volumes are created along with their services
+            # only secrets and configs have "data"; networks and volumes are created along with their services
             changes.append(StackChange(name, "new"))
     return tuple(changes)
 

@@ -1,4 +1,7 @@
-"""Compare the networks, volumes, secrets and configs of a Compose file with the existing ones. No I/O."""
+"""Compare the networks, volumes, secrets and configs of a Compose file with the existing ones. No I/O.
+
+An entry is the definition of one such object in the file. That of a secret or config has its content under "data".
+"""
 
 from __future__ import annotations
 
@@ -19,7 +22,7 @@ FINGERPRINT_LABEL = "nasclustergui.mark"  # a label on secrets and configs that 
 class DefinitionMatch(Enum):
     SAME = auto()
     MISSING = auto()
-    UNKNOWN = auto()  # a secret without the fingerprint label
+    UNKNOWN = auto()  # a secret whose content cannot be compared, as it lacks the fingerprint label
     LABELS_DIFFER = auto()
     CONFLICT = auto()  # differs in an immutable setting
 
@@ -39,7 +42,7 @@ class ComparedDefinition(NamedTuple):
 
 
 def content_fingerprint(entry: Mapping[str, Any]) -> str:
-    """Return a fingerprint that distinguishes contents, but is too short and too slow to help in guessing a
+    """Return a hash of the content. It detects changes, but is too short and too slow to help in guessing a
     password.
     """
     return scrypt(entry["data"], salt=entry["name"].encode(), n=2**12, r=8, p=1, dklen=2).hex()

@@ -1,4 +1,7 @@
-"""The postconditions of stack plans, and their verifiers."""
+"""The postconditions of stack plans, and their verifiers.
+
+A verifier reads the swarm after a step has run. It returns "" if the postcondition holds, otherwise what it observed.
+"""
 
 from __future__ import annotations
 
@@ -93,7 +96,7 @@ def verify_images_resolved(manager: SwarmReader, condition: Postcondition, job: 
 
 def verify_services_removed(manager: SwarmReader, condition: Postcondition, job: Job) -> str:
     services = _read_swarm(manager, job).services_by_name
-    return _leftovers_message([name for name in condition.args["services"].split() if name in services])
+    return _still_present_message([name for name in condition.args["services"].split() if name in services])
 
 
 def verify_stack_removed(manager: SwarmReader, condition: Postcondition, job: Job) -> str:
@@ -105,10 +108,10 @@ def verify_stack_removed(manager: SwarmReader, condition: Postcondition, job: Jo
         for docker_object in state.objects
         if docker_object.stack == stack and docker_object.kind != "volume"
     ]
-    return _leftovers_message(remaining)
+    return _still_present_message(remaining)
 
 
-def _leftovers_message(names: Sequence[str]) -> str:
+def _still_present_message(names: Sequence[str]) -> str:
     return _("Still present: {names}.").format(names=", ".join(names)) if names else ""
 
 

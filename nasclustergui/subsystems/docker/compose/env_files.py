@@ -54,14 +54,14 @@ class Assignment(NamedTuple):
 
 
 def parse_dotenv(text: str, external: Mapping[str, str], budget: ExpansionBudget) -> dict[str, Assignment]:
-    """Parse Compose's `.env` format. In references, `external` variables take precedence over earlier lines.
+    """Parse Compose's `.env` format. In references, `external` variables (the caller's) override earlier lines.
 
-    Raise EnvFileError, or InvalidInput if the budget is exceeded.
+    Raise EnvFileError, or InvalidInput if the expanded values exceed the size limit that `budget` tracks.
     """
     _reject_binary(text)
     assignments: dict[str, Assignment] = {}
     position = 0
-    while (start := _skip_gap(text, position)) < len(text):
+    while (start := _skip_blanks_and_comments(text, position)) < len(text):
         try:
             head = _NAME_PATTERN.match(text, start)
             if head is None:
@@ -78,7 +78,7 @@ def parse_dotenv(text: str, external: Mapping[str, str], budget: ExpansionBudget
     return assignments
 
 
-def _skip_gap(text: str, position: int) -> int:
+def _skip_blanks_and_comments(text: str, position: int) -> int:
     """Skip whitespace and comments."""
     gap = _BLANKS_AND_COMMENTS.match(text, position)
     assert gap is not None

@@ -9,7 +9,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.docker.compose.limits import MAX_NESTING, ExpansionBudget
 
 Lookup = Callable[[str, bool], str | None]
-"""The value of a variable, or None. The second argument says whether the reference has a fallback."""
+"""Returns the value of the named variable, or None. The second argument is True for a form such as `${A:-b}`."""
 
 _VARIABLE_REFERENCE = re.compile(r"\$(?:(\$)|([A-Za-z_]\w*)|(\{))", re.ASCII)
 _BRACED_VARIABLE = re.compile(r"([A-Za-z_]\w*)(\}|:?[-+?])", re.ASCII)
@@ -56,7 +56,7 @@ def _expand_braces(template: str, start: int, lookup: Lookup, budget: ExpansionB
     value = lookup(name, True)
     is_set = bool(value) if operator.startswith(":") else value is not None
     is_alternative = operator.endswith("+")
-    if is_set != is_alternative:
+    if is_set != is_alternative:  # The text after the operator is not used.
         return value or "", closing + 1
 
     argument = interpolate(template[head.end() : closing], lookup, budget, depth + 1)

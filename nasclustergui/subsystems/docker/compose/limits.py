@@ -24,4 +24,4 @@ class ExpansionBudget:
         self._remaining -= amount
         if self._remaining < 0:
             text = _("With its variables, port ranges and files, the stack is larger than {size}.")
-            raise yaml_error(LineMessage(0, text.format(size=size(MAX_EXPANDED_BYTES))))
+            raise yaml_error(LineMessage(0, text.format(size=size(MAX_EXPANDED_BYTES))))  # 0: no particular line

@@ -12,10 +12,11 @@ from typing import Any
 from nasclustergui.core.yaml_lines import Path
 from nasclustergui.subsystems.docker.compose.schema import UserMapping
 
-OnIgnored = Callable[[Path], None]
+OnIgnored = Callable[[Path], None]  # A `Path` is a sequence of YAML keys, such as ("services", "web", "image").
 
-_REPLACED_LISTS = ("command", "entrypoint", "test", "aliases")
+_REPLACED_LISTS = ("command", "entrypoint", "test", "aliases")  # replaced as a whole; other lists are joined
 _ZERO_OVERRIDES = ("replicas", "parallelism", "retries", "max_attempts")  # any other 0 counts as "not set"
+# Lists whose entries are replaced one by one, each with the function that identifies an entry.
 _MERGE_KEYS: dict[str, Callable[[dict[str, Any]], Hashable]] = {
     "ports": lambda port: (port.get("published") or -port["target"], port.get("protocol", "tcp")),
     "volumes": lambda mount: mount["target"],
@@ -41,6 +42,7 @@ def merge_files(base: dict[str, Any], override: dict[str, Any], on_ignored: OnIg
 def _merge_mappings(base: dict[str, Any], override: dict[str, Any], path: Path, on_ignored: OnIgnored) -> Any:
     merged = type(base)(base)
     for key, value in override.items():
+        # In user-defined mappings such as labels, even an empty value overrides the earlier one.
         empty_overrides = isinstance(base, UserMapping) and path[-1] != "environment"
         if key not in base or empty_overrides:
             merged[key] = value

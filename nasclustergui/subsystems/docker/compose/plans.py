@@ -120,6 +120,7 @@ def _reject_conflicts(definitions: Iterable[ComparedDefinition]) -> None:
 
 
 def _prune_step(state: DockerState, names: Sequence[str], consequences: list[Consequence]) -> Step:
+    """Return the step that removes these services, and append its warnings to `consequences`."""
     listed = ", ".join(names)
     consequences.append(warning(_("{name} will no longer be available").format(name=listed), _("Volumes are kept.")))
     losses = list(_anonymous_volume_warnings(state, [state.services_by_name[name] for name in names]))
@@ -212,8 +213,10 @@ def _deploy_steps(state: DockerState, stack: ComposeStack, specs: Sequence[Servi
     """
     resolved = [spec.name for spec in specs if pull or _has_stale_label(state, spec)]
     others = [spec.name for spec in specs if spec.name not in resolved]
-    has_leftovers = any(docker_object.stack == stack.name and not docker_object.node for docker_object in state.objects)
-    is_new = stack.name not in state.stacks and not has_leftovers
+    has_existing_objects = any(
+        docker_object.stack == stack.name and not docker_object.node for docker_object in state.objects
+    )
+    is_new = stack.name not in state.stacks and not has_existing_objects
 
     steps = []
     for names, resolve in ((others, "changed"), (resolved, "always")):
@@ -225,6 +228,7 @@ def _deploy_steps(state: DockerState, stack: ComposeStack, specs: Sequence[Servi
         listed = " ".join(names)
         title = _("Deploy {names}").format(names=listed)
         undo = _remove_command(stack.name) if is_new else None
+        # `follow="service"` makes the step wait until the tasks of these services are running.
         deploy = docker_step(title, command_node(state), command, undo, Risk.CAUTION, follow="service", services=listed)
         converged = observed_by_follow(_("The requested tasks of {names} are running").format(names=", ".join(names)))
         conditions = [converged, driver.matches_deployed_file(stack.name, names, command)]
@@ -235,6 +239,7 @@ def _deploy_steps(state: DockerState, stack: ComposeStack, specs: Sequence[Servi
 
 
 def _has_stale_label(state: DockerState, spec: ServiceSpec) -> bool:
+    """Return whether the service's label names the file's image, although the service runs another one."""
     running = state.services_by_name.get(spec.name)
     if running is None:
         return False

@@ -1,4 +1,8 @@
-"""Read Compose files into a stack as `docker stack deploy` interprets them, and report what it ignores."""
+"""Read Compose files into a stack as `docker stack deploy` interprets them, and report what it ignores.
+
+A `Path` is a sequence of YAML keys, such as ("services", "web", "image"). A `LineMessage` with line 0 refers to no
+particular line. The long form is the file with all of Compose's short syntax expanded.
+"""
 
 from __future__ import annotations
 
@@ -51,7 +55,7 @@ class ComposeStack:
         deploy_errors: Errors for which Docker would reject the deployment.
         unset_variables: The variables without a value.
         file: The merged file in long form. File-based secrets and configs include their "data".
-        source: What can be stored in order to read the stack again.
+        source: The file paths and non-secret variables, which can be saved for a later redeployment.
     """
 
     name: str

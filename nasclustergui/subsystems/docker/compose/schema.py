@@ -1,4 +1,7 @@
-"""Validate a Compose file against resources/docker/compose.json and normalize it to the long form."""
+"""Validate a Compose file against resources/docker/compose.json and normalize it to the long form.
+
+The long form is the file with all of Compose's short syntax expanded. A `Path` is a sequence of YAML keys.
+"""
 
 from __future__ import annotations
 
@@ -29,7 +32,7 @@ _INTEGER_PATTERN = re.compile(r"[-+]?(?:0[xX][0-9a-fA-F]+|0[oO][0-7]+|0[bB][01]+
 _FLOAT_PATTERN = re.compile(r"[-+]?(?:\.[0-9]+|[0-9]+(?:\.[0-9]*)?)(?:[eE][-+]?[0-9]+)?")
 _COMMENT_PATTERN = re.compile(r"""(\\.|"(?:\\.|[^"\\])*+"?|'[^']*+'?)|(?<!\S)#.*""")
 _NAME = r"([a-z_]\w*)(?:(:?[-?])([^}]*))?"
-# "$A-b" also has a default
+# Unlike in `docker compose`, "$A-b" without braces means A with the default "b".
 _VARIABLE_PATTERN = re.compile(rf"\$(?:(\$)|{_NAME}|\{{{_NAME}\}}|)", re.IGNORECASE | re.ASCII)
 _BOOLEAN_WORDS = {
     "yes": True,
@@ -305,7 +308,8 @@ def load_schema() -> dict[str, Any]:
 def normalize(text: ComposeText, value: Any, rule: Any = "file", path: Path = ()) -> Iterator[Any]:
     """Yield the long form of a value, or nothing if it is invalid.
 
-    `rule` is the name of a kind, a regular expression, a list with one rule, or a mapping.
+    `rule` is the name of a schema entry or of a value type (such as "duration"), a regular expression, a list with the
+    rule for its items, or a mapping from keys to rules.
     """
     rule = load_schema().get(rule, rule) if isinstance(rule, str) else rule
     if rule == "permissions" and isinstance(value, UntypedScalar) and re.fullmatch(r"0[0-7]{2,}", value):
@@ -343,7 +347,7 @@ def _normalize_mapping(text: ComposeText, value: dict[str, Any], rule: dict[str,
     """Normalize a mapping.
 
     Special keys in a rule: "*" matches any key, "" names the short syntax, "!" lists the required keys, and "?" allows
-    null.
+    null. A key whose rule is "-" or missing is rejected. With "-RULE", it is validated, but ignored with a warning.
     """
     result: dict[str, Any] = {}
     for key in sorted({*rule.get("!", ())} - {*value}):

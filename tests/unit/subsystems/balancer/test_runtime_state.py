@@ -13,7 +13,7 @@ from nasclustergui.core.impact import FailureScenario, Harm
 from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.subsystems.balancer import certificates, edits, health, plans, postconditions, tables
-from nasclustergui.subsystems.balancer.impact import breaking, impact
+from nasclustergui.subsystems.balancer.impact import critical_node_sets, impact
 from nasclustergui.subsystems.balancer.lifecycle import lifecycle_steps
 from nasclustergui.subsystems.balancer.model import BalancerState, Certificate, ServerStatus
 from nasclustergui.subsystems.balancer.parse import HaproxyReading, build_state, parse_reading
@@ -73,7 +73,7 @@ def test_losing_one_of_two_working_servers_is_harmless() -> None:
 def test_server_without_new_clients_is_no_redundancy(other: str) -> None:
     state = state_of(SHOP, A, other)
     assert worst_harm(state, "node3") is Harm.OUTAGE
-    assert frozenset({"node3"}) in set(breaking(state, 1))
+    assert frozenset({"node3"}) in set(critical_node_sets(state, 1))
     (problem,) = health.problems(state_of(SHOP, stats_row("a", "DOWN"), other))
     assert (problem.severity, problem.title) == (Severity.CRITICAL, "Load balancer shop has no available server")
 
