@@ -17,6 +17,7 @@ from nasclustergui.core.units import short_time
 from nasclustergui.subsystems.gluster.actions import MOUNT_ACTION, VolumeAction, disabled_reasons
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
 from nasclustergui.subsystems.gluster.page.context import StorageContext
+from nasclustergui.subsystems.gluster.page.labels import volume_badge
 from nasclustergui.subsystems.gluster.page.progress import VolumeProgress
 from nasclustergui.subsystems.gluster.page.proposals import VolumeProposals
 from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection, section_tabs
@@ -144,12 +145,7 @@ class StoragePage(ServicePage):
             self.context.task_history.record_gap(wall_time())
         if state is self._state and error is self._error:
             return  # this is called after every reading of any subsystem
-        is_health_unchanged = (
-            error is self._error is None
-            and state is not None
-            and self._state is not None
-            and health_inputs(state) == health_inputs(self._state)
-        )
+        can_wait = error is None and self._error is None and _only_usage_differs(self._state, state)
         self._error = error
         if state is not None and state is not self._state:
             self.row_cache.remember_sizes(self._state or GlusterState(), state)
@@ -157,7 +153,7 @@ class StoragePage(ServicePage):
             self.context.task_history.record(state)
             self.context.heal_history.record(state)
             self.proposals.set_state(state)
-        if is_health_unchanged:  # and so is the badge
+        if can_wait:
             self.update_when_shown(self._refresh)
         else:
             self._refresh()
@@ -406,6 +402,14 @@ class StoragePage(ServicePage):
     def _context_menu(self, _row: Row) -> QMenu | None:
         groups = self._menu_groups()
         return build_row_menu(self.tree, [[*self._row_buttons, *groups[0]], *groups[1:]]) if groups else None
+
+
+def _only_usage_differs(before: GlusterState | None, state: GlusterState | None) -> bool:
+    """Return whether the states differ at most in free space and traffic, and not enough to change a badge."""
+    if before is None or state is None or health_inputs(before) != health_inputs(state):
+        return False
+    changed = ((old, new) for old, new in zip(before.volumes, state.volumes, strict=True) if old is not new)
+    return all(volume_badge(old, state.peers).state == volume_badge(new, state.peers).state for old, new in changed)
 
 
 def _most_urgent_by_volume(problems: Sequence[Problem]) -> dict[str, Problem]:

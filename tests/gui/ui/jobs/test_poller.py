@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 import threading
+import time
 from collections.abc import Iterator
 
 import pytest
@@ -286,4 +287,16 @@ def test_polls_are_not_listed_as_jobs(jobs: Jobs, qtbot: QtBot, source: FakeSour
     poller.start()
     qtbot.waitUntil(lambda: signals.states == [1])
     assert jobs.all == []
+    poller.stop()
+
+
+def test_aligned_poller_reaches_the_common_times_without_ever_waiting_longer(jobs: Jobs, source: FakeSource) -> None:
+    poller = Poller(jobs, source.read, 100_000, aligned=True)
+    first_start = poller._started_at = (time.monotonic() // 100 + 1) * 100 + 73
+    for _round in range(5):
+        poller._schedule_next()
+        next_start = time.monotonic() + poller._next_timer.interval() / 1000
+        assert 79 < next_start - poller._started_at < 101
+        poller._started_at = round(next_start)
+    assert poller._started_at == first_start + 500 - 73
     poller.stop()

@@ -251,3 +251,10 @@ def test_fault_is_visible_without_scrolling(
     assert not view.horizontalScrollBar().maximum()
     assert view.viewport().rect().contains(center(view, "gluster/vol2/1", "nas2"))
     assert view.grab().save(str(output / f"topology-{size[0]}-{theme_name}.png"))
+
+
+def test_new_cpu_usage_reaches_the_tooltip_without_a_new_arrangement(view: TopologyView) -> None:
+    grid = view.grid
+    view.show_topology(replace(TOPOLOGY, nodes=(replace(NODES[0], cpu_percent=42.0), *NODES[1:])))
+    assert view.grid is grid
+    assert "CPU 42" in view.find_cell("nodes", "n1").data(Qt.ItemDataRole.ToolTipRole)

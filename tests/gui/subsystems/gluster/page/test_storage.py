@@ -8,7 +8,7 @@ import pytest
 from PySide6.QtCore import Qt
 from PySide6.QtGui import QGuiApplication
 from PySide6.QtTest import QTest
-from PySide6.QtWidgets import QApplication, QMenu
+from PySide6.QtWidgets import QApplication, QMenu, QStackedWidget, QWidget
 from pytestqt.qtbot import QtBot
 
 from nasclustergui.core.errors import ServiceDown
@@ -24,6 +24,7 @@ from nasclustergui.subsystems.gluster.page.volume_summary import VolumeSummary
 from nasclustergui.subsystems.gluster.peers.view.section import PeersSection
 from nasclustergui.subsystems.gluster.search import search_items
 from nasclustergui.subsystems.gluster.sections import volume_sections
+from tests.recorded import pools
 from tests.support import storage_scenes as scenes
 from tests.support.storage_page import describe_sets, volume_menu_item
 
@@ -439,3 +440,31 @@ def test_screen_readers_get_complete_descriptions(page: StoragePage) -> None:
     assert isinstance(sentence, str)
     assert sentence.startswith("node3 /bricks/sdd/data, stale, Offline")
     assert "Set 2: node1 Source, node2 Source, node3 Offline." in describe_sets(page, "data")
+
+
+def test_covered_page_shows_sizes_later_and_faults_at_once(qtbot: QtBot) -> None:
+    stack = QStackedWidget()
+    qtbot.addWidget(stack)
+    page = StoragePage("fra-storage")
+    stack.addWidget(QWidget())
+    stack.addWidget(page)
+    stack.show()
+    badges: list[int] = []
+    page.badge_changed.connect(lambda count, _state: badges.append(count))
+
+    def show_bricks(free: int, online: bool = True) -> None:
+        brick = {"size": 100 * pools.GIB, "free": free * pools.GIB}
+        page.set_state(pools.state(pools.with_bricks(pools.volume(), brick, brick, brick | {"online": online})))
+
+    show_bricks(free=80)
+    show_bricks(free=70)
+    assert "20.0 of" in page.subtitle
+    stack.setCurrentWidget(page)
+    assert "30.0 of" in page.subtitle
+    stack.setCurrentIndex(0)
+    assert badges[-1] == 0
+    show_bricks(free=70, online=False)
+    assert badges[-1] == 1
+    show_bricks(free=70)
+    show_bricks(free=1)
+    assert badges[-1] == 1, "a nearly full volume counts"
