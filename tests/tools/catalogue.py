@@ -72,7 +72,7 @@ def _marked_texts() -> Iterator[tuple[Path, str | None, str, str]]:
             yield path, None, strings[0], ""
     flags_module = PACKAGE / "subsystems" / "docker" / "flags.py"
     for name, flag in FLAGS.items():
-        for label in (flag.title, flag.part, *flag.form[:1]):
+        for label in (flag.title, flag.subtitle, *flag.form[:1]):
             if label and label != name:
                 yield flags_module, None, label, ""
 

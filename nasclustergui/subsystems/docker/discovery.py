@@ -1,4 +1,8 @@
-"""Discover the nodes of a swarm from one of them, and report Docker engines that cannot be checked."""
+"""Discover the nodes of a swarm from one of them, and report Docker engines that cannot be checked.
+
+A `Gap` is something that runs on the nodes but that the application cannot check, such as an engine that does not
+respond.
+"""
 
 from __future__ import annotations
 

@@ -1,6 +1,7 @@
 """Monitor Docker after a command until the change has converged or is certain to fail.
 
-The manager calls `FOLLOWS[step.follow](read, step, job)`, where `read` returns a fresh state.
+`Step.follow` names the function in `FOLLOWS` that waits for a step's work. `DockerManager` calls it after the step's
+command, passing `read`, which returns a fresh state.
 """
 
 from __future__ import annotations
@@ -70,7 +71,7 @@ class _ServiceMonitor:
     def __init__(self, name: str, is_rollback: bool) -> None:
         self._name = name
         self._is_rollback = is_rollback
-        self._since: dict[str, float] = {}
+        self._since: dict[str, float] = {}  # condition → monotonic time at which it became true
 
     def has_converged(self, state: DockerState, job: Job) -> bool:
         """Return whether the service has converged. Raise NasError as soon as it is certain that it will not."""
@@ -84,10 +85,10 @@ class _ServiceMonitor:
         )
         if reason := self._failure_reason(state, service, is_job):
             text, hint = explain_error(reason)
-            timeout_hint = _("Tasks that have started are left in place: {state}.")
+            outcome_hint = _("Tasks that have started are left in place: {state}.")
             if service.update_status.state == "rollback_completed":
-                timeout_hint = _("Docker rolled the change back automatically: {state}.")
-            hint = " ".join((hint, timeout_hint.format(state=progress))).strip()
+                outcome_hint = _("Docker rolled the change back automatically: {state}.")
+            hint = " ".join((hint, outcome_hint.format(state=progress))).strip()
             node_names = {
                 state.members_by_id[task.node_id].name
                 for task in service.tasks
@@ -167,7 +168,10 @@ def wait_until_drained(read: StateReader, step: Step, job: Job) -> None:
 
 
 def wait_for_swarm_node(read: StateReader, step: Step, job: Job) -> None:
-    """Wait until the node is a "manager", a "worker", "active" in either role, or "gone" from the swarm."""
+    """Wait until the node is a "manager", a "worker", "active" in either role, or "gone" from the swarm.
+
+    `step.args["is"]` says which of these is expected.
+    """
     for state in _poll_states(read, job, ROLE_CHANGE_TIMEOUT):
         engine = state.engine(step.args["node"])
         member = state.members_by_id.get(engine.id) if engine else None

@@ -1,4 +1,4 @@
-"""Events of the swarm and its services between two readings."""
+"""Events of the swarm and its services, found by comparing two consecutive states."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ EventFields = tuple[Severity, str, str, str]  # severity, title, text, subject
 
 
 def changes(before: DockerState, state: DockerState) -> tuple[Event, ...]:
-    """Return the events between two readings of the same swarm.
+    """Return the events between two states of the same swarm.
 
     If no engine responds, the connection is assumed to be at fault.
     """

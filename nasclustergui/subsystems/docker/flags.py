@@ -23,6 +23,7 @@ from nasclustergui.core.units import parse_size
 BILLION = 10**9  # the API uses nanoseconds and billionths of a CPU
 NO_HEALTHCHECK = "none"  # as a health check: disables even the image's own
 FlagValues = str | Iterable[str]  # one normalized value, or several
+# [PUBLISHED[-LAST]:]TARGET[-LAST][/PROTOCOL]
 _PORT = r"(?:(\d{1,5})(?:-(\d{1,5}))?:)?(\d{1,5})(?:-(\d{1,5}))?(?:/(tcp|udp|sctp))?"
 _DURATION_PATTERN = re.compile(r"(\d+\.?\d*)(ms|[hms])", re.ASCII)
 _DEFAULT_MONITOR_SECONDS = 5.0  # Docker uses this for a monitor period of 0
@@ -103,9 +104,13 @@ def parse_ports(text: str) -> tuple[PublishedPort, ...]:
         return (port._replace(mode=require_match("ingress|host", fields.get("mode", "ingress"))),)
     if re.match(r"\[|\d+\.\d+\.\d+\.\d+:", text):
         raise InvalidInput(_("Docker publishes a service's port on all addresses of the nodes. Omit the address."))
-    first, last, start, end, protocol = re.findall(f"^{_PORT}$", require_match(_PORT, text))[0]
-    targets = [*range(int(start), int(end or start) + 1)]
-    published_ports = [*range(int(first), int(last or first) + 1)] if first else [0] * len(targets)
+    first_published, last_published, first_target, last_target, protocol = re.findall(
+        f"^{_PORT}$", require_match(_PORT, text)
+    )[0]
+    targets = [*range(int(first_target), int(last_target or first_target) + 1)]
+    published_ports = [0] * len(targets)
+    if first_published:
+        published_ports = [*range(int(first_published), int(last_published or first_published) + 1)]
     if len(targets) == 1:  # a range may be published to a single port
         targets *= len(published_ports)
     if not targets or min(targets) < 1 or max(targets + published_ports) >= 2**16:
@@ -356,33 +361,45 @@ VALUE_KINDS = {
 }
 
 
+# Values of `ServiceFlag.removal_key`, as written in flags.json.
+REMOVE_BY_WHOLE_VALUE = ""
+REMOVE_BY_NAME = "="  # the NAME of NAME=VALUE
+REMOVE_BY_TARGET_PORT = ":"  # the TARGET of PUBLISHED:TARGET
+REMOVE_BY_RESET = "RESET"  # there is no `--…-rm`: Docker empties the list if it is given this word as a value
+
+
 class ServiceFlag(NamedTuple):
     """The definition of a service setting.
 
     Attributes:
         title: Its display name (to be translated).
-        part: Distinguishes several flags with the same title (to be translated).
+        subtitle: Distinguishes flags with the same title, as in "Limits: memory" (to be translated).
         form: Its tab and row in the form; empty for a flag that is entered as a free "option".
         kind: The kind of its value; see `VALUE_KINDS`.
         example: An example input, or all choices ("a | b").
         pattern: A pattern that the input must match.
         default: The default value.
-        key: For a repeatable flag, the part of the value that identifies it for `--…-rm`.
-        service, container: Its path in the API's data.
+        removal_key: How `docker service update --…-rm` names a value of a repeatable flag: one of the `REMOVE_BY_…`
+            constants, or a field of the value, such as "target" for a mount. None if the flag takes a single value.
+        service, container: Its dotted path in the API's data for a service and for a container.
         compose: Its path in a service of a Compose file.
     """
 
     title: str = ""
-    part: str = ""
+    subtitle: str = ""
     form: Sequence[Any] = ()
     kind: str = "text"
     example: str = ""
     pattern: str = ""
     default: str = ""
-    key: str | None = None
+    removal_key: str | None = None
     service: str = ""
     container: str = ""
     compose: str = ""
+
+    @property
+    def is_repeatable(self) -> bool:
+        return self.removal_key is not None
 
     def parse(self, text: str) -> Iterable[str]:
         """Parse user input. One line may yield several values."""

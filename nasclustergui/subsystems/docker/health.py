@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
-from nasclustergui.core.events import Action, Problem, Severity
+from nasclustergui.core.events import Action, Problem, Severity, Urgency
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.subsystems.docker.bind_mounts import bind_mount_problems
 from nasclustergui.subsystems.docker.error_messages import explain_error, leaderless_advice
@@ -18,7 +18,7 @@ INFO = Severity.INFO
 BUSY = Severity.BUSY
 STARTUP_GRACE_SECONDS = 60.0  # grace period for a task that is not running yet
 NO_SUITABLE_NODE = "no suitable node"  # the start of Docker's error message
-# Docker soon prunes a failing service's tasks, so they only prove that it never ran if it is this new
+# Docker prunes old tasks, so only for a service this new does its task list show whether it has ever run
 NEW_SERVICE_SECONDS = 86_400.0
 
 
@@ -117,7 +117,7 @@ def _engine_problems(state: DockerState, engine: DockerEngine) -> Iterator[Probl
             todo=(advice,),
             action=action,
             subject=node,
-            urgency=1,
+            urgency=Urgency.CAUSES_OTHER_PROBLEMS,
         )
     elif engine.is_usable and engine.manager and state.quorum and engine.id not in state.members_by_id:
         text = _("It runs the services of that swarm.")
@@ -170,7 +170,10 @@ def _engine_problems(state: DockerState, engine: DockerEngine) -> Iterator[Probl
 
 
 def _lost_managers(state: DockerState) -> tuple[str, ...]:
-    """Return the managers that are unreachable or cannot be read. None explains a swarm that waits to be unlocked."""
+    """Return the managers that are unreachable or cannot be read.
+
+    The result is empty while a manager is locked, since the lock is then the cause of the swarm's problems.
+    """
     unreadable = {engine.node for engine in state.engines if engine.error}
     managers = (member for member in state.members if member.manager and not state.locked_nodes)
     return tuple(
@@ -210,7 +213,7 @@ def _quorum_problems(state: DockerState) -> Iterator[Problem]:
             todo=(advice,),
             action=unlock,
             subject="Swarm",
-            urgency=2,
+            urgency=Urgency.SERVICE_OUTAGE,
         )
     elif state.is_leaderless:
         title = _("The swarm has no leader, although {reachable} of {n} managers are running")
@@ -227,7 +230,7 @@ def _quorum_problems(state: DockerState) -> Iterator[Problem]:
             todo=(leaderless_advice(),),
             action=refresh,
             subject="Swarm",
-            urgency=2,
+            urgency=Urgency.SERVICE_OUTAGE,
         )
     elif state.swarm_id and not state.quorum and usable_managers:
         unreachable = summarize_names(
@@ -255,7 +258,14 @@ def _quorum_problems(state: DockerState) -> Iterator[Problem]:
             action = refresh
         title = title.format(reachable=state.reachable_managers, n=state.manager_count)
         yield Problem(
-            key=key, severity=CRITICAL, title=title, text=text, todo=todo, action=action, subject="Swarm", urgency=2
+            key=key,
+            severity=CRITICAL,
+            title=title,
+            text=text,
+            todo=todo,
+            action=action,
+            subject="Swarm",
+            urgency=Urgency.SERVICE_OUTAGE,
         )
     elif state.swarm_id and not state.quorum:
         title = _("No Swarm manager is responding")
@@ -268,7 +278,7 @@ def _quorum_problems(state: DockerState) -> Iterator[Problem]:
             todo=(_("Bring a manager back online."),),
             action=refresh,
             subject="Swarm",
-            urgency=2,
+            urgency=Urgency.SERVICE_OUTAGE,
         )
     elif state.swarm_id and state.reachable_managers == state.manager_count and spare_managers(state) < 1:
         workers = [
@@ -290,13 +300,13 @@ def _member_problems(state: DockerState, member: SwarmNode) -> Iterator[Problem]
     name = member.name
     key = f"docker/member/{member.id}"
     engine = state.engine(member.node)
-    is_last_spare = member.manager and spare_managers(state) < 1
-    if not is_reachable(member) and (is_last_spare or member.availability != "drain"):
+    no_spare_manager = member.manager and spare_managers(state) < 1
+    if not is_reachable(member) and (no_spare_manager or member.availability != "drain"):
         if engine is not None and engine.is_usable and engine.local_node_state in ("locked", "error"):
             return
         title = _("Swarm node {node} is unreachable")
         advice = _("Check whether Docker is running on the node: systemctl status docker")
-        quorum_warning = _("If one more manager fails, the swarm loses quorum.") if is_last_spare else ""
+        quorum_warning = _("If one more manager fails, the swarm loses quorum.") if no_spare_manager else ""
         text = join_sentences(engine.error if engine else "", describe_rescheduling(state, member), quorum_warning)
         show = Action("docker.member", name, _("Show node"))
         yield Problem(
@@ -307,7 +317,7 @@ def _member_problems(state: DockerState, member: SwarmNode) -> Iterator[Problem]
             todo=(advice,),
             action=show,
             subject=name,
-            urgency=1,
+            urgency=Urgency.CAUSES_OTHER_PROBLEMS,
             explained_by=member.node,
         )
     elif member.availability != "active":
@@ -353,10 +363,10 @@ def service_problems(state: DockerState, service: SwarmService) -> Iterator[Prob
     unreachable_nodes = [member.node for member in state.members if not is_reachable(member)]
     is_rescheduling = running and not paused and (not reason or reason.startswith(NO_SUITABLE_NODE))
     title = title.format(service=name, running=running, n=service.desired_tasks)
+    # the one unreachable node whose tasks are being rescheduled
     explained_by = unreachable_nodes[0] if len(unreachable_nodes) == 1 and is_rescheduling else ""
-    # `explained_by` names the one unreachable node whose tasks are being rescheduled
     key = f"docker/service/{name}"
-    urgency = 2 if severity is CRITICAL and not unreachable_nodes else 0
+    urgency = Urgency.SERVICE_OUTAGE if severity is CRITICAL and not unreachable_nodes else Urgency.NORMAL
     text = join_sentences(explain_error(reason)[0])
     has_no_eligible_node = not paused and (not reason or reason.startswith(NO_SUITABLE_NODE))
     lost_members = [member for member in state.members if has_no_eligible_node and not is_reachable(member)]

@@ -235,7 +235,10 @@ def _is_shared_storage_option(option: str) -> bool:
 
 
 def critical_node_sets(state: DockerState, losses: int) -> Iterator[frozenset[str]]:
-    """See `Subsystem.critical_node_sets`. A node that is not in the profile goes by its host name."""
+    """Yield the sets of up to `losses` nodes whose joint failure would cause an outage or data loss.
+
+    A node that is not in the profile goes by its host name.
+    """
     state = replace(state, members=tuple(replace(member, node=member.node or member.name) for member in state.members))
     managers = [member.node for member in state.members if member.manager and is_reachable(member)]
     yield from quorum_breaking_sets(managers, spare_managers(state), losses)

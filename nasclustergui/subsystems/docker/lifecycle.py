@@ -1,4 +1,4 @@
-"""Swarm steps for a node that joins, is drained or leaves. No I/O."""
+"""The swarm's part of the plans that add a node to the cluster, drain it, undrain it or remove it. No I/O."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from nasclustergui.subsystems.docker.plans.swarm import plan_availability, plan_
 
 
 def lifecycle_steps(state: DockerState, node: str, event: LifecycleEvent) -> LifecycleSteps:
-    """Return the swarm steps for a lifecycle event of a node.
+    """Return the swarm steps for a node that joins, is drained, is undrained or leaves.
 
     If the swarm cannot be changed, a removal is blocked. Other events proceed with a warning.
     """
@@ -20,7 +20,7 @@ def lifecycle_steps(state: DockerState, node: str, event: LifecycleEvent) -> Lif
     engine = state.engine(node)
     if (
         not state.swarm_id
-        or (member is None) != (event == LifecycleEvent.JOIN)
+        or (member is None) != (event == LifecycleEvent.JOIN)  # only a non-member can join; the rest need a member
         or engine is None
         or engine.docker_missing
     ):

@@ -59,8 +59,8 @@ class LogStream:
     Args:
         request: Streams Docker's response for the given options.
         default_origin: The default node and source of its lines.
-        origin: Maps the task details of a line to its node and source. None for a log without such details, like that
-            of a container.
+        origin: Maps a line's "details" (the node, service and task IDs that Docker puts before its text) to its node
+            and source. None for a log without them, like that of a container.
     """
 
     def __init__(
@@ -86,8 +86,9 @@ class LogStream:
                 batch += [self._parse_line(line, stream_number) for line in _split_lines(data[start:consumed])]
             data = data[consumed:]
             for line in batch:
-                self._newest_by_origin[line[1:3]] = max(line.at, self._newest_by_origin.get(line[1:3], 0.0))
-            if batch := [line for line in batch if line.at > before.get(line[1:3], 0.0)]:
+                origin = (line.node, line.source)
+                self._newest_by_origin[origin] = max(line.at, self._newest_by_origin.get(origin, 0.0))
+            if batch := [line for line in batch if line.at > before.get((line.node, line.source), 0.0)]:
                 yield batch
 
     def _parse_line(self, line: str, stream_number: int) -> ContainerLogLine:

@@ -58,17 +58,20 @@ RECHECK_INTERVAL = 60.0  # how often a node without Docker, and other rarely cha
 LEADER_TIMEOUT = 2.0  # for requests that wait for the leader, which may be down
 JOIN_TIMEOUT = 30.0  # Docker itself waits for 20 s
 SWARM_COMMANDS = ("service", "stack", "node", "secret", "config", "network")  # commands that any manager can run
-# retries while tasks are shutting down
+# for a command that fails because a volume is still in use or because of a concurrent change
 MAX_ATTEMPTS = 4
 RETRY_DELAY = 4.0
 TOKEN_PATTERN = re.compile(r"SWMTKN-[\w-]+|SWMKEY-[\w+/-]+")  # these allow joining the swarm or unlocking a manager
-INSPECT_BUDGET_SECONDS = 2.0  # time per reading for inspecting new containers; the rest follow in the next reading
+INSPECT_BUDGET_SECONDS = 2.0  # time per poll for inspecting new containers; the rest follow in the next poll
 NO_LEADER = "does not have a leader"
 DRIVERS = DriverTables("nasclustergui.subsystems.docker", "driver", "verifiers", "compose.driver")
 
 
 class DockerManager(Manager[DockerState]):
-    """The `Manager` for Docker. It caches responses, so that unchanged ones are not parsed again."""
+    """Reads Docker's state and runs its plan steps. This is the application's `Manager`, not a Swarm manager.
+
+    It caches responses, so that unchanged ones are not parsed again.
+    """
 
     playback_fallback_state = DockerState()
 
@@ -407,15 +410,17 @@ class DockerManager(Manager[DockerState]):
         return result
 
     def follow(self, step: Step, job: Job) -> None:
-        """Monitor the step; see `driver`."""
+        """Wait for the work that the step's command has started, such as a rolling update."""
         if step.follow:
             DRIVERS.follows[step.follow](self.read, step, job)
 
     def check(self, step: Step, job: Job) -> None:
+        """Test the step's precondition just before it runs. Raise NasError if it does not hold."""
         if step.check:
             DRIVERS.checks[step.check](self, step, job)
 
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
+        """Read back the step's effect. Return what differs from the postcondition, or "" if it holds."""
         difference: str = DRIVERS.verifiers[condition.verifier](self, condition, job)
         return difference
 
@@ -431,8 +436,9 @@ class DockerManager(Manager[DockerState]):
         return spec_from_container(raw, image)
 
     def shared_paths(self, job: Job) -> Mapping[str, tuple[str, ...]]:
-        """Return the shared file systems of the nodes; see `machines.disks.read_gluster_mounts`."""
+        """Map the mount point of each GlusterFS volume to the nodes that have it mounted."""
         return read_gluster_mounts({node.name: self._nodes[node.name] for node in self._profile.nodes}, job)
 
     def plan_input_readers(self) -> Mapping[type, Reader]:
+        """Return how to read a fresh state when a plan is rebuilt just before it runs."""
         return {DockerState: lambda _old, replanner: replanner.read_once(DockerState, self.read)}

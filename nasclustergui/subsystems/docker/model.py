@@ -53,8 +53,8 @@ class ServiceSpec:
     Attributes:
         flags: Option names of `docker service create` in the order of `FLAGS`, omitting defaults. "image" and "args"
             stand for the positional arguments.
-        values: The value of the flag at the same index. The two are not stored as pairs, because the recorder would
-            then mistake the name of a secret for a secret value.
+        values: The value of the flag at the same index. The two are not stored as pairs, because a session
+            recording would then mask the pair ("secret", NAME) as if NAME were a password.
         digest: The image digest ("sha256:…"); "" if unknown. Ignored in comparisons.
     """
 
@@ -74,7 +74,7 @@ class ServiceSpec:
                 continue
             definition = FLAGS.get(flag, ServiceFlag())
             values = settings[flag]
-            if definition.key is not None and definition.kind != "spread":  # the order of preferences matters
+            if definition.is_repeatable and definition.kind != "spread":  # the order of preferences matters
                 values = sorted(set(values))
             pairs += [(flag, value) for value in values if value != definition.default]
         return cls(tuple(flag for flag, _value in pairs), tuple(value for _flag, value in pairs), digest)
@@ -470,6 +470,7 @@ class DockerState:
         quorum: Whether the managers have quorum, so that changes are possible. Reading works without it, but returns
             old data.
         manager_count, reachable_managers: The total number of managers, and the number of reachable ones.
+        members: The swarm's nodes. "Node" alone means a machine of the profile, which may or may not be one of them.
         queried_manager: The manager node that reported the swarm's state; "" if none could, in which case `members` and
             the other swarm data are the last known values.
         swarm_read_at: The Unix time of the swarm data.

@@ -71,7 +71,7 @@ def tasks_running(spec: ServiceSpec) -> Postcondition:
 
 
 def tasks_replaced(service: SwarmService) -> Postcondition:
-    """Expect every running task to come from a forced update after this reading of the service."""
+    """Expect every running task to come from a forced update that is newer than the given state of the service."""
     description = _("All tasks of {name} have been replaced").format(name=service.name)
     args = {"service": service.name, "force_update": str(service.force_update)}
     return Postcondition(description, "tasks_replaced", args, timeout=TASKS_TIMEOUT)

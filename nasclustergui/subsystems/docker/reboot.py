@@ -33,7 +33,7 @@ BOOT_RESTART_POLICIES = ("always", "unless-stopped")  # restart policies; "on-fa
 def check_reboot(
     state: DockerState, manager: DockerManager, cluster: Cluster, nodes: frozenset[str], job: Job
 ) -> Iterator[Effect]:
-    """See `Subsystem.check_reboot`. An engine that cannot be read is reported by `impact`."""
+    """Yield what would not come back after a reboot of these nodes. Unreadable engines are reported by impact.py."""
     name = cluster.profile.name
     for engine in state.engines:
         if engine.node in nodes and engine.is_usable:
@@ -110,7 +110,10 @@ def plan_always_restart(state: DockerState, name: str, cluster: str) -> Plan:
 def pending_recovery(
     before: DockerState | None, state: DockerState, _manager: DockerManager, _cluster: Cluster, node: str, _job: Job
 ) -> Iterator[str]:
-    """See `Subsystem.pending_recovery`."""
+    """Yield the name of each thing that is not back yet after the node's reboot. `before` is the state before it.
+
+    Raise PlanOutdated if waiting would not help.
+    """
     engine = state.engine(node)
     engine_before = before.engine(node) if before else None
     if engine is None or (engine.docker_missing and (engine_before is None or engine_before.docker_missing)):

@@ -68,32 +68,32 @@ def update_arguments(old: ServiceSpec, new: ServiceSpec) -> tuple[str, ...]:
 
     Raise InvalidInput if Docker cannot make the change to an existing service.
     """
-    # "--no-healthcheck" excludes all other health flags
     arguments: list[str] = []
+    # "--no-healthcheck" excludes all other health flags
     has_no_healthcheck = new.value("health-cmd") == NO_HEALTHCHECK
     immutable = ("name", "mode", "replicas", "max-concurrent") if new.mode.endswith("job") else ("name", "mode")
     for flag in {**old.by_flag, **new.by_flag}:
         before = old[flag]
         after = new[flag]
-        key = FLAGS[flag].key if flag in FLAGS else None
+        removal_key = FLAGS[flag].removal_key if flag in FLAGS else None
         if (
             before == after
             or flag == "log-opt"
-            or (has_no_healthcheck and flag[:7] == "health-" and flag != "health-cmd")
+            or (has_no_healthcheck and flag.startswith("health-") and flag != "health-cmd")
         ):
             continue
         if flag in immutable or (flag == "log-driver" and not after):
             text = _("Docker cannot change “{setting}” on an existing service.").format(setting=_(FLAGS[flag].title))
             raise InvalidInput(text, field=flag, hint=_("Remove the service and create it again."))
-        if key == "RESET":
-            arguments += _flag_arguments(flag, (key, *after))
-        elif key is not None:
+        if removal_key == flags.REMOVE_BY_RESET:
+            arguments += _flag_arguments(flag, (flags.REMOVE_BY_RESET, *after))
+        elif removal_key is not None:
             arguments += _list_arguments(flag, before, after)
         elif flag != "log-driver":
             arguments += _flag_arguments(flag, after or ("",))
-    log = [[item[flag] for flag in ("log-driver", "log-opt")] for item in (old, new)]
-    if log[0] != log[1]:  # setting the driver replaces all of its options
-        arguments += [*_flag_arguments("log-driver", log[1][0]), *_flag_arguments("log-opt", log[1][1])]
+    # setting the driver replaces all of its options
+    if old["log-driver"] != new["log-driver"] or old["log-opt"] != new["log-opt"]:
+        arguments += [*_flag_arguments("log-driver", new["log-driver"]), *_flag_arguments("log-opt", new["log-opt"])]
     return tuple(arguments)
 
 
@@ -118,12 +118,15 @@ def _list_arguments(flag: str, before: tuple[str, ...], after: tuple[str, ...]) 
 
 def _removal_key(flag: str, value: str) -> str:
     """Return the key that identifies the value for `--…-rm`."""
-    part = FLAGS[flag].key
-    if part == "=":
+    key = FLAGS[flag].removal_key
+    if key is None or key == flags.REMOVE_BY_WHOLE_VALUE:
+        return value
+    if key == flags.REMOVE_BY_NAME:
         return value.partition("=")[0]
-    if part == ":":
+    if key == flags.REMOVE_BY_TARGET_PORT:
         return ",".join(item for item in value.split(",") if "published=" not in item).rpartition(":")[2]
-    return split_options(value, part, part)[0][part] if part else value
+    fields, _others = split_options(value, key, key)
+    return fields[key]
 
 
 def differences(old: ServiceSpec, new: ServiceSpec) -> tuple[SettingChange, ...]:
@@ -131,7 +134,7 @@ def differences(old: ServiceSpec, new: ServiceSpec) -> tuple[SettingChange, ...]
     by_title: dict[str, tuple[list[str], list[str]]] = {}
     for flag in (flag for flag in FLAGS if flag in old.by_flag or flag in new.by_flag):
         title = _(FLAGS[flag].title)
-        part = _(FLAGS[flag].part)
+        subtitle = _(FLAGS[flag].subtitle)
         # a new service has no previous defaults
         old_values = old[flag] if old.image else old.by_flag.get(flag, ())
         new_values = new[flag]
@@ -147,7 +150,7 @@ def differences(old: ServiceSpec, new: ServiceSpec) -> tuple[SettingChange, ...]
         )
         for lines, values in zip(by_title.setdefault(title, ([], [])), both, strict=True):
             lines += [
-                f"{part} {masked_value(short_syntax(value), flag)}".strip()
+                f"{subtitle} {masked_value(short_syntax(value), flag)}".strip()
                 for value in values
                 if not value.startswith(f"{STACK_LABEL}=")
             ]
@@ -190,11 +193,14 @@ def spec_from_api(raw: Mapping[str, Any], networks: Mapping[str, str]) -> Servic
 
 
 def form_values(spec: ServiceSpec) -> dict[str, str | tuple[str, ...]]:
-    """Return the settings as they would be typed; "" for unset ones. Secrets in the environment are masked."""
+    """Return the settings as they would be typed; "" for unset ones. Secrets in the environment are masked.
+
+    "option" collects the flags that have no field in the form, each as FLAG=VALUE.
+    """
     values: dict[str, str | tuple[str, ...]] = {}
     for name, flag in FORM_FLAGS.items():
         text = spec.value(name)
-        if flag.key is not None:
+        if flag.is_repeatable:
             values[name] = spec[name]
         elif text == flag.default and text.startswith("0"):  # a default of zero means "not set"
             values[name] = ""
@@ -224,7 +230,7 @@ def spec_from_input(fields: Mapping[str, str | Sequence[str]], base: ServiceSpec
     settings: dict[str, Sequence[str]] = dict(base.by_flag)
     for flag, typed in fields.items():
         unchanged = (
-            zip(map(str.strip, displayed[flag]), base[flag], strict=False) if FORM_FLAGS[flag].key is not None else ()
+            zip(map(str.strip, displayed[flag]), base[flag], strict=False) if FORM_FLAGS[flag].is_repeatable else ()
         )
         settings[flag] = parse_setting(flag, typed, dict(unchanged))
     if "option" in settings:
@@ -240,17 +246,17 @@ def spec_from_input(fields: Mapping[str, str | Sequence[str]], base: ServiceSpec
 def parse_setting(flag: str, typed: str | Sequence[str], unchanged: Mapping[str, str] = {}) -> list[str]:
     """Parse the input for one setting.
 
-    `unchanged` maps displayed lines to their full values, which may be masked or shortened.
+    `unchanged` maps the displayed lines, which may be masked or shortened, to their full values.
     """
     lines = [typed] if isinstance(typed, str) else typed
     values: list[str] = []
-    key = FLAGS[flag].key
+    definition = FLAGS[flag]
     for n, line in enumerate(map(str.strip, lines), 1):
         if line:
             values += [unchanged[line]] if line in unchanged else _parse_line(flag, line, n if len(lines) > 1 else 0)
-    if key == "=" and flag != "option":  # the last value for a name wins
+    if definition.removal_key == flags.REMOVE_BY_NAME and flag != "option":  # the last value for a name wins
         return [*{text.partition("=")[0]: text for text in values}.values()]
-    return values[-1:] if key is None else values
+    return values if definition.is_repeatable else values[-1:]
 
 
 def parse_labels(typed: Sequence[str]) -> dict[str, str]:
@@ -263,7 +269,7 @@ def _parse_line(flag: str, text: str, line: int) -> Sequence[str]:
     try:
         if flag == "env" and "***" in text:
             raise InvalidInput(_("*** stands for a masked secret. To change this line, enter the secret again."))
-        pasted = _PASTED_PATTERN.fullmatch(text) if FORM_FLAGS[flag].key is not None else None
+        pasted = _PASTED_PATTERN.fullmatch(text) if FORM_FLAGS[flag].is_repeatable else None
         return [*FORM_FLAGS[flag].parse(" ".join(shlex.split(pasted[1])) if pasted else text)]
     except (ValueError, KeyError, InvalidInput) as error:
         reason = error if isinstance(error, InvalidInput) else reason

@@ -23,6 +23,7 @@ def status_json(state: DockerState | None) -> JsonRow:
     if state is None or not any(engine.version for engine in state.engines):
         return {"docker": None}
     summary = pick_fields(state, "swarm quorum managers")
+    # "heard" is the released JSON name for the number of reachable managers
     summary |= {"heard": state.reachable_managers, "swarm_read_at": state.swarm_read_at}
     return {"docker": summary | {f"{kind}s": list_rows(state, kind) for kind in ("node", "service", "container")}}
 
@@ -57,6 +58,7 @@ def list_rows(state: DockerState, kind: str) -> list[JsonRow]:
 
 
 def _container_row(node: str, container: Container) -> JsonRow:
+    # "said" is the released JSON name for Docker's status text
     row = {"name": f"{node}/{container.name}", "state": container.state, "said": container.status_text}
     return row | pick_fields(container, "image ports service")
 

@@ -14,8 +14,7 @@ from nasclustergui.core.units import count, short_time
 from nasclustergui.machines.model import NodeState
 from nasclustergui.subsystem import Chart, Cluster, NodeComponent, OverviewTile, Subsystem, lazy_hook
 from nasclustergui.subsystems.docker import events, health
-from nasclustergui.subsystems.docker.impact import critical_node_sets as breaking
-from nasclustergui.subsystems.docker.impact import impact
+from nasclustergui.subsystems.docker.impact import critical_node_sets, impact
 from nasclustergui.subsystems.docker.model import DockerEngine, DockerState, ServiceSpec, SwarmNode
 from nasclustergui.subsystems.docker.spec import differences
 
@@ -29,7 +28,7 @@ class DockerSubsystem(Subsystem[DockerState, "DockerManager"]):
     id = "docker"
     name = "Docker"
     impact = staticmethod(impact)
-    critical_node_sets = staticmethod(breaking)
+    critical_node_sets = staticmethod(critical_node_sets)
     topology_rows = lazy_hook("topology")
     search_items = lazy_hook("search")
     lifecycle_steps = lazy_hook("lifecycle")
@@ -149,6 +148,7 @@ class DockerSubsystem(Subsystem[DockerState, "DockerManager"]):
         charts = (
             Chart("docker.tasks", _("Running tasks"), unit="", values_of=tasks),
             Chart("docker.containers", _("Running containers"), unit="", values_of=containers),
+            # "%+" is a percentage that may exceed 100
             Chart("docker.cpu", _("Container CPU usage"), "%+", lambda state: _usage_by_container(state, "cpu")),
             Chart(
                 "docker.memory",

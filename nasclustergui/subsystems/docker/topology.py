@@ -1,4 +1,4 @@
-"""The swarm as a row of the topology."""
+"""The swarm as a row of the Overview page's topology diagram, optionally with simulated node failures."""
 
 from __future__ import annotations
 

@@ -273,6 +273,7 @@ def _check_no_autolock(manager: DockerManager, step: Step, job: Job) -> None:
 
 
 def _note_join_token(manager: DockerManager, step: Step, job: Job) -> None:
+    """Remember a digest of the current token, so that the rotation can be verified. This tests nothing itself."""
     role = step.args["role"]
     manager.old_token_digests[role] = _join_token_digest(manager, role, job)
 

@@ -1,4 +1,7 @@
-"""Discover etcd's members from a running process, and report etcd processes that the profile does not cover."""
+"""Discover etcd's members from a running process, and report etcd processes that the profile does not cover.
+
+Each such report is a `Gap`: something that runs on the nodes but that the application cannot check.
+"""
 
 from __future__ import annotations
 

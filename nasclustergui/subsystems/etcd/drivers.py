@@ -1,4 +1,11 @@
-"""The modules that run, check, follow and verify the plan steps of etcd's features."""
+"""The lookup tables of the functions that carry out etcd's plan steps.
+
+Each listed module may define these tables, which `DRIVERS` merges:
+    CHECKS: Preconditions that are tested just before a step runs.
+    RUNS: Functions that perform a step's command.
+    FOLLOWS: Functions that wait for the work that the command has started.
+    VERIFIERS: Functions that read back the step's effect afterwards.
+"""
 
 from __future__ import annotations
 

@@ -31,7 +31,7 @@ from nasclustergui.subsystems.etcd.store import CommandHandler, Store
 
 _ALARM_PATTERN = re.compile(r"memberID:\s*(\d+)\s+alarm:\s*(\w+)")  # etcd 3.7 separates the fields by one or two spaces
 _NO_LEADER = "no leader"
-# copied from each member's status
+# copied from each member's status; "seconds" is the response time
 _STATUS_FIELDS = ("version", "db_size", "db_in_use", "raft_term", "raft_index", "seconds")
 _READ_TIMEOUT = 3.0
 
@@ -77,6 +77,7 @@ class EtcdManager:
         replies = [status for status in statuses if not status.error]  # trust the member with the highest Raft term
         leader = max(replies, key=lambda s: (s.raft_term, s.leader_id != 0)).leader_id if replies else 0
         members = tuple(self._build_member(info, _status_of(info, statuses), leader) for info in infos or ())
+        # some etcd releases show the status only to root
         hidden = any(status.denied_reason for status in statuses)
         registrations, error = self._read_registrations(bool(leader) or hidden, job)
         refused = error is not None and error.login_failed
@@ -254,9 +255,10 @@ def _merge_alarms(
 
 
 def readers(store: Callable[[], Store]) -> Mapping[type, Reader]:
-    """Return the functions that re-read a plan's inputs, by input type. They run in worker threads.
+    """Return the functions that re-read a plan's inputs, by input type, so that it can be rebuilt before it runs.
 
-    `store` may raise StoreError. Plans on keys need no reader: their transactions compare the keys' revisions.
+    They run in worker threads, and `store` may raise StoreError. Plans on keys need no reader: their transactions
+    compare the keys' revisions.
     """
 
     def state(_old: EtcdState, replanner: Replanner) -> EtcdState:

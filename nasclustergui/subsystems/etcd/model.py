@@ -143,10 +143,10 @@ class EtcdState:
     # node → last registered role, kept when it can't be read or the lease has expired
     last_roles: Mapping[str, str] = field(default_factory=dict)
     drains: Mapping[str, Drain] = field(default_factory=dict)  # by node, as last read
-    pending_maintenance: Mapping[str, Drain] = field(default_factory=dict)  # pending maintenance by node, as last read
+    pending_maintenance: Mapping[str, Drain] = field(default_factory=dict)  # by node; same format as a drain marker
     # (endpoint or file, expiry of its certificate as Unix time), checked once an hour
     certificates: tuple[tuple[str, float], ...] = ()
-    members_hidden: bool = False
+    members_hidden: bool = False  # only root may list the members
     alarms_hidden: bool = False  # only root may list the alarms
     leader_requires_root: bool = False  # there is a leader, but only root may see which member it is
 

@@ -224,8 +224,7 @@ def _add_spec_options(parser: argparse.ArgumentParser) -> None:
     for name, flag in FORM_FLAGS.items():
         if name == "name":  # a positional argument
             continue
-        is_repeatable = flag.key is not None
-        action, text = ("append", repeated_help) if is_repeatable else ("store", single_help)
+        action, text = ("append", repeated_help) if flag.is_repeatable else ("store", single_help)
         text = text.format(example=flag.example).replace("%", "%%")
         # The "=" in `dest` keeps these apart from the command's other options.
         group.add_argument(f"--{name}", action=action, dest=f"={name}", metavar="VALUE", help=text)

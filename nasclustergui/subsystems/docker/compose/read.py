@@ -419,7 +419,9 @@ class _MergedFiles:
             self._add_deploy_error((*path, "deploy", "replicas"), _("A global service cannot have a replica count."))
         for key in ("update_config", "rollback_config"):
             if mode.endswith("-job") and key in deploy:
-                self._add_deploy_error((*path, "deploy", key), _("A job cannot have “{name}”."), name=key)
+                self._add_deploy_error(
+                    (*path, "deploy", key), _("A service in job mode cannot have “{name}”."), name=key
+                )
         if restart == "no" and not policy:
             text = _("Docker restarts it anyway. Use “deploy.restart_policy.condition: none” to prevent that.")
             origin = self._origin((*path, "restart"))

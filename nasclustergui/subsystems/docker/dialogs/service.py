@@ -80,14 +80,14 @@ class ServiceDialog(PlanForm):
 
     def _make_field(self, flag: str) -> Field:
         definition = FORM_FLAGS[flag]
-        title = ": ".join(filter(None, (_(definition.title), _(definition.part))))
+        title = ": ".join(filter(None, (_(definition.title), _(definition.subtitle))))
         hint = _("For example {example}")
         hint = hint.format(example=definition.example)
-        if " | " in definition.example:
+        if " | " in definition.example:  # the example lists all choices
             choices = ((_(_MODE_LABELS.get(word, word)), word) for word in definition.example.split(" | "))
             return self.field(flag, title, combo(choices))
         if flag not in _FLAGS_WITH_SUGGESTIONS:
-            return self.field(flag, title, QLineEdit() if definition.key is None else LinesEdit(3), hint)
+            return self.field(flag, title, LinesEdit(3) if definition.is_repeatable else QLineEdit(), hint)
         shared = _("No node has mounted a GlusterFS volume, which would provide the same directories on all nodes.")
         empty_text = shared if flag == "mount" else _("There is nothing to choose from yet.")
         self.fields[flag] = self.suggestion_fields[flag] = SuggestionsField(title, 3, empty_text, hint)

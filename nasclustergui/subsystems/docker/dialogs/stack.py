@@ -155,7 +155,7 @@ class StackDialog(FormDialog):
             self._reader.read(self, lambda _manager, _job: read_file(path, MAX_FILE_BYTES), show, on_error)
 
     def _go_to_line(self) -> None:
-        """Move the cursor to the line of the selected remark."""
+        """Move the cursor to the line that the selected finding names, as in "Line 12: …"."""
         row = self.findings.current_row()
         if row and (line := re.match(r"\w+ (\d+): ", row.cells[0].text)):
             self.text.setTextCursor(QTextCursor(self.text.document().findBlockByNumber(int(line[1]) - 1)))
@@ -249,7 +249,7 @@ def _consequence_row(index: int, line: Consequence) -> Row:
 
 
 class StackSourceFlow(Flow):
-    """Saves the source of a stack after its deployment has run."""
+    """Is told when any plan ends. After a deployment, it saves which files and variables the stack came from."""
 
     def __init__(self, session: Session, jobs: Jobs, window: QWidget) -> None:
         super().__init__(window)
@@ -258,7 +258,7 @@ class StackSourceFlow(Flow):
     def on_plan_ended(self, job: Job, plan: Plan, error: Exception | None) -> None:
         if plan.recipe is None or job.cancelled or isinstance(error, LockHeld | PlanOutdated):
             return
-        for stack in plan.recipe.args:
+        for stack in plan.recipe.args:  # the arguments that the plan was built from
             if isinstance(stack, ComposeStack):
                 self._save_source(plan.cluster, stack)
 

@@ -49,7 +49,7 @@ from nasclustergui.ui.widgets.parts import ProblemBanner, Row, button, combo
 _SHOW_ACTIONS = {"service": "services", "member": "nodes", "open-nodes": "nodes", "container": "containers"}
 # action on a stack → the action on its row
 _STACK_ACTIONS = {"open-stack": "service", "redeploy-stack": "edit", "remove-stack": "remove"}
-FLOW = StackSourceFlow
+FLOW = StackSourceFlow  # the window creates this helper and tells it when a plan has ended
 
 
 def make(session: Session, jobs: Jobs) -> DockerPage:
@@ -61,7 +61,7 @@ class DockerPage(ServicePage):
     """The page does no I/O: it receives states and emits plans.
 
     Attributes:
-        tables: The page's own tabs by ID.
+        tables: The page's own tabs by ID. Other subsystems can add their pages as further, "embedded" tabs.
         body: The table of services.
         logs: The log panel of the Services tab, for the logs of a stack.
         detail: The detail page of a service, once one has been opened.
@@ -142,7 +142,7 @@ class DockerPage(ServicePage):
         return [*self.header_buttons]
 
     def set_state(self, state: DockerState | None, error: NasError | None = None) -> None:
-        if state is not self._state or error is not self._error:  # called after every reading of any subsystem
+        if state is not self._state or error is not self._error:  # called after every poll of any subsystem
             self._state = state
             self._error = error
             self._update_view()
@@ -230,7 +230,7 @@ class DockerPage(ServicePage):
         self.tabs.filter.clear()
 
     def _update_view(self) -> None:
-        """Update the visible table. The services stand in while an embedded page is shown."""
+        """Update the visible table. While an embedded page is shown, update the table of services instead."""
         state = self._state
         table = self.tables.get(self.tabs.current_id, self.body)
         table.show_state(state, self._error)
@@ -239,7 +239,7 @@ class DockerPage(ServicePage):
         disabled_reason = table.disabled_reason(ServiceDialog)
         for widget in self.header_buttons:
             widget.set_enabled(not disabled_reason, disabled_reason)
-        if state is None:  # before the first reading, or at a time that the recording does not cover
+        if state is None:  # before the first poll, or during playback at a time that was not recorded
             self.page_layout.close_detail()
             self.details.show_row(DockerState(), None)
             return

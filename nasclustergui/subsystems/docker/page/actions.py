@@ -29,9 +29,11 @@ class DockerTable(ActionTable):
     empty_message = ("", "")
 
     def row_arguments(self, key: str) -> Sequence[str]:
+        """Split a row key, such as "NODE/CONTAINER", into the arguments of its action."""
         return key.strip().split("/")
 
     def check(self) -> None:
+        """Raise InvalidInput if the swarm cannot be changed."""
         command_node(self.state)
 
     def disabled_reason(self, make: Callable[..., Any] | None, *args: object) -> str:
@@ -94,7 +96,7 @@ def service_actions() -> tuple[RowAction, ...]:
         return isinstance(item, SwarmService)
 
     def is_stack(item: object) -> bool:
-        return isinstance(item, tuple)
+        return isinstance(item, tuple)  # a stack's row holds the tuple of its services
 
     change = partial(RowAction, group="change")
     return (

@@ -184,7 +184,7 @@ def _setting_columns() -> tuple[Column[tuple[str, str]], ...]:
 
     def title(setting: tuple[str, str]) -> tuple[str, str]:
         flag = FLAGS.get(setting[0])
-        return (_(flag.title), flag.part and _(flag.part)) if flag and flag.title else (setting[0], "")
+        return (_(flag.title), flag.subtitle and _(flag.subtitle)) if flag and flag.title else (setting[0], "")
 
     def option(setting: tuple[str, str]) -> str | None:
         return None if setting[0] in ("image", "args") else f"--{setting[0]}"

@@ -31,8 +31,8 @@ from nasclustergui.ui.theme.states import SEVERITY, DisplayState
 TableContent = tuple[Sequence[Column[Any]], Sequence[Any], Callable[[Any], str]]
 STATUS_COLUMN = 1  # in the rows of stacks, services and tasks
 PROBLEM_STATES = ("critical", "warn")  # services in these states are expanded when they first appear
+# Docker's task state → badge state; all other states are "busy"
 TASK_BADGE_STATES = {"running": "ok", "new": "wait", "pending": "wait", "failed": "critical", "rejected": "critical"}
-# all other states are "busy"
 TASK_BADGE_STATES |= {"complete": "stopped", "shutdown": "stopped", "remove": "stopped", "orphaned": "unknown"}
 CONTAINER_BADGE_STATES = {"running": "ok", "restarting": "warn", "dead": "critical"}  # all other states are "stopped"
 OBJECT_ICONS = {"network": "network", "secret": "key-round", "config": "file-text", "volume": "database"}  # kind → icon
@@ -107,8 +107,8 @@ class ServiceRowBuilder:
         )
         stale = is_stale or not state.quorum
         self.state = state = replace(state, members=tuple(members))
+        # everything besides its service that a row's text depends on
         cache_key = stale, state.read_at // 60, state.members
-        # the key holds everything else that a row's text depends on
         before = self._cache if cache_key == self._cache_key else {}
         self.collapsed = {service.name for service in state.services if not self._is_expanded(service.name)}
         by_key = {(id(service), service.name in self.collapsed): service for service in state.services}
@@ -288,7 +288,7 @@ def member_table(state: DockerState, is_stale: bool) -> TableContent:
             ColumnKind.NAME,
             width=-1,
             icon="server",
-            strong=bool,
+            strong=lambda _member: True,
         ),
         Column(_("Role"), lambda member: _("Manager") if member.manager else _("Worker"), hide_below=760),
         Column(

@@ -29,7 +29,8 @@ def docker_step(
 ) -> Step:
     """Build a Docker step.
 
-    The keywords `check` and `follow` name driver functions; all others become the step's `args`.
+    The keyword `check` names a precondition in verifiers.py that is tested just before the command runs, and `follow`
+    a function in driver.py that waits for its work to finish. All others become the `args` that those functions read.
     """
     text = ""
     if undo:
@@ -69,8 +70,8 @@ def docker_plan(
     ordered = tuple(sorted(consequences, key=lambda line: -line.severity))
     undo = undo or _("Make the reverse change.")
     cancel_effect = _("Docker continues what it has already started.")
-    touches = (resource_path(DRIVER, *names),)
-    name = "".join(names[1:][-1:])
+    touches = (resource_path(DRIVER, *names),)  # locked against other plans while this one runs
+    name = names[-1] if len(names) > 1 else ""
     return Plan(
         title=title,
         cluster=cluster,

@@ -228,7 +228,9 @@ def is_unbalanced(state: DockerState, service: SwarmService) -> bool:
         tasks_per_node[member.id] for member in state.members if not ineligibility_reason(service.spec, member, state)
     ]
     replicated = service.spec.mode == "replicated"
-    return replicated and max(tasks_per_node.values(), default=0) - min(eligible_counts, default=99999) > 1
+    if not replicated or not eligible_counts:
+        return False
+    return max(tasks_per_node.values(), default=0) - min(eligible_counts) > 1
 
 
 @replannable

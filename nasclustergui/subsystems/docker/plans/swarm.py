@@ -471,6 +471,7 @@ def _membership_step(
     """Build a step that waits until `target_node` has the role: "manager", "worker", or "gone" for having left the
     swarm.
     """
+    # A join is undone only by cancelling the running plan, not later from the audit log.
     args = {"node": target_node, "is": role} | ({} if "node" in command.argv else {"undo": ONLY_WHILE_IT_RUNS})
     change = docker_step(title, node, command, undo_command, follow="member" if target_node else "", **args)
     if "node" in command.argv:  # a promotion or demotion

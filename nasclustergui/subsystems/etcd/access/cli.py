@@ -154,6 +154,7 @@ def certs(session: Session, options: Namespace) -> Exit:
         if certificate is None:
             return None
         days_left = round(days_until_expiry(certificate, now), 1)
+        # "ends" is the JSON name of the expiry time
         return pick_fields(certificate, "subject issuer ends") | {
             "names": list(certificate.names),
             "days_left": days_left,
@@ -190,7 +191,7 @@ def certs(session: Session, options: Namespace) -> Exit:
         (file.certificate, file.fault) for file in tls.files
     ]
     needs_attention = any(
-        fault or (source_data is not None and days_until_expiry(source_data, now) <= EXPIRY_CRITICAL_DAYS)
-        for source_data, fault in certificates
+        fault or (certificate is not None and days_until_expiry(certificate, now) <= EXPIRY_CRITICAL_DAYS)
+        for certificate, fault in certificates
     )
     return Exit.FAILED if needs_attention else Exit.OK

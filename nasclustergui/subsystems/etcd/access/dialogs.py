@@ -164,6 +164,7 @@ class EnableAuthDialog(PlanForm):
 
     def make_plan(self) -> Plan:
         own = Secret(self.profile_password.text()) if self.profile_password.text() else None
+        # Without a profile user the plan is refused anyway; a placeholder lets that reason be shown first.
         password = self.root_password.secret("root") if self._access.profile_user else Secret("-")
         return plan_enable_auth(self._access, self._cluster_name, AuthPasswords(password, own))
 

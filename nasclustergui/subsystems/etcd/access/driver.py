@@ -146,15 +146,21 @@ def _check_ready_for_auth(store: Store, step: Step, job: Job) -> str:
 RUNS = {
     ("role", "add"): _auth_call("RoleAdd", "name"),
     ("role", "delete"): _auth_call("RoleDelete", "role"),
-    ("role", "grant-permission"): _as_admin(lambda a, c, job: role_grant(a, *parse_permission(c.argv), job)),
-    ("role", "revoke-permission"): _as_admin(lambda a, c, job: role_revoke(a, *parse_permission(c.argv), job)),
+    ("role", "grant-permission"): _as_admin(
+        lambda admin, command, job: role_grant(admin, *parse_permission(command.argv), job)
+    ),
+    ("role", "revoke-permission"): _as_admin(
+        lambda admin, command, job: role_revoke(admin, *parse_permission(command.argv), job)
+    ),
     ("user", "add"): _as_admin(_user_add),
     ("user", "passwd"): _user_password,
     ("user", "grant-role"): _auth_call("UserGrantRole", "user", "role"),
     ("user", "revoke-role"): _auth_call("UserRevokeRole", "name", "role"),
     ("user", "delete"): _auth_call("UserDelete", "name"),
     ("auth", "enable"): _auth_enable,
-    ("auth", "disable"): _as_admin(lambda a, _c, job: call_auth_method(a, "Disable", job), "Authentication Disabled\n"),
+    ("auth", "disable"): _as_admin(
+        lambda admin, _command, job: call_auth_method(admin, "Disable", job), "Authentication Disabled\n"
+    ),
 }
 # The preconditions that are checked just before a step runs, selected by `Step.check`.
 CHECKS = {"access.safe": _check_no_lockout, "access.ready": _check_ready_for_auth}

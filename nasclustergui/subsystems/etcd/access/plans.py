@@ -19,6 +19,7 @@ from nasclustergui.subsystems.etcd.access import commands, model
 from nasclustergui.subsystems.etcd.access.model import ROOT, AccessState, EtcdRole, EtcdUser
 from nasclustergui.subsystems.etcd.store import etcd_plan, etcd_step, sort_by_severity
 
+# A plan's `touches` are the resource paths that it locks against other plans; "etcd" covers all below it.
 ACCESS_RESOURCE = "etcd/access"
 
 

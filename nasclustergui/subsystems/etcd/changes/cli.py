@@ -170,7 +170,7 @@ def history(session: Session, options: Namespace) -> Exit:
 def _history_data(key_history: KeyHistory) -> dict[str, Any]:
     versions = []
     for version in key_history.versions:
-        data = pick_fields(version, "revision deleted life")
+        data = pick_fields(version, "revision deleted life")  # "life" is the JSON name of `generation`
         if version.value is not None:
             data |= {**encode_field("value", version.value), "version": version.number, "lease": f"{version.lease:x}"}
         versions.append(data)
@@ -310,4 +310,5 @@ def _delete_as_backed_up(session: Session, options: Namespace, prefix: bytes) ->
     plan = plan_delete_prefix(
         prefix_queries.prefix_stats(prefix, archive.all_keys, archive.revision), path, session.profile.name
     )
-    return run_plan_command(session, replace(plan, steps=plan.steps[1:]), options)
+    without_backup_step = replace(plan, steps=plan.steps[1:])
+    return run_plan_command(session, without_backup_step, options)

@@ -102,7 +102,7 @@ def _pair_changed_lines(left: list[str], right: list[str]) -> list[DiffRow]:
 def summarize_value(value: bytes | None, known: bool = True, full_size: int = 0, max_length: int = 80) -> str:
     """Summarize a value in one line: "—" for none, the size for binary data.
 
-    `full_size` applies if it was truncated.
+    `known` is False if a missing value is unknown rather than absent. `full_size` is its size before any truncation.
     """
     if value is None:
         return "—" if known else _("unknown")

@@ -129,6 +129,7 @@ class PrefixDeletion:
         done = self.deleted + len(self.skipped)
         self._job.report(self._job.step, done / len(self._keys))
         seconds_left = (time.monotonic() - started) / max(done, 1) * (len(self._keys) - done)
+        # the shortest, the likely and the longest remaining time
         self._job.seconds_left = (0.7 * seconds_left, seconds_left, 2 * seconds_left)
 
     def _delete(self, batch: Sequence[KeyEdit]) -> None:
@@ -157,7 +158,8 @@ class PrefixDeletion:
         results = self._client.txn([], [Get(edit.operation.key) for edit in batch]).results
         rest: list[KeyEdit] = []
         for edit, kvs in zip(batch, results, strict=True):
-            leased = edit.condition.target is CompareTarget.CREATE_REVISION  # as recorded in the archive
+            # `delete_edit` uses this condition for keys that had a lease when they were backed up
+            leased = edit.condition.target is CompareTarget.CREATE_REVISION
             if not kvs:
                 self.deleted += 1
             elif delete_edit(replace(kvs[0], lease=leased)).condition == edit.condition:

@@ -141,7 +141,7 @@ class ChangeFeed:
             )
 
     def _discard_after(self, revision: int) -> None:
-        """Discard changes after a revision, because playback jumped back in time."""
+        """Discard changes after a revision, because the playback of a recorded session jumped back in time."""
         retained = [change for change in self._changes if change.revision <= revision]
         heartbeats = [change for change in self._heartbeats if change.revision > revision]
         if len(retained) == len(self._changes) and not heartbeats:

@@ -32,7 +32,8 @@ from nasclustergui.subsystems.etcd.store import etcd_plan, etcd_step
 PROGRAM = "nasclustergui"
 CLUSTER_WIDE_PREFIXES = (b"", b"/", b"/cluster", b"/cluster/")
 MAX_EXAMPLES = 5
-_keys_plan = partial(etcd_plan, touches=(KEYS_RESOURCE,))
+_keys_plan = partial(etcd_plan, touches=(KEYS_RESOURCE,))  # locks the keys against other plans
+_KEYS_PER_SECOND = 1500  # for the estimated duration of an import or deletion
 
 
 @dataclass(frozen=True)
@@ -90,7 +91,7 @@ def plan_delete_prefix(stats: PrefixStats, file: Path, cluster: str) -> Plan:
     cancel_text = _(
         "Keys that are already deleted stay deleted and the rest are kept. The job reports how many were deleted."
     )
-    seconds = 2.0 + n / 1500
+    seconds = 2.0 + n / _KEYS_PER_SECOND
     consequences = _delete_consequences(stats)
     return _keys_plan(
         cluster,
@@ -168,7 +169,7 @@ def plan_import(preview: ImportPreview, name: str, cluster: str, *, delete_extra
     title = _("Import {file}").format(file=name)
     cancel_text = _("Keys that are already written are kept. Import the file again to see what remains.")
     consequences = _import_consequences(preview, added, changed, removed, extra=extra)
-    seconds = 1.0 + len(edits) / 1500
+    seconds = 1.0 + len(edits) / _KEYS_PER_SECOND
     confirm = printable(prefix)
     return _keys_plan(
         cluster,
@@ -323,7 +324,7 @@ def plan_restore_keys(comparison: PrefixComparison, selected: Sequence[KeyDiffer
     consequences = _restore_keys_consequences(writes, removed, len(selected) - n)
     plan_undo = _("Compare with revision {n} and restore the same keys.").format(n=comparison.to_revision)
     cancel_text = _("Keys that are already restored stay restored. Compare again to see what remains.")
-    seconds = max(1.0, n / 2000)
+    seconds = max(1.0, n / 2000)  # estimated duration
     return _keys_plan(
         cluster,
         steps,

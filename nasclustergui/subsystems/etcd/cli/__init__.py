@@ -1,6 +1,8 @@
 """The argument parser of the `etcd` command. It is built at every start of the CLI, so it must stay cheap.
 
 The handlers (`handler(session, options) -> Exit`) are imported on demand.
+
+A command with `change=True` modifies etcd, so it also gets the options for reviewing and confirming a plan.
 """
 
 from __future__ import annotations

@@ -24,6 +24,7 @@ def show(session: Session, options: Namespace) -> Exit:
     if options.json:
         holder_data = None
         if holder is not None:
+            # In the JSON, "lane" is the first resource that the plan locks, and "more" the number of further plans.
             holder_data = pick_fields(holder, "who title lane plan more instance") | {"since": holder.started or None}
         print_json({"state": status.state.value, "holder": holder_data})
     else:

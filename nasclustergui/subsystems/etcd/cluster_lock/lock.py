@@ -43,9 +43,10 @@ POLL_INTERVAL = 0.5  # seconds between attempts while another instance holds the
 
 
 class ClusterLock:
-    """The cluster lock of one open cluster. Thread-safe; `hold` and its result may block for up to `ACQUIRE_TIMEOUT`.
+    """The etcd lock that lets only one application instance change the cluster at a time.
 
-    The lock is held as long as any plan of this instance runs. Those plans are serialized by the resources they touch.
+    It is held as long as any plan of this instance runs. Those plans wait for each other only if they change the same
+    resources. Thread-safe; `hold` and the methods of its result may block for up to `ACQUIRE_TIMEOUT`.
     """
 
     def __init__(self, client: Callable[[], EtcdClient], user: str) -> None:

@@ -18,7 +18,7 @@ from nasclustergui.subsystems.etcd.store import etcd_plan, etcd_step
 LOCK_KEY = "/cluster/locks/operation"
 # the last holder; has no lease, so it shows who held the lock after ours expired
 LAST_HOLDER_KEY = "/cluster/operation/last"
-_MAX_NUMBER = 4e9
+_MAX_NUMBER = 4e9  # a larger Unix time or count in the lock's value is treated as invalid
 LOCK_TTL = 15  # seconds after which the lock of a killed process expires
 
 
@@ -30,7 +30,7 @@ class RunningPlan:
     """
 
     title: str
-    lane: str  # The first resource path that the plan touches.
+    lane: str  # The first resource that the plan changes, such as "etcd/members".
     plan: str
     started: float
 

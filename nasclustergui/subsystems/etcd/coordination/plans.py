@@ -159,7 +159,7 @@ def _waiting_plan(
     resource: str,
 ) -> Plan:
     """Build a plan that may wait indefinitely. It does not take the cluster lock, which would block other changes."""
-    touches = (resource,)
+    touches = (resource,)  # only other plans for the same lock or election wait for this one
     return etcd_plan(
         cluster,
         main_step,

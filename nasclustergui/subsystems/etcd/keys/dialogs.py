@@ -210,7 +210,7 @@ class MergeDialog(DialogFrame):
         """Highlight the conflicting lines in the three texts, emphasizing the current conflict."""
         assert self.merged is not None
         for side in _SIDES:
-            console = self.version_views[side]
+            view = self.version_views[side]
             line = 0
             marks = []
             for n, chunk in enumerate(self.merged.chunks):
@@ -218,12 +218,12 @@ class MergeDialog(DialogFrame):
                 if n in self._conflicts:
                     current = bool(self._conflicts) and n == self._conflicts[self._current]
                     fill = "warn_bg" if current else "selected"
-                    marks += [highlight_line(console, line + k, fill) for k in range(lines)]
+                    marks += [highlight_line(view, line + k, fill) for k in range(lines)]
                     if current:
-                        console.setTextCursor(QTextCursor(console.document().findBlockByNumber(max(0, line - 2))))
-                        console.ensureCursorVisible()
+                        view.setTextCursor(QTextCursor(view.document().findBlockByNumber(max(0, line - 2))))
+                        view.ensureCursorVisible()
                 line += lines
-            console.setExtraSelections(marks)
+            view.setExtraSelections(marks)
 
     # ---- Finishing
 

@@ -17,7 +17,7 @@ from nasclustergui.subsystems.etcd.keys import schema
 from nasclustergui.subsystems.etcd.keys.values import MAX_VALUE_BYTES
 from nasclustergui.subsystems.etcd.store import etcd_plan, etcd_step, sort_by_severity
 
-KEYS_RESOURCE = "etcd/keys"
+KEYS_RESOURCE = "etcd/keys"  # a plan that `touches` this path locks it against other plans
 _EXCERPT_LENGTH = 60  # characters
 
 

@@ -66,7 +66,7 @@ def _state_data(state: EtcdState) -> dict[str, Any]:
         "leader": state.leader.label if state.leader else None,
         "has_leader": state.has_leader,
         "hidden": hidden_info_text(state) or None,
-        **pick_fields(quorum, "voters answering majority"),
+        **pick_fields(quorum, "voters answering majority"),  # "answering" is the JSON name of `online_voters`
         "may_be_lost": max(0, quorum.spare_voters) if quorum.has_quorum else None,
         "alarms": [pick_fields(alarm, "kind member") for alarm in state.alarms],
         "members": [_member_data(member, state) for member in state.members],

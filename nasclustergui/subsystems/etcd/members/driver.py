@@ -30,7 +30,7 @@ T = TypeVar("T")
 _RETRY_TIMEOUT = 20.0  # seconds; etcd accepts membership changes only after all members have been connected for 5 s
 _PROMOTE_TIMEOUT = 120.0  # seconds for a learner to catch up before promotion
 _START_TIMEOUT = 120.0  # seconds for a started member to respond
-_MAX_LAG = 100  # a member this many Raft log entries behind the leader counts as caught up
+_MAX_LAG = 100  # a member at most this many Raft log entries behind the leader counts as caught up
 _RETRY_INTERVAL = 0.5
 
 
@@ -199,7 +199,7 @@ def wait_until_caught_up(store: Store, step: Step, job: Job) -> None:
         lambda: _not_ready_reason(store.read(job), url),
         _START_TIMEOUT,
         job,
-        lambda describe_wait: StoreError(describe_wait, hint=hint),
+        lambda reason: StoreError(reason, hint=hint),
     )
 
 
@@ -217,7 +217,7 @@ def wait_until_sole_leader(store: Store, step: Step, job: Job) -> None:
         return "" if is_only_member else _("There are other members.")
 
     hint = _("Check the etcd log on that node (journalctl -u etcd).")
-    wait_until(pending, _START_TIMEOUT, job, lambda describe_wait: StoreError(describe_wait, hint=hint))
+    wait_until(pending, _START_TIMEOUT, job, lambda reason: StoreError(reason, hint=hint))
 
 
 def _not_ready_reason(state: EtcdState, peer_url: str) -> str:

@@ -1,4 +1,8 @@
-"""Plans for membership, leadership and database maintenance. They raise InvalidInput for what etcd would reject."""
+"""Plans for membership, leadership and database maintenance. They raise InvalidInput for what etcd would reject.
+
+A step's `check` names the preconditions that are tested just before it runs, and its `follow` the function that then
+waits for its work to finish. Both are in driver.py and read the step's `args`.
+"""
 
 from __future__ import annotations
 
@@ -27,7 +31,7 @@ from nasclustergui.subsystems.etcd.members.quorum import (
 from nasclustergui.subsystems.etcd.model import EtcdState, Member, hidden_info_text, unknown_leader_reason
 from nasclustergui.subsystems.etcd.store import etcd_plan, etcd_step, sort_by_severity
 
-MEMBERS_RESOURCE = "etcd/members"
+MEMBERS_RESOURCE = "etcd/members"  # a plan that `touches` this path locks it against other plans
 _members_plan = partial(etcd_plan, touches=(MEMBERS_RESOURCE,))
 
 
@@ -476,7 +480,7 @@ def plan_snapshot(state: EtcdState, cluster: str, member: Member, path: str) -> 
     plan_undo = _("Delete the file.")
     cancel_text = _("No file is left behind.")
     touches = ("etcd/snapshot",)
-    seconds = max(3.0, (member.db_size or 0) / 20e6)
+    seconds = max(3.0, (member.db_size or 0) / 20e6)  # estimated duration, at 20 MB/s
     return etcd_plan(
         cluster,
         steps,

@@ -263,7 +263,7 @@ def plan_force_new_cluster(
         undo_text=plan_undo,
         cancel_text=cancel_text,
         title=title,
-        touches=("etcd",),
+        touches=("etcd",),  # no other etcd plan may run at the same time
         confirmation_name=node,
     )
 

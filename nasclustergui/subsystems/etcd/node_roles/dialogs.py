@@ -1,4 +1,8 @@
-"""The dialogs for promoting and demoting a node. They show the quorum, certificates and preflight results."""
+"""The dialogs for promoting and demoting a node. They show the quorum, certificates and preflight results.
+
+Promoting makes a node a voting member of etcd (a "manager"); demoting removes it from etcd again.
+"Leftovers" are an etcd service or etcd data that remain on a node that is not a member.
+"""
 
 from __future__ import annotations
 

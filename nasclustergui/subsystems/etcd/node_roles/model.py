@@ -1,4 +1,7 @@
-"""The facts about a node and etcd that are collected before its role is changed."""
+"""The facts about a node and etcd that are collected before its role is changed.
+
+A "manager" is a node that is a voting member of etcd, and a "worker" is any other node.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,9 @@
-"""Plans that promote a node to manager, demote it to worker, and clean up etcd leftovers."""
+"""Plans that promote a node to manager, demote it to worker, and clean up etcd leftovers.
+
+A "manager" is a node that is a voting member of etcd, and a "worker" is any other node.
+"Leftovers" are an etcd service or etcd data that remain on a node that is not a member.
+A plan's `touches` are the resources that it locks against other plans.
+"""
 
 from __future__ import annotations
 
@@ -254,7 +259,7 @@ def _demotion_plan(
 ) -> Plan:
     node = candidate.node
     cluster = profile.name
-    seconds = 10.0 if cancel_text else 5.0
+    seconds = 10.0 if cancel_text else 5.0  # estimated duration; only the shorter clean-up has no cancel text
     title = title.format(node=node)
     touches = (MEMBERS_RESOURCE, *system_paths(node, plan_steps))
     return etcd_plan(

@@ -1,4 +1,4 @@
-"""Preflight checks for promoting a node to manager."""
+"""Preflight checks for promoting a node to a voting member of etcd (a "manager")."""
 
 from __future__ import annotations
 

@@ -1,6 +1,7 @@
-"""Collects the facts for promoting or demoting a node. Runs in worker threads and changes nothing.
+"""Collects the facts for adding a node to etcd (promotion) or removing it. Runs in worker threads and changes nothing.
 
-To test connectivity from the members, a small script listens on two ports of the node for a few seconds.
+The new member's settings are copied from an existing member, the "template". To test connectivity from the members, a
+small script listens on two ports of the node for a few seconds.
 """
 
 from __future__ import annotations
@@ -40,7 +41,7 @@ from nasclustergui.subsystems.etcd.node_roles.preflight import run_preflight_che
 from nasclustergui.subsystems.etcd.node_roles.settings import choose_listen_host, derive_settings, hosts_of
 from nasclustergui.subsystems.etcd.store import Store
 
-_PLACEHOLDER_PATH = "/nonexistent"
+_PLACEHOLDER_PATH = "/nonexistent"  # passed to the script when there is no file to read
 
 
 def read_candidate(
@@ -317,7 +318,7 @@ def _dependent_nodes(store: Store, state: EtcdState, leaving: Member, job: Job) 
 
 
 def read_demotion_candidates(store: Store, nodes: Sequence[str], job: Job) -> dict[str, DemotionCandidate]:
-    """Inspect several nodes for etcd leftovers, without reading their roles. Unreachable nodes are omitted."""
+    """Inspect several nodes for a leftover etcd service or data. Roles are not read; unreachable nodes are omitted."""
     installations = gather({node: partial(read_installation, store, node) for node in nodes}, job)
     state = store.read(job)
     members = {node: member_of_node(state, node) for node in nodes}

@@ -116,10 +116,10 @@ def derive_settings(template: EtcdSettings, name: str, host: str, initial_cluste
                 if "/" in value
                 else value
             )
-    for url in _URL_SETTINGS:
-        kind, port = ("PEER_", 2380) if "PEER" in url else ("", 2379)
+    for setting in _URL_SETTINGS:
+        kind, port = ("PEER_", 2380) if "PEER" in setting else ("", 2379)
         scheme = "https" if template.get(f"ETCD_{kind}CERT_FILE") else "http"
-        settings.setdefault(f"ETCD_{url}", _with_host(f"{scheme}://here:{port}", host))
+        settings.setdefault(f"ETCD_{setting}", _with_host(f"{scheme}://here:{port}", host))
     settings.setdefault("ETCD_DATA_DIR", DEFAULT_DATA_DIR)
     settings["ETCD_INITIAL_CLUSTER"] = ",".join(initial_cluster)
     settings["ETCD_INITIAL_CLUSTER_STATE"] = "existing"
@@ -158,14 +158,14 @@ def choose_listen_host(
         if label != template_name:
             return profile_host
         return f"{name}.{domain}" if domain else name
-    networks = [ipaddress.ip_interface(text) for text in addresses]
-    same_network = [str(interface.ip) for interface in networks if template_address in interface.network]
-    interface = [str(network.ip) for network in networks]
+    interfaces = [ipaddress.ip_interface(text) for text in addresses]
+    same_network = [str(interface.ip) for interface in interfaces if template_address in interface.network]
+    own_addresses = [str(interface.ip) for interface in interfaces]
     if profile_host in same_network:
         return profile_host
     if same_network:
         return same_network[0]
-    return profile_host if profile_host in interface else ""
+    return profile_host if profile_host in own_addresses else ""
 
 
 def key_pairs(settings: EtcdSettings) -> tuple[KeyPairPaths, ...]:

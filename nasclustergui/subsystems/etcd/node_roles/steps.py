@@ -1,4 +1,8 @@
-"""The individual steps of a promotion or demotion: on the node, in etcd, and in the profile."""
+"""The steps that make a node an etcd member (promotion) or remove it (demotion): on the node, in etcd, in the profile.
+
+A step's `check` names the preconditions that are tested just before it runs, and its `follow` the function that then
+waits for its work to finish. Both read the step's `args`.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Opens the promote and demote dialogs from the Nodes page, and detects nodes with etcd leftovers."""
+"""Opens the promote and demote dialogs from the Nodes page, and detects nodes with etcd leftovers.
+
+"Leftovers" are an etcd service or etcd data that remain on a node that is not a member.
+"""
 
 from __future__ import annotations
 
@@ -34,7 +37,7 @@ DEMOTE_ACTION = "roles.demote"
 
 
 class NodeRolesFlow(Flow):
-    """The `Flow` for node roles. `nodes_with_leftovers` are non-members that still have etcd services or data."""
+    """Handles the window's promote and demote actions, and keeps `nodes_with_leftovers` up to date."""
 
     def __init__(self, session: Session, jobs: Jobs, window: QWidget) -> None:
         super().__init__(window)

@@ -9,7 +9,7 @@ from nasclustergui.subsystems.etcd.page.section import EtcdReader
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 from nasclustergui.ui.jobs.runner import Jobs
 
-FLOW = NodeRolesFlow
+FLOW = NodeRolesFlow  # the window creates this helper, which opens the promote and demote dialogs
 __all__ = ["ConfigurationPage", "EtcdReader"]
 
 

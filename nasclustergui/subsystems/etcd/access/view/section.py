@@ -64,7 +64,7 @@ class AccessSection(EtcdSection):
 
     def _make_views(self) -> None:
         no_access = AccessState(False)
-        unread = _("No data yet")
+        no_data_text = _("No data yet")
         self.add_button = tool_button(_("Add user…"), "user-plus", lambda: self._open_dialog(dialogs.AddUserDialog))
         self.grant_button = tool_button(
             _("Grant role…"), "shield", lambda: self._open_for_user(dialogs.UserRoleDialog, True)
@@ -81,7 +81,7 @@ class AccessSection(EtcdSection):
         self.users = TablePane(
             reader=self.reader,
             tree=tree,
-            empty=("users", unread, ""),
+            empty=("users", no_data_text, ""),
             row_buttons=self.user_buttons,
         )
         self.add_role_button = tool_button(
@@ -94,7 +94,7 @@ class AccessSection(EtcdSection):
         self.roles = TablePane(
             reader=self.reader,
             tree=tree,
-            empty=("shield", unread, ""),
+            empty=("shield", no_data_text, ""),
             row_buttons=role_buttons,
         )
         self.recheck_button = tool_button(_("Check again"), "refresh-cw", self.read_certificates)
@@ -195,15 +195,15 @@ class AccessSection(EtcdSection):
         access = self.access
         selected = self.roles.selected_item(rows.RoleRow)
         blocker = self._refresh_error() or (denied_text(access) if access is not None else _("Reading etcd."))
-        user = blocker or ("" if self.users.selected_item(EtcdUser) is not None else _("Select a user."))
-        role = blocker or ("" if selected is not None else _("Select a role or one of its permissions."))
+        user_blocker = blocker or ("" if self.users.selected_item(EtcdUser) is not None else _("Select a user."))
+        role_blocker = blocker or ("" if selected is not None else _("Select a role or one of its permissions."))
         buttons = {
             self.add_button: blocker,
             self.add_role_button: blocker,
-            self.grant_permission_button: role,
-            self.remove_button: role,
+            self.grant_permission_button: role_blocker,
+            self.remove_button: role_blocker,
         }
-        for control, reason in (buttons | dict.fromkeys(self.user_buttons, user)).items():
+        for control, reason in (buttons | dict.fromkeys(self.user_buttons, user_blocker)).items():
             control.set_enabled(not reason, reason)
         is_role = selected is None or selected.permission is None
         self.remove_button.set_text(_("Delete role…") if is_role else _("Revoke permission…"))

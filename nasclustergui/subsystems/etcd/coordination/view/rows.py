@@ -1,4 +1,7 @@
-"""Columns and rows of the tables for locks and elections, leases, heartbeats and services."""
+"""Columns and rows of the tables for locks and elections, leases, heartbeats and services.
+
+A holding is a lease, lock or candidacy that this window keeps alive.
+"""
 
 from __future__ import annotations
 

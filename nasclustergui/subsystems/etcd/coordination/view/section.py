@@ -114,8 +114,9 @@ class CoordinationSection(EtcdSection):
             view.set_filter(text)
 
     def select(self, key: str) -> None:
-        """Select a view or a lock by its key: "operation", "locks", "leases", "heartbeats", "services" or
-        "locks:NAME".
+        """Select a view ("locks", "leases", "heartbeats" or "services") or a lock ("locks:NAME").
+
+        "operation" stands for the cluster lock, which is always shown, so nothing needs to be selected.
         """
         name, _colon, subject = key.partition(":")
         if name in _VIEW_IDS:
@@ -205,7 +206,7 @@ class CoordinationSection(EtcdSection):
 
 
 def read_with_holdings(store: Store, job: Job) -> tuple[CoordinationState, tuple[Holding, ...]]:
-    """Read the coordination data and this window's holdings."""
+    """Read the coordination data, and the leases, locks and candidacies that this window holds."""
     return read_coordination(store, job), store.holdings.all()
 
 

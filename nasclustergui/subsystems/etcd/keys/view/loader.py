@@ -47,7 +47,7 @@ class KeyTreeLoader(QObject):
         self._previews = previews
         self.readable_ranges: ReadableRanges | None = None
         self._reading_ranges = self._counting = False
-        self._generation = 0
+        self._generation = 0  # counts the restarts, so that late replies for an earlier tree are ignored
         self._timer = single_shot_timer(self, _DEBOUNCE_MS, self._load_visible)
         table.visible_rows_changed.connect(self.load_visible_soon)
         previews.changed.connect(table.viewport().update)

@@ -22,8 +22,8 @@ from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.manager import draw_icon, role_color
 
 Index = QModelIndex | QPersistentModelIndex
-_WIDTHS = (280, -1, 96)
-_OPTIONAL_COLUMNS = {REVISION_COLUMN: 760}  # See `hide_below` of `Tree`
+_WIDTHS = (280, -1, 96)  # of the key, value and revision columns; -1 takes the remaining space
+_OPTIONAL_COLUMNS = {REVISION_COLUMN: 760}  # column → table width below which it is hidden
 _TINTS = {ItemMark.ADDED: "ok_bg", ItemMark.CHANGED: "warn_bg", ItemMark.DELETED: "critical_bg"}
 
 

@@ -16,6 +16,7 @@ from nasclustergui.ui.tables.cell import EMPTY_CELL, Cell, CellKind, Row, cell_t
 from nasclustergui.ui.theme.states import DisplayState
 
 Index = QModelIndex | QPersistentModelIndex
+# Values of Qt.ItemDataRole: DisplayRole, TextAlignmentRole and AccessibleTextRole.
 _DISPLAY = 0
 _ALIGNMENT = 7
 _ACCESSIBLE = 11

@@ -262,6 +262,7 @@ class KeyTree:
         return folders
 
     def _apply(self, key: bytes, kv: KeyValue, is_put: bool, silent: bool = False) -> None:
+        """Apply one event. `silent` replays it on a freshly loaded page, without highlighting or recounting."""
         folder = self.root
         highlight = not silent and not self.is_quiet(key)
         while True:
