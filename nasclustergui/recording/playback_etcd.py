@@ -70,7 +70,8 @@ class PlaybackEtcdClient(EtcdClient):
         if not revision:
             raise StoreError(_("The etcd keys were not recorded at that time."))
         if not any(
-            since <= start and (until is None or (end or _OPEN_END) <= until) for since, until in store.key_ranges
+            since <= start and (until is None or (end is not None and end <= until))
+            for since, until in store.key_ranges
         ):
             text = _("{key} is not in the recording, or the user had no permission to read it.").format(
                 key=subject or "/"

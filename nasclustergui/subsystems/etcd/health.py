@@ -338,12 +338,8 @@ def _maintenance_problems(state: EtcdState) -> Iterator[Problem]:
 def drain_note(drain: Drain) -> str:
     """Describe who drained the node, when and why, for example "By anna@desk since 12:03: new disks." """
     user = drain.created_by or _("someone")
-    text = (
-        _("By {who} since {time}").format(who=user, time=short_time(drain.created_at))
-        if drain.created_at
-        else _("By {who}")
-    )
-    note = text.format(who=user)
+    text = _("By {who} since {time}") if drain.created_at else _("By {who}")
+    note = text.format(who=user, time=short_time(drain.created_at))
     return f"{note}: {drain.reason.rstrip('.')}." if drain.reason else f"{note}."
 
 

@@ -342,7 +342,7 @@ def plan_defragment(state: EtcdState, cluster: str, selected: tuple[Member, ...]
         Consequence(Severity.WARN, blocked, _blocking_text(state)),
         Consequence(Severity.OK, _("About {size} of disk space is freed").format(size=size(freed))),
     ]
-    if skipped:
+    if skipped and not selected:
         text = _("They would free less than {share} of their database, or less than {size}.")
         text = text.format(share=percent(100 * MIN_RECLAIM_FRACTION), size=size(MIN_RECLAIM_BYTES))
         consequences.append(

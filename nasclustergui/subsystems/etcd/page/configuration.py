@@ -87,7 +87,7 @@ class ConfigurationPage(ServicePage):
             self.set_subtitle(hidden_info_text(state))
         elif state is not None:
             count = len(state.members)
-            healthy = state.quorum.online_voters
+            healthy = sum(member.healthy for member in state.members)
             text = ngettext("{n} member, {healthy} online", "{n} members, {healthy} online", count)
             self.set_subtitle(text.format(n=count, healthy=healthy))
 

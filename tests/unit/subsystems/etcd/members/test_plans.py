@@ -223,6 +223,12 @@ def test_small_gain_is_not_worth_defragmenting() -> None:
     assert alone == "1 voting member tolerates no failure: etcd has no quorum in the meantime."
 
 
+def test_members_that_were_not_selected_are_not_called_too_small() -> None:
+    current = state()
+    plan = plan_defragment(current, "lab", current.members[:1])
+    assert not [item for item in plan.consequences if item.title.startswith("Skipped")]
+
+
 def test_snapshot_needs_an_online_voting_member() -> None:
     with pytest.raises(InvalidInput, match="is offline"):
         plan_snapshot(ONE_OFFLINE, "lab", ONE_OFFLINE.members[2], "/tmp/x")
