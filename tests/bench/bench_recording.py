@@ -30,7 +30,8 @@ WARM_UP_SECONDS = recording.WRITE_INTERVAL + 5  # Skips the data that is written
 SECONDS = 150
 LAB = True
 TIMEOUT = 1200  # seconds
-TINY = {"SECONDS": 1, "WARM_UP_SECONDS": 1}
+LAB_OPTIONS: dict[str, Any] = {"disk_mb": 1024, "disks": 4}  # in addition to those of the demo
+TINY = {"SECONDS": 1, "WARM_UP_SECONDS": 1, "LAB_OPTIONS": {"disk_mb": 1024, "docker": 0, "swarm": False}}
 # Targets: percent of the window's CPU time, and megabytes per day.
 MAX_CPU_PERCENT = 3.0
 MAX_MEGABYTES = 50.0
@@ -71,7 +72,7 @@ def run() -> Iterator[Figure]:
         setattr(Recorder, name, timer.timed(getattr(Recorder, name)))
     register_images()
     with (
-        demo_cluster("bench", disk_mb=1024, disks=4) as cluster,
+        demo_cluster("bench", **LAB_OPTIONS) as cluster,
         on_hub(cluster.lab.name),
         TemporaryDirectory() as folder,
     ):

@@ -58,6 +58,7 @@ def put(lab: Lab, key: str, value: str) -> None:
 
 
 def set_up_cluster(lab: Lab, profile: Path) -> None:
+    """Set up storage and load balancers. If the lab has a swarm, add containers, monitoring and scaling."""
     _assign_racks(profile)
     _fill_disks(lab)
     _create_volumes(lab)
@@ -71,6 +72,8 @@ def set_up_cluster(lab: Lab, profile: Path) -> None:
         run_plan(session, plan_create, api)
         run_plan(session, plan_confirm)
         run_plan(session, plan_set_vip, VirtualIpSpec("office", f"{ADDRESS}/24", 51, (node_name(1), node_name(2))))
+        if not lab.spec.swarm:
+            return
         containers.deploy(lab, session)
         monitoring.set_up_monitoring(lab, session)
         monitoring.set_up_scaling(lab, session, profile)
