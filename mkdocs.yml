@@ -168,6 +168,7 @@ nav:
           - design/monitoring.md
           - design/nodes.md
           - design/plans.md
+          - design/polling.md
           - design/recordings.md
           - design/scaling.md
           - design/ssh.md

@@ -18,3 +18,10 @@ def resource(*names: str) -> Path:
 def resource_text(*names: str) -> str:
     """Return the content of a text resource."""
     return resource(*names).read_text("utf-8")
+
+
+@cache
+def compact_script(folder: str, *names: str) -> str:
+    """Concatenate scripts without their indentation and comment lines, for commands that are sent often."""
+    lines = (line.strip() for name in names for line in resource_text(folder, name).splitlines())
+    return "".join(f"{line}\n" for line in lines if line and not line.startswith("#"))

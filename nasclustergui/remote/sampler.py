@@ -30,39 +30,53 @@ OPEN_TIMEOUT = 10.0
 REOPEN_DELAY = 5.0  # Seconds after a failure to open the session.
 PROBE_TIMEOUT = 3.0  # Seconds for a node with missed replies to answer a keepalive.
 SAMPLE_GAP = 0.3  # Seconds between the two measurements of `sample_once`.
+BATCH_FRACTION = 0.1  # The part of the interval during which replies accumulate. Waking up costs more than parsing.
 
 OnSample = Callable[[str, Sample], None]
 
 
-# Each node runs a POSIX shell loop that sends one reply per request line and ends at EOF.
+# Each node runs a loop that sends one reply per request line and ends at EOF.
 READ = b"r\n"  # Counters.
 READ_WITH_DF = b"d\n"  # Counters and file systems.
 FACTS = b"f\n"  # Operating system, kernel and CPU count.
 END = b"\n@end\n"  # Includes the preceding newline, because a mount point may end in @end.
 
 # - It works in dash, bash and BusyBox sh, for any user and in containers. Files that a kernel lacks are omitted.
-# - `read` gets a file's first line without a process, so each reply starts only one `cat`.
+# - Where Perl is installed, it replaces the shell and reads the counters without starting a process. Otherwise, each
+#   reply starts one `cat`.
 # - A reply is written in one piece, because each write becomes an SSH packet, and packets cost the workstation CPU.
 # - df skips remote mounts (-l), where a dead server would hang it; `timeout -s KILL` covers other hangs. BusyBox df
 #   supports neither -l nor -x, so the parser filters as well.
-# - It is one line without single quotes, exclamation marks or double backslashes, so that any login shell passes it on
-#   unchanged.
+# - Both scripts are one line without single quotes, exclamation marks or double backslashes, so that any login shell
+#   passes them on unchanged.
 _SCRIPT = PRINT_MARKER + (
     "PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin; LC_ALL=C; export PATH LC_ALL; "
     "if timeout -s KILL 3 df -l -B1 -P -T / >/dev/null 2>&1; "
-    "then d() { timeout -s KILL 3 df -l -B1 -P -T -x tmpfs -x devtmpfs -x overlay -x squashfs 2>/dev/null; }; "
-    "else d() { timeout 3 df -P -T 2>/dev/null || timeout 3 df -P 2>/dev/null; }; fi; "
+    'then df="timeout -s KILL 3 df -l -B1 -P -T -x tmpfs -x devtmpfs -x overlay -x squashfs 2>/dev/null"; '
+    'else df="timeout 3 df -P -T 2>/dev/null || timeout 3 df -P 2>/dev/null"; fi; '
+    'facts="cat /etc/os-release 2>/dev/null; echo; echo @kernel; uname -r; echo @cores; '
+    r'grep -c \"^cpu[0-9]\" /proc/stat"; '
+    'perl -e 1 2>/dev/null && exec perl -e "$1" "$facts" "$df"; '
     'while read -r q; do if [ "$q" = f ]; then '
-    r'printf "%s\n@end\n" "$(cat /etc/os-release 2>/dev/null; echo; echo @kernel; uname -r; echo @cores; '
-    'grep -c "^cpu[0-9]" /proc/stat)"; '
+    r'printf "%s\n@end\n" "$(eval "$facts")"; '
     "else "
     "read -r u </proc/uptime; read -r l </proc/loadavg; read -r c </proc/stat; "
     "r=$(cat /proc/net/dev /proc/diskstats /proc/meminfo 2>/dev/null); "
-    r'if [ "$q" = d ]; then printf "%s\n%s\n%s\n%s\n@df\n%s\n@end\n" "$u" "$l" "$c" "$r" "$(d)"; '
+    r'if [ "$q" = d ]; then printf "%s\n%s\n%s\n%s\n@df\n%s\n@end\n" "$u" "$l" "$c" "$r" "$(eval "$df")"; '
     r'else printf "%s\n%s\n%s\n%s\n@end\n" "$u" "$l" "$c" "$r"; fi; fi; done'
 )
+_PERL_LOOP = (
+    "my ($facts, $df) = @ARGV; $| = 1; "
+    'sub first_line { open my $file, "<", "/proc/$_[0]" or return ""; scalar <$file> } '
+    "sub whole_file { local $/; first_line @_ } "
+    "while (my $request = <STDIN>) { "
+    'my $reply = $request =~ /f/ ? qx($facts) : join "", '
+    "map(first_line($_), qw(uptime loadavg stat)), map(whole_file($_), qw(net/dev diskstats meminfo)); "
+    r'$reply .= "\@df\n" . qx($df) . "\n" if $request =~ /d/; '
+    r'chomp $reply; print "$reply\n\@end\n" }'
+)
 
-COMMAND = f"exec sh -c {shlex.quote(_SCRIPT)}"
+COMMAND = f"exec sh -c {shlex.quote(_SCRIPT)} sh {shlex.quote(_PERL_LOOP)}"
 
 
 class DataNotifier(threading.Event):
@@ -97,6 +111,7 @@ class MetricsFeed:
         self.previous_reading: ProcReading | None = None
         self.filesystems: tuple[FileSystem, ...] = ()
         self.sample: Sample | None = None
+        self.arrived_at = 0.0  # The Unix time of the latest data. Set by the connection's thread.
 
     def reset(self) -> None:
         """Reset for a new session. The node may have rebooted since the last one."""
@@ -184,6 +199,8 @@ class Sampler:
             for feed in self.feeds.values():
                 self._send_request(feed, now)
             due = max(due + self.interval, now)  # Avoid a burst after a suspend.
+            if all(feed.sample is not None for feed in self.feeds.values()):
+                time.sleep(min(self.interval, 1.0) * BATCH_FRACTION)
             self._collect_replies(due)
         for feed in self.feeds.values():
             self._close_session(feed)
@@ -239,6 +256,7 @@ class Sampler:
 
     def _enqueue(self, feed: MetricsFeed) -> None:
         """Queue a feed that has data. Called from the connection's thread."""
+        feed.arrived_at = time.time()
         with self._ready:
             self._arrived.append(feed)
             self._ready.notify()
@@ -281,7 +299,7 @@ class Sampler:
             feed.facts = parse_facts(reply)
             return
         reading = parse_reading(reply)
-        feed.sample = to_sample(reading, feed.previous_reading, time.time(), feed.filesystems)
+        feed.sample = to_sample(reading, feed.previous_reading, feed.arrived_at, feed.filesystems)
         feed.previous_reading = reading
         feed.filesystems = feed.sample.filesystems
         if self.on_sample is not None:

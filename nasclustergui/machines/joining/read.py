@@ -83,7 +83,7 @@ echo "@end"
 
 
 # not as root: sudo's delay would distort the result
-CLOCK = Command(("date", "-u", "+%s.%N"), timeout=10.0, root=False)
+CLOCK = Command(("date", "-u", "+%s.%N"), timeout=10.0, root=False, only_reads=True)
 
 
 CLOCK_TRIES = 3  # the fastest round trip is the most accurate

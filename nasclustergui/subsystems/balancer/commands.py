@@ -7,14 +7,14 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass
-from functools import cache, partial
+from functools import partial
 from hashlib import sha256
 from shlex import quote
 
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import CommandFailed
 from nasclustergui.core.i18n import _
-from nasclustergui.core.resources import resource_text
+from nasclustergui.core.resources import compact_script, resource_text
 from nasclustergui.machines.scripts import shell
 
 CHANGE_TIMEOUT = 60.0  # seconds; a reload has to wait for HAProxy
@@ -44,14 +44,9 @@ for (@ARGV) {
 """
 
 
-@cache
 def perl_source(*names: str) -> str:
-    """Concatenate scripts from resources/balancer.
-
-    Indentation and comments are stripped, as the result is sent with every call.
-    """
-    lines = (line.strip() for name in names for line in resource_text("balancer", name).splitlines())
-    return "".join(f"{line}\n" for line in lines if line and not line.startswith("#"))
+    """Concatenate scripts from resources/balancer."""
+    return compact_script("balancer", *names)
 
 
 def checksum(raw: bytes) -> str:

@@ -111,8 +111,10 @@ def with_split_brain(volumes: Sequence[Volume], counts: Mapping[BrickKey, int]) 
     return tuple(with_counts(volume) if volume.name in checked_volumes else volume for volume in volumes)
 
 
-def reuse_unchanged(old: Sequence[Volume], new: Sequence[Volume]) -> tuple[Volume, ...]:
+def reuse_unchanged(old: tuple[Volume, ...], new: tuple[Volume, ...]) -> tuple[Volume, ...]:
     """Return the new volumes, reusing the old object for each unchanged one so that later comparisons are cheap."""
+    if new == old:
+        return old
     before = {volume.uuid: volume for volume in old}
     return tuple(before[v.uuid] if before.get(v.uuid) == v else v for v in new)
 

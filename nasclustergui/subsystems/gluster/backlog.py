@@ -11,6 +11,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.client import GlusterClient
 from nasclustergui.subsystems.gluster.commands.heal import HealIndex, parse_heal_count, parse_indices
+from nasclustergui.subsystems.gluster.commands.node_sample import BrickNodeSample
 from nasclustergui.subsystems.gluster.commands.status import StatusReport
 from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeType
 from nasclustergui.subsystems.gluster.parallel import gather
@@ -20,18 +21,26 @@ VolumeBrick = tuple[str, Brick]  # volume name, brick
 
 
 def read_backlog(
-    client: GlusterClient, started_volumes: Sequence[Volume], reports: Mapping[str, StatusReport], job: Job
+    client: GlusterClient,
+    started_volumes: Sequence[Volume],
+    reports: Mapping[str, StatusReport],
+    samples: Mapping[str, BrickNodeSample],
+    job: Job,
 ) -> tuple[HealIndices, dict[str, str]]:
     """Return the heal index of every online brick and, per volume, the reason why any are missing.
 
-    All nodes are queried in parallel, with one command each. Bricks on nodes without SSH access are queried through
-    glusterd, which takes the volume lock and only works for replicated volumes.
+    Indices that the current `samples` show to be empty are not read again. For the others, the nodes are queried in
+    parallel, with one command each. Bricks on nodes without SSH access are queried through glusterd, which takes the
+    volume lock and only works for replicated volumes.
     """
     by_node: dict[str, list[VolumeBrick]] = {}
+    counts: HealIndices = {}
     for volume in started_volumes:
         for brick in _online_bricks(volume, reports):
-            by_node.setdefault(brick.node, []).append((volume.name, brick))
-    counts: HealIndices = {}
+            if brick.node in samples and brick.path in samples[brick.node].empty_indices:
+                counts[volume.name, brick.name] = HealIndex(0)
+            else:
+                by_node.setdefault(brick.node, []).append((volume.name, brick))
     errors: dict[str, str] = {}
     remaining = by_node.pop("", [])
     for node, answer in gather(

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import re
 import time
-from collections.abc import Collection, Mapping
+from collections.abc import Callable, Collection, Mapping
 from dataclasses import replace
 from functools import cache, partial
+from typing import TypeVar
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.command import Command, Result
@@ -16,7 +17,9 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import Reader
+from nasclustergui.core.unchanged import reuse_last_result
 from nasclustergui.recording.states import recorded
+from nasclustergui.remote.conditional_reading import ConditionalReading, FullReading
 from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystem import Manager
 from nasclustergui.subsystems.gluster import assemble, commands
@@ -24,7 +27,7 @@ from nasclustergui.subsystems.gluster.client import GlusterClient
 from nasclustergui.subsystems.gluster.commands.changes import summarize_output
 from nasclustergui.subsystems.gluster.commands.misc import parse_version
 from nasclustergui.subsystems.gluster.commands.peers import parse_peers
-from nasclustergui.subsystems.gluster.commands.response import failed_on_non_utf8
+from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, failed_on_non_utf8
 from nasclustergui.subsystems.gluster.commands.status import parse_status
 from nasclustergui.subsystems.gluster.commands.volumes import parse_volumes, parse_volumes_plain
 from nasclustergui.subsystems.gluster.drivers import Pool, checks, follows, verifiers
@@ -42,6 +45,8 @@ from nasclustergui.subsystems.gluster.status_reader import StatusReader
 from nasclustergui.subsystems.gluster.thin_arbiter import ThinArbiterCache
 from nasclustergui.subsystems.gluster.traffic import TrafficMonitor
 
+T = TypeVar("T")
+
 POLL_STATUS_TIMEOUT = 2.5  # seconds that a poll waits for the brick status before continuing without it
 STATUS_TIMEOUT = 20.0  # seconds to wait if the caller needs the brick status
 HEAL_ATTEMPTS = 4
@@ -49,6 +54,8 @@ HEAL_RETRY_DELAY = 2.0
 HEAL_LAUNCH_FAILED = re.compile(
     r"Launching heal .*unsuccessful:\s*(.*brick op 'Heal' failed|Commit failed on|.*Self-heal daemon is not running)"
 )
+
+Definitions = tuple[tuple[Volume, ...], tuple[Peer, ...], str]  # the volumes, the peers and the node that listed them
 
 
 class GlusterManager(Manager[GlusterState]):
@@ -59,14 +66,28 @@ class GlusterManager(Manager[GlusterState]):
         pool: The handle through which features access the pool from worker threads.
     """
 
-    def __init__(self, nodes: Nodes, node_names: Mapping[str, str], cluster: str) -> None:
-        """`node_names` maps additional host names and addresses to node names in the profile."""
+    def __init__(
+        self,
+        nodes: Nodes,
+        node_names: Mapping[str, str],
+        cluster: str,
+        *,
+        is_polled: Callable[[], bool] = lambda: False,
+    ) -> None:
+        """`node_names` maps additional host names and addresses to node names in the profile.
+
+        While `is_polled`, `read` first checks whether the volumes and peers have changed, which pays off over time.
+        """
         self.cluster = cluster
         self._profile_nodes = tuple(nodes)
         self._node_by_host = (
             {name: name for name in nodes} | {nodes[node].host: node for node in nodes} | dict(node_names)
         )
         self._client = GlusterClient(nodes)
+        self._is_polled = is_polled
+        self._definitions = ConditionalReading[Definitions](commands.definitions_checksum())
+        self._resolve_brick_nodes = reuse_last_result(assemble.resolve_brick_nodes)
+        self._merge_status = reuse_last_result(assemble.merge_status)
         self._peer_resolver = PeerResolver(self._client, nodes, self._node_by_host)
         self._reader = StatusReader(self._client, self._profile_nodes)
         self._status_cache = StatusCache(self._reader)
@@ -94,9 +115,9 @@ class GlusterManager(Manager[GlusterState]):
         Reading the brick status needs glusterd's lock, so it is done in the background at most every few seconds. This
         call waits up to `status_timeout` seconds for it. Raises NasError if no node can be queried, or Cancelled.
         """
-        volumes, peers, queried_node = self._query_volumes_and_peers(job)
+        volumes, peers, queried_node = self._poll_volumes_and_peers(job)
         peers = self._peer_resolver.resolve(peers, queried_node, job)
-        resolved = self._thin_arbiters.annotate(assemble.resolve_brick_nodes(volumes, peers, self._node_by_host), job)
+        resolved = self._thin_arbiters.annotate(self._resolve_brick_nodes(volumes, peers, self._node_by_host), job)
         disconnected = tuple(peer.node for peer in peers if peer.node and peer.state is PeerState.DISCONNECTED)
         self._status_cache.refresh(resolved, disconnected, self._client.faults)
         self._status_cache.wait(status_timeout, job)
@@ -105,10 +126,10 @@ class GlusterManager(Manager[GlusterState]):
         faults = self._client.faults
         unreachable = {name for name, fault in faults.items() if fault.unreachable} if reading.error or late else set()
         refreshing = late and not reading.error
-        merged = assemble.merge_status(
+        merged = self._merge_status(
             volumes=resolved,
             peers=peers,
-            reading=reading,
+            reading=replace(reading, read_at=0.0, lock_seconds=None),  # these differ every time, but are not merged
             unreachable_nodes=unreachable,
             refreshing=refreshing,
         )
@@ -173,6 +194,7 @@ class GlusterManager(Manager[GlusterState]):
     def read_for_planning(self, job: Job) -> GlusterState:
         """Read the state with a brick status that is newer than this call, unless GlusterFS is too slow."""
         started_at = wall_time()
+        self._definitions.expire()
         for _attempt in range(2):  # the first reading may have started before this call
             self._status_cache.mark_due()
             state = self._read_patiently(job)
@@ -200,7 +222,7 @@ class GlusterManager(Manager[GlusterState]):
 
     def _read_without_status(self, job: Job) -> GlusterState:
         """Read only the volumes and peers, which does not need glusterd's lock."""
-        volumes, peers, queried_node = self._query_volumes_and_peers(job)
+        volumes, peers, queried_node = self._query_volumes_and_peers(job).value
         peers = self._peer_resolver.resolve(peers, queried_node, job)
         resolved = assemble.resolve_brick_nodes(volumes, peers, self._node_by_host)
         return GlusterState(resolved, peers, queried_node=queried_node, read_at=wall_time())
@@ -265,6 +287,7 @@ class GlusterManager(Manager[GlusterState]):
         return plan_input_readers(self.pool, self.read_for_planning)
 
     def expire(self) -> None:
+        self._definitions.expire()
         self._status_cache.expire()
         self._peer_resolver.expire()
         self._liveness.expire()
@@ -274,6 +297,7 @@ class GlusterManager(Manager[GlusterState]):
 
         The cached peer names expire too, except after a `volume` command, which cannot rename peers.
         """
+        self._definitions.expire()
         self._status_cache.expire()
         if "volume" not in argv:
             self._peer_resolver.expire()
@@ -292,26 +316,36 @@ class GlusterManager(Manager[GlusterState]):
         tasks = tuple(task for report in reports for task in report.tasks)
         return tuple(replace(volume, tasks=tasks) if volume.name == name else volume for volume in volumes)
 
-    def _query_volumes_and_peers(self, job: Job) -> tuple[tuple[Volume, ...], tuple[Peer, ...], str]:
-        """Return the volumes and peers as seen by one node, and that node's name."""
-        peers, queried_node = self._client.query(commands.pool_list(), parse_peers, job)
-        if (
-            len(peers) < 2
-            and len(self._profile_nodes) > 1
-            and time.monotonic() - self._pool_searched_at >= IDENTIFY_INTERVAL
-        ):
+    def _poll_volumes_and_peers(self, job: Job) -> Definitions:
+        """Like `_query_volumes_and_peers`, but reuse the last result if the node confirms that it is unchanged."""
+        node = next(iter(self._client.candidates()), "")
+        if not (self._is_polled() and node) or node in self._client.faults:
+            self._definitions.expire()
+            return self._query_volumes_and_peers(job).value
+        return self._definitions.read(self.pool.nodes[node], partial(self._query_volumes_and_peers, job), job)
+
+    def _query_volumes_and_peers(self, job: Job) -> FullReading[Definitions]:
+        """Read the volumes and peers as seen by one node."""
+        results: dict[Command, Result] = {}
+
+        def query(command: Command, parse: Callable[[GlusterResponse], T], node: str = "") -> tuple[T, str]:
+            def keep_and_parse(response: GlusterResponse) -> T:
+                results[command] = response.result
+                return parse(response)
+
+            return self._client.query(command, keep_and_parse, job, preferred_node=node)
+
+        peers, queried_node = query(commands.pool_list(), parse_peers)
+        is_alone = len(peers) < 2 and len(self._profile_nodes) > 1
+        if is_alone and time.monotonic() - self._pool_searched_at >= IDENTIFY_INTERVAL:
             peers, queried_node = self._find_largest_pool(peers, queried_node, job)
-        xml = commands.volume_info()
-        volumes, other = self._client.query(
-            xml, lambda a: None if failed_on_non_utf8(a) else parse_volumes(a), job, preferred_node=queried_node
-        )
+        volumes, other = query(commands.volume_info(), _parse_volumes_or_none, queried_node)
         if volumes is None:  # a single path that is not UTF-8 empties the XML output for all volumes
-            plain = commands.volume_info(xml=False)
-            volumes, other = self._client.query(plain, parse_volumes_plain, job, preferred_node=queried_node)
+            volumes, other = query(commands.volume_info(xml=False), parse_volumes_plain, queried_node)
         assert volumes is not None
         if other != queried_node:  # the first node failed between the two queries
-            peers, queried_node = self._client.query(commands.pool_list(), parse_peers, job, preferred_node=other)
-        return volumes, peers, queried_node
+            peers, queried_node = query(commands.pool_list(), parse_peers, other)
+        return FullReading((volumes, peers, queried_node), queried_node, results, reusable=not is_alone)
 
     def _find_largest_pool(self, peers: tuple[Peer, ...], queried_node: str, job: Job) -> tuple[tuple[Peer, ...], str]:
         """Find the largest pool among all nodes, because a node without peers may simply not have joined yet."""
@@ -342,10 +376,12 @@ class GlusterManager(Manager[GlusterState]):
             if at > meter.updated_at:  # skip a reading that was already added
                 meter.add(at, pending[uuid])
         progress = {uuid: (meter.peak, meter.estimate.seconds_left) for uuid, meter in self._heal_meters.items()}
-        known = ((volume, *progress.get(volume.uuid, (0, None))) for volume in volumes)
-        return tuple(
-            replace(volume, heal_peak=peak, heal_seconds_left=seconds_left) for volume, peak, seconds_left in known
-        )
+
+        def with_progress(volume: Volume) -> Volume:
+            peak, seconds_left = progress[volume.uuid]
+            return replace(volume, heal_peak=peak, heal_seconds_left=seconds_left)
+
+        return tuple(with_progress(volume) if volume.uuid in progress else volume for volume in volumes)
 
     def _version(self, node: str, job: Job) -> str:
         if node not in self._versions:
@@ -354,3 +390,7 @@ class GlusterManager(Manager[GlusterState]):
             except NasError:
                 return ""
         return self._versions[node]
+
+
+def _parse_volumes_or_none(response: GlusterResponse) -> tuple[Volume, ...] | None:
+    return None if failed_on_non_utf8(response) else parse_volumes(response)

@@ -15,6 +15,7 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import CommandFailed, LockBusy, NasError, NodeError, ServiceDown
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
+from nasclustergui.core.unchanged import reuse_last_result
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.assemble import StatusReading, brick_keys
 from nasclustergui.subsystems.gluster.backlog import read_backlog
@@ -38,6 +39,7 @@ MAX_STATUS_AGE_WITH_LOST_BRICK = 60.0  # like MAX_STATUS_AGE, while glusterd has
 PROGRESS_RUN_TIME_FRACTION = 0.05  # poll a task's progress after this fraction of its run time
 PROGRESS_INTERVAL_RANGE = (3.0, 15.0)  # lower and upper bound of that interval, in seconds
 
+MAX_SAMPLE_AGE = 1.0  # seconds of reading under the lock after which the samples' heal indices are read again
 SETTLE_TIME = 60.0  # seconds after a change during which daemons that are not yet online are re-checked
 
 Fingerprint = tuple[object, ...]
@@ -75,6 +77,9 @@ class StatusReader:
         self._progress_at: dict[str, float] = {}
         self._versions_at = -VERSION_INTERVAL
         self._samples: dict[str, BrickNodeSample] = {}
+        self._sample_parsers = {name: reuse_last_result(parse_node_sample) for name in names}
+        self._mismatched_bricks = reuse_last_result(_mismatched_bricks)
+        self._with_current_sizes = reuse_last_result(_with_current_sizes)
         self._running_since: dict[tuple[str, str], float] = {}  # bricks running although reported offline
 
     def read(
@@ -120,7 +125,7 @@ class StatusReader:
         started_at = time.monotonic()
         if (
             self._is_still_valid(before, fingerprint)
-            and not _mismatched_bricks(before.reports, started, samples) - before.untracked_bricks
+            and not self._mismatched_bricks(before.reports, started, samples) - before.untracked_bricks
         ):
             reading = replace(before, read_at=wall_time())
         else:
@@ -132,20 +137,17 @@ class StatusReader:
                 blocked = self.find_blocking_nodes(job) if is_glusterd_timeout(error) else None
                 return (blocked or BlockingNodes((), str(error), error.hint)).annotate(self._with_samples(before))
         if samples:
-            details = _with_current_sizes(reading.details, started, samples)
-            reading = replace(
-                reading,
-                details=details,
-                untracked_bricks=self._track_lost_bricks(
-                    _running_but_reported_offline(reading.reports, started, samples)
-                ),
-            )
+            details = self._with_current_sizes(reading.details, started, samples)
+            mismatched = self._mismatched_bricks(reading.reports, started, samples)
+            untracked = self._track_lost_bricks(_reported_offline(mismatched, reading.reports))
+            reading = replace(reading, details=details, untracked_bricks=untracked)
         if not before.read_at:
             self.on_partial(reading)  # counting the heal backlog on every node takes longer
         self._retry_failed_nodes(job)
         progress = self._read_progress(reading.reports, before.task_progress, job)
         lock_seconds = time.monotonic() - started_at
-        backlog, heal_errors = read_backlog(self._client, started, reading.reports, job)
+        current_samples = samples if lock_seconds < MAX_SAMPLE_AGE else {}
+        backlog, heal_errors = read_backlog(self._client, started, reading.reports, current_samples, job)
         reading = replace(reading, backlog=backlog, previous_backlog=before.backlog, heal_errors=heal_errors)
         return replace(reading, task_progress=progress, lock_seconds=lock_seconds)
 
@@ -196,7 +198,7 @@ class StatusReader:
 
         def sample_one(name: str) -> BrickNodeSample:
             self._samples[name] = result = self._client.query_node(
-                name, sample_node(paths[name]), parse_node_sample, job
+                name, sample_node(paths[name]), self._sample_parsers[name], job
             )
             if not before.read_at:
                 # the other nodes may still respond
@@ -361,13 +363,10 @@ def _mismatched_bricks(
     return mismatched
 
 
-def _running_but_reported_offline(
-    reports: Mapping[str, StatusReport], started: Sequence[Volume], samples: Mapping[str, BrickNodeSample]
-) -> set[tuple[str, str]]:
-    """Return the bricks that are reported as offline although their process is running."""
-    mismatched = _mismatched_bricks(reports, started, samples)
+def _reported_offline(bricks: Set[tuple[str, str]], reports: Mapping[str, StatusReport]) -> set[tuple[str, str]]:
+    """Return those of the bricks that are reported as offline."""
     down = {(name, brick.name) for name, report in reports.items() for brick in report.bricks if brick.online is False}
-    return mismatched & down
+    return down.intersection(bricks)
 
 
 def _with_current_sizes(

@@ -59,7 +59,9 @@ class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
         """Create the manager. This and the following hooks are documented in `Subsystem`."""
         from nasclustergui.subsystems.gluster.manager import GlusterManager
 
-        return GlusterManager(cluster.nodes, cluster.profile.hosts, cluster.profile.name)
+        return GlusterManager(
+            cluster.nodes, cluster.profile.hosts, cluster.profile.name, is_polled=lambda: cluster.live
+        )
 
     def problems(self, state: GlusterState, unreachable: Collection[str]) -> tuple[Problem, ...]:
         if state.status_error:  # Its problem names the time of the last status.

@@ -165,10 +165,12 @@ def test_df_parser_accepts_any_text(text: str) -> None:
 
 @pytest.mark.skipif(sys.platform != "linux", reason="reads /proc")
 @pytest.mark.parametrize("shell", [["dash"], ["bash", "--posix"], ["busybox", "sh"]])
-def test_loop_runs_in_real_shells(shell: list[str]) -> None:
+@pytest.mark.parametrize("with_perl", [True, False])
+def test_loop_runs_in_real_shells(shell: list[str], with_perl: bool) -> None:
     if shutil.which(shell[0]) is None:
         pytest.skip(f"no {shell[0]} here")
     script = COMMAND.replace("exec sh ", f"exec {' '.join(shell)} ", 1)
+    script = script if with_perl else script.replace("perl -e", "missing-perl -e")
     run = subprocess.run(["sh", "-c", script], input=b"f\nr\nd\n", capture_output=True, timeout=30, check=True)
     facts, reading, with_df, rest = run.stdout.split(END)
     assert rest == b""

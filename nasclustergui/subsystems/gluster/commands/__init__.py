@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from nasclustergui.core.command import Command
+from nasclustergui.core.resources import compact_script
 
 LOCK = "gluster"
 READ_TIMEOUT = 5  # seconds, for queries that take no lock
@@ -42,6 +43,12 @@ def version() -> Command:
 def pool_list() -> Command:
     """List all peers, with the queried node as "localhost". Takes no lock. Parsed by `peers.parse_peers`."""
     return gluster("pool", "list")
+
+
+def definitions_checksum() -> Command:
+    """Print a checksum that changes whenever the output of `pool_list` or `volume_info` does, at far lower cost."""
+    script = compact_script("gluster", "glusterd.pl", "definitions.pl")
+    return Command(("sh", "-c", 'exec perl -e "$1"', "sh", script), timeout=3.0)
 
 
 def peer_probe(host: str) -> Command:

@@ -1,4 +1,4 @@
-"""Sample a node without glusterd's lock: its GlusterFS processes, task states and brick usage.
+"""Sample a node without glusterd's lock: its GlusterFS processes, task states, brick usage and heal indices.
 
 As long as the processes and task states are unchanged, the last `volume status` is still valid and the lock need not be
 taken again.
@@ -12,6 +12,7 @@ from dataclasses import dataclass, field
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
+from nasclustergui.core.resources import compact_script
 from nasclustergui.subsystems.gluster.commands.response import (
     GlusterResponse,
     parsing,
@@ -19,11 +20,20 @@ from nasclustergui.subsystems.gluster.commands.response import (
     unexpected_output_error,
 )
 
-SAMPLE_SCRIPT = """gluster --mode=script --timeout=3 pool list >/dev/null 2>&1 || { echo silent; exit 0; }
-ps -ww -C glusterd,glusterfsd,glusterfs --sort=start_time -o pid=,comm=,args=
-grep -H -e '^status=' -e '^rebalance_op=' -e '^rebalance-id=' /var/lib/glusterd/vols/*/node_state.info 2>/dev/null
-stat -f -c 'size %s %b %f %c %d %n' "$@" 2>/dev/null
-echo end"""
+# Arguments: node_sample.pl, then the brick paths. The gluster CLI and ps cost several times as much as the Perl script,
+# and are only used where that cannot run or cannot reach glusterd.
+SAMPLE_SCRIPT = r"""perl=$1; shift
+sample=$(perl -e "$perl" -- "$@" 2>/dev/null)
+case $? in
+0) ;;
+3) echo silent; exit 0 ;;
+*) gluster --mode=script --timeout=3 pool list >/dev/null 2>&1 || { echo silent; exit 0; }
+  sample=$(ps -ww -C glusterd,glusterfsd,glusterfs --sort=start_time -o pid=,comm=,args=
+    grep -H -e '^status=' -e '^rebalance_op=' -e '^rebalance-id=' /var/lib/glusterd/vols/*/node_state.info 2>/dev/null)
+esac
+printf '%s\n%s\nend\n' "$sample" "$(stat -f -c 'size %s %b %f %c %d %n' "$@" 2>/dev/null)"
+"""
+EMPTY_INDEX = "empty-index "
 # Only the oldest match is glusterd itself. Its children, such as hook scripts, briefly have the same name.
 GLUSTERD_PROCESS = re.compile(r"^\s*(\d+) glusterd\s", re.MULTILINE)
 VOLUME_PROCESS = re.compile(r"^\s*(\d+) .*? --volfile-id[ =](\S+)(?:.* --brick-name (\S+))?")
@@ -43,10 +53,14 @@ class BrickSpace:
 
 @dataclass(frozen=True)
 class BrickNodeSample:
-    """A sample of one node. `fingerprint` changes whenever a process starts or ends, or a task changes state."""
+    """A sample of one node. `fingerprint` changes whenever a process starts or ends, or a task changes state.
+
+    `empty_indices` has the paths of the bricks that were seen to have no entries pending heal.
+    """
 
     fingerprint: tuple[str, ...] = ()
     space_by_path: Mapping[str, BrickSpace] = field(default_factory=dict)
+    empty_indices: frozenset[str] = frozenset()
 
     def is_brick_running(self, path: str) -> bool:
         return any(item.endswith(f" {path}") for item in self.fingerprint)
@@ -57,7 +71,8 @@ def sample_node(paths: Sequence[str]) -> Command:
 
     It is not recorded, because the recorded state already contains its results.
     """
-    return Command(("sh", "-c", SAMPLE_SCRIPT, "sh", *paths), timeout=6.0, recorded=False)
+    perl = compact_script("gluster", "glusterd.pl", "node_sample.pl")
+    return Command(("sh", "-c", SAMPLE_SCRIPT, "sh", perl, *paths), timeout=6.0, recorded=False)
 
 
 def parse_node_sample(response: GlusterResponse) -> BrickNodeSample:
@@ -71,8 +86,11 @@ def parse_node_sample(response: GlusterResponse) -> BrickNodeSample:
     oldest = GLUSTERD_PROCESS.search(result.stdout)
     fingerprint = [f"glusterd {oldest[1]}"] if oldest else []
     spaces: dict[str, BrickSpace] = {}
+    empty_indices: set[str] = set()
     for line in lines[:-1]:
-        if line.startswith("size "):
+        if line.startswith(EMPTY_INDEX):
+            empty_indices.add(line.removeprefix(EMPTY_INDEX))
+        elif line.startswith("size "):
             match = SIZE_LINE.fullmatch(line)
             if match is None:
                 raise unexpected_output_error(response, _("a file system size is invalid"))
@@ -83,7 +101,7 @@ def parse_node_sample(response: GlusterResponse) -> BrickNodeSample:
                 fingerprint.append(" ".join(part for part in process.groups() if part))
         elif line.startswith("/"):
             fingerprint.append(line)
-    return BrickNodeSample(tuple(sorted(fingerprint)), spaces)
+    return BrickNodeSample(tuple(sorted(fingerprint)), spaces, frozenset(empty_indices))
 
 
 def _add_space(match: re.Match[str], spaces: dict[str, BrickSpace]) -> None:

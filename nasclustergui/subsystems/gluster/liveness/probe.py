@@ -12,6 +12,7 @@ from enum import StrEnum
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
+from nasclustergui.core.resources import compact_script
 from nasclustergui.subsystems.gluster.clients.read import bare_address
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, parsing, unexpected_output_error
 from nasclustergui.subsystems.gluster.model import Brick
@@ -30,18 +31,20 @@ for host do
   exit 0
 done
 exit 3"""
-# Arguments: PING_SCRIPT, "local" or "remote", a filter for ss, then host, port, process ID and path of each brick.
+# Arguments: PING_SCRIPT, ping_bricks.pl, "local" or "remote", a filter for ss, then host, port, process ID and path of
+# each brick. The Perl script confirms healthy bricks in one process. If it cannot, each brick is examined separately.
 PROBE_SCRIPT = f"""for tool in bash timeout ss; do
   command -v $tool >/dev/null || {{ echo "$tool is not installed" >&2; exit 4; }}
 done
-ping=$1 loopback= number=0
-if [ "$2" = local ]; then
+ping=$1 ping_all=$2 loopback= number=0
+if [ "$3" = local ]; then
   loopback=127.0.0.1
   echo addresses $(hostname -I 2>/dev/null)
-  connections=$(ss -Htn state established "$3") || exit
+  connections=$(ss -Htn state established "$4") || exit
   echo "$connections" | awk 'NF {{ print "connection", $3, $4 }}'
 fi
-shift 3
+shift 4
+[ -n "$loopback" ] && perl -e "$ping_all" -- "$@" 2>/dev/null && exit
 while [ $# -gt 0 ]; do
   {{ timeout {PING_TIMEOUT} bash -c "$ping" ping "$2" $loopback "$1"; echo "ping $number $?"; }} &
   if [ -n "$loopback" ]; then
@@ -108,6 +111,7 @@ def probe_command(bricks: Sequence[Brick], *, local: bool) -> Command:
     command = shell_command(
         PROBE_SCRIPT,
         PING_SCRIPT,
+        compact_script("gluster", "ping_bricks.pl"),
         "local" if local else "remote",
         f"( {ports} )",
         *arguments,

@@ -7,6 +7,7 @@ import subprocess
 import sys
 import threading
 from collections import Counter
+from contextlib import suppress
 from dataclasses import replace
 from shutil import which
 
@@ -92,10 +93,12 @@ def test_probe_script_distinguishes_responding_and_closed_ports():
         received = []
 
         def serve():
-            connection, _address = server.accept()
-            with connection:
-                received.append(connection.recv(44, socket.MSG_WAITALL))
-                connection.sendall(b"pong")
+            with suppress(OSError):
+                while True:
+                    connection, _address = server.accept()
+                    with connection:
+                        received.append(connection.recv(44, socket.MSG_WAITALL))
+                        connection.send(b"pong")
 
         threading.Thread(target=serve, daemon=True).start()
         ports = (server.getsockname()[1], closed.getsockname()[1])
@@ -104,6 +107,7 @@ def test_probe_script_distinguishes_responding_and_closed_ports():
     replies = parse_probe(make_response("sh", done.stdout), bricks).ping_results
     assert [replies[item.name] for item in bricks] == [PingResult.ANSWERED, PingResult.REFUSED]
     assert int.from_bytes(received[0][16:20], "big") == 123451501
+    assert len(set(received)) == 1  # both scripts send the same call
 
 
 @pytest.mark.parametrize("output", ["", "ping 0 0\n", "ping 0 0\nping 1 126\n"])
