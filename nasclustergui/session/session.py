@@ -203,6 +203,8 @@ class Session:
     def start(self, on_sample: OnSample) -> None:
         """Start connecting and sampling in the background. `on_sample` is called from a background thread."""
         self.live = True
+        for name in self.nodes:
+            self.nodes[name].prepare_for_polling()
         self.nodes.connect_all()
         self.machines.start(on_sample)
 

@@ -47,6 +47,10 @@ class SshNode:
         self._sudo.ask_again()
         self.link.retry_now()
 
+    def prepare_for_polling(self) -> None:
+        """Let read-only commands wait briefly for the persistent shell, since polls often start at the same time."""
+        self._sessions.waits_for_shell = True
+
     def run(self, command: Command, job: Job | None = None) -> Result:
         """Run a command and return its result, whatever the exit status.
 

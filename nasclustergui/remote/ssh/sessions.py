@@ -21,6 +21,7 @@ if TYPE_CHECKING:
     CommandFactory = Callable[[SshChannel, bytes, StderrPrompt | None], ChannelCommand]
 
 MAX_SESSIONS = 7  # sshd's MaxSessions is 10; the rest are for the persistent shell, the sampler and `kill`.
+SHELL_WAIT = 0.2  # Seconds. A new session costs the node more than most polled commands do.
 RETRY_DELAYS = (0.02, 0.1, 0.3, 0.6)  # Seconds. sshd counts a session until it has processed our close.
 
 # Receives the command line, its channel and its PID.
@@ -39,6 +40,7 @@ class SessionPool:
         self._slots = AdaptiveSemaphore(limit)
         self._shell: PersistentShell | None = None
         self._shell_slot = AdaptiveSemaphore(1)
+        self.waits_for_shell = False  # Whether a command waits briefly if the shell is busy.
         # A connection whose server has no spare session or cannot run the shell.
         self._no_shell_on: SshTransport | None = None
 
@@ -70,7 +72,7 @@ class SessionPool:
 
     def read(self, transport: SshTransport, line: str, deadline: Deadline) -> Result:
         """Run a read-only command in the persistent shell or, if that is busy, in a new session."""
-        if transport is not self._no_shell_on and self._shell_slot.try_acquire():
+        if transport is not self._no_shell_on and self._acquire_shell(deadline):
             try:
                 if (shell := self._persistent_shell(transport, deadline)) is not None:
                     with (
@@ -92,6 +94,16 @@ class SessionPool:
             channel = self._open(transport, deadline)
             self._slots.release()
             return channel
+
+    def _acquire_shell(self, deadline: Deadline) -> bool:
+        """Reserve the persistent shell, or return False if it stays busy. Raises Cancelled."""
+        if self._shell_slot.try_acquire():
+            return True
+        if self.waits_for_shell:
+            with suppress(DeadlineExceeded), Deadline(SHELL_WAIT, deadline.job) as brief:
+                self._shell_slot.acquire(brief)
+                return True
+        return False
 
     def _persistent_shell(self, transport: SshTransport, deadline: Deadline) -> PersistentShell | None:
         """Return the connection's persistent shell, starting it if needed, or None if that is not possible."""

@@ -62,8 +62,8 @@ class MachineMonitor(QObject):
 
     def poll_all(self) -> None:
         if not self._closed:
+            self._poller.poll_now()  # only has an effect once started, so the first poll is not made twice
             self._poller.start()
-            self._poller.poll_now()
 
     def read_tab(self, name: str, tab: str, force: bool = False) -> None:
         """Read the data for a node's tab, and the other nodes' data that it is compared with. Reads never overlap."""
