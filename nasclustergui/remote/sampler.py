@@ -103,6 +103,7 @@ class MetricsFeed:
         self.next_open_at = 0.0  # The earliest monotonic time to open the session.
         self.pending_request = b""  # The request that is awaiting its reply.
         self.missed_replies = 0  # Consecutive replies that did not arrive in time.
+        self.rounds_waited = 0  # For the pending request. Unlike `missed_replies`, it starts anew with each session.
         self.needs_facts = True
         self.next_df_at = 0.0
         self.data = bytearray()
@@ -213,12 +214,14 @@ class Sampler:
             return
         if feed.pending_request:
             feed.missed_replies += 1
+            feed.rounds_waited += 1
             if feed.missed_replies == MISSES_BEFORE_PROBE:
                 feed.node.link.probe(PROBE_TIMEOUT)
-            if feed.missed_replies >= MISSES_BEFORE_REOPEN:
+            if feed.rounds_waited >= MISSES_BEFORE_REOPEN:
                 self._close_session(feed)
             return
         feed.pending_request = feed.next_request(now)
+        feed.rounds_waited = 0
         if feed.pending_request == READ_WITH_DF:
             feed.next_df_at = now + DF_INTERVAL
         if not feed.channel.try_send(feed.pending_request):
