@@ -1,4 +1,7 @@
-"""Postconditions shared by GlusterFS plans. `verification/driver.py` verifies them."""
+"""Postconditions shared by GlusterFS plans. `verification/driver.py` verifies them.
+
+A `Postcondition` consists of a description, the name of the function that verifies it, and that function's arguments.
+"""
 
 from __future__ import annotations
 
@@ -94,7 +97,10 @@ def path_is_free(path: str) -> Postcondition:
 
 
 def observed_by(follow: str, args: Mapping[str, str]) -> Postcondition:
-    """Return the postcondition that the named follower confirms when it succeeds. `args` are those of its step."""
+    """Return the postcondition that holds once the step's `follow` function has waited for its work successfully.
+
+    `args` are those of the step.
+    """
     results = {
         "bitrot_healed": _("The rebuilt replicas match the good ones"),
         "bricks_up": _("All bricks of {volume} on connected peers are online"),

@@ -8,7 +8,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.gluster.commands.volumes import split_brick
 from nasclustergui.subsystems.gluster.model import GlusterState, PeerState, TaskKind, TaskState, Volume, VolumeStatus
 
-CHECKS_NEEDING_STATUS = frozenset({"no_task", "rebalance_running"})  # the others do not need glusterd's lock
+CHECKS_NEEDING_STATUS = frozenset({"no_task", "rebalance_running"})  # they need `volume status`, and so glusterd's lock
 CheckArgs = Mapping[str, str]
 
 

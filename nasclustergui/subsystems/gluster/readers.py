@@ -2,6 +2,9 @@
 
 Slow readings (per-brick heal entries, split-brain entries, checksums) are not included. The steps that depend on them
 check them in their preconditions.
+
+A plan is rebuilt from fresh state by a `Replanner`. `replanner(old)` returns the current version of one input, and
+`read_once` shares one query among the inputs of the same plan.
 """
 
 from __future__ import annotations

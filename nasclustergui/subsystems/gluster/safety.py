@@ -38,6 +38,7 @@ class SetImpact:
     Attributes:
         number: The set's number, starting at 1.
         up: How many of its bricks would be online.
+        bricks: How many bricks it has.
         access: Client access to fully healed files.
         unhealed_access: Client access to files pending heal, counting only bricks with up-to-date data.
         pending: The number of entries pending heal, or None if unknown.
@@ -87,13 +88,13 @@ def node_loss_impact(state: GlusterState, failed_nodes: Collection[str]) -> Pool
     Nodes are given by peer UUID, node name or, if not in the profile, host name. Bricks with unknown status count as
     online.
     """
-    inaccessible = [
+    failed_peers = [
         peer for peer in state.peers if peer.uuid in failed_nodes or (peer.node or peer.hostnames[0]) in failed_nodes
     ]
     failed_ids = frozenset(failed_nodes) | {
-        name for peer in inaccessible for name in (peer.uuid, peer.node, *peer.hostnames) if name
+        name for peer in failed_peers for name in (peer.uuid, peer.node, *peer.hostnames) if name
     }
-    connected = sum(peer.connected and peer not in inaccessible for peer in state.peers)
+    connected = sum(peer.connected and peer not in failed_peers for peer in state.peers)
     started = [volume for volume in state.volumes if volume.status is VolumeStatus.STARTED]
     return PoolImpact(
         frozenset(failed_nodes),
@@ -239,12 +240,18 @@ def _unhealed_access(volume: Volume, brick_set: Sequence[Brick], up: Sequence[bo
     Directory entries need a quorum of up-to-date bricks. Even if the quorum setting requires fewer, one good brick next
     to one with outdated entries makes deleted files reappear. For file contents, one good replica is enough.
     """
-    clean = [is_up and is_current for is_up, is_current in zip(up, up_to_date_bricks(volume, brick_set), strict=True)]
-    access = set_access(volume, clean)
-    lacking_names = sum(
+    online_and_current = [
+        is_up and is_current for is_up, is_current in zip(up, up_to_date_bricks(volume, brick_set), strict=True)
+    ]
+    access = set_access(volume, online_and_current)
+    bricks_missing_entries = sum(
         is_up and brick.missing_changes is MissingChanges.ENTRY for is_up, brick in zip(up, brick_set, strict=True)
     )
-    if lacking_names and lacking_names >= sum(clean) and not _names_have_majority(volume, clean):
+    if (
+        bricks_missing_entries
+        and bricks_missing_entries >= sum(online_and_current)
+        and not _names_have_majority(volume, online_and_current)
+    ):
         return Access.NONE
     if (
         access is Access.FULL
@@ -253,12 +260,14 @@ def _unhealed_access(volume: Volume, brick_set: Sequence[Brick], up: Sequence[bo
     ):
         return access
     has_changelog = any(brick.missing_changes is not None for brick in brick_set)
-    has_good_data = any(is_current and not brick.arbiter for is_current, brick in zip(clean, brick_set, strict=True))
+    has_good_data = any(
+        is_current and not brick.arbiter for is_current, brick in zip(online_and_current, brick_set, strict=True)
+    )
     return set_access(volume, up) if has_changelog and has_good_data else access
 
 
 def _names_have_majority(volume: Volume, clean: Sequence[bool]) -> bool:
-    """Return whether the good bricks would have quorum under the default rule for three or more replicas."""
+    """Return whether the online, up-to-date (`clean`) bricks have quorum under the "auto" quorum type."""
     return set_access(replace(volume, options={"cluster.quorum-type": "auto"}), clean) is not Access.NONE
 
 
@@ -272,9 +281,9 @@ def up_to_date_bricks(volume: Volume, brick_set: Sequence[Brick]) -> list[bool]:
     if any(brick.missing_changes is not None for brick in brick_set):
         return [brick.missing_changes is MissingChanges.NOTHING for brick in brick_set]
     counts = [brick.heal_pending or 0 for brick in brick_set]
-    clean = [count == max(counts) for count in counts]
-    blamed = max(counts) > 0 and all(clean) and volume.type is not VolumeType.DISPERSE
-    return [not blamed] * len(brick_set) if all(clean) else clean
+    lists_all_entries = [count == max(counts) for count in counts]
+    all_blamed = max(counts) > 0 and all(lists_all_entries) and volume.type is not VolumeType.DISPERSE
+    return [not all_blamed] * len(brick_set) if all(lists_all_entries) else lists_all_entries
 
 
 def _is_on_failed_node(brick: Brick, failed_ids: frozenset[str]) -> bool:

@@ -95,7 +95,7 @@ def search_sources(state: GlusterState, manager: GlusterManager) -> Iterator[Sea
 
 
 def _load_options(state: GlusterState, pool: Pool, job: Job) -> Iterator[SearchItem]:
-    """Yield the options that are set before all others, because a very large pool exceeds the search's limit."""
+    """Yield all options, the explicitly set ones first, because a very large pool exceeds the search's limit."""
     category = _("Option")
 
     def option_item(name: str, command: str, subject: str) -> SearchItem:

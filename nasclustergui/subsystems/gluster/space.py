@@ -65,5 +65,8 @@ _cached_total_and_free = cached_while_unchanged(_total_and_free, key=lambda volu
 
 
 def health_inputs(state: GlusterState) -> dict[str, object]:
-    """Return the state's content without the free space and the traffic, which change all the time on a busy pool."""
+    """Return a cache key for results that depend only on the pool's health.
+
+    It is the state without the free space and the traffic, which change all the time on a busy pool.
+    """
     return state_content(state) | {"volumes": [volume.without_free_space for volume in state.volumes], "traffic": None}

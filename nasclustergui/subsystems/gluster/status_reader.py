@@ -42,12 +42,12 @@ PROGRESS_INTERVAL_RANGE = (3.0, 15.0)  # lower and upper bound of that interval,
 MAX_SAMPLE_AGE = 1.0  # seconds of reading under the lock after which the samples' heal indices are read again
 SETTLE_TIME = 60.0  # seconds after a change during which daemons that are not yet online are re-checked
 
-Fingerprint = tuple[object, ...]
+Fingerprint = tuple[object, ...]  # differs whenever `volume status` may have changed
 
 
 @dataclass(frozen=True)
 class BlockingNodes:
-    """The nodes that GlusterFS is waiting for, with a message and a hint. On the `hung` nodes only glusterd hangs."""
+    """The nodes that GlusterFS is waiting for, with a message and a hint. On `hung_nodes` only glusterd hangs."""
 
     nodes: tuple[str, ...]
     message: str
@@ -181,7 +181,11 @@ class StatusReader:
         )
 
     def _track_lost_bricks(self, running: Set[tuple[str, str]]) -> frozenset[tuple[str, str]]:
-        """Return those of the bricks that have been running for longer than glusterd needs to register them."""
+        """Return the bricks that glusterd has lost track of.
+
+        `running` holds the (volume, brick) pairs that run although they are reported as offline. They count as lost
+        once that has lasted longer than glusterd needs to register a brick.
+        """
         now = time.monotonic()
         self._running_since = {brick: self._running_since.get(brick, now) for brick in running}
         return frozenset(brick for brick, since in self._running_since.items() if now - since >= LOST_BRICK_DELAY)

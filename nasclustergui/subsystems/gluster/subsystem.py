@@ -47,6 +47,7 @@ _cached_components = cached_while_unchanged(node_components)
 class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
     id = "gluster"
     name = "GlusterFS"
+    # Each of these hooks is the function of the same name in the given module, which is imported on first use.
     topology_rows = lazy_hook("topology")
     capacities = lazy_hook("topology")
     status_json = lazy_hook("status_text")
@@ -64,7 +65,7 @@ class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
         )
 
     def problems(self, state: GlusterState, unreachable: Collection[str]) -> tuple[Problem, ...]:
-        if state.status_error:  # Its problem names the time of the last status.
+        if state.status_error:  # Not cached, because the problem's text contains the time of the last status.
             return health.find_problems(state)
         return _cached_problems(state)
 
@@ -109,7 +110,7 @@ class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
         return text, Action("gluster.mount", volume, _("Show mount instructions"))
 
     def setup_suggestion(self, state: GlusterState, outside: Sequence[str]) -> tuple[str, str, Action] | None:
-        """Suggest forming a pool first, and then creating a volume."""
+        """Suggest forming a pool first, and then creating a volume. `outside` lists the nodes not in the pool."""
         if state.volumes:
             return None
         if outside and len(state.peers) < 2:

@@ -1,4 +1,7 @@
-"""The volumes on the Overview: a topology row for each set, and the capacity of each volume."""
+"""The volumes on the Overview: a topology row for each set, and the capacity of each volume.
+
+`scenario` holds the nodes and disks to treat as failed, as in a failure simulation.
+"""
 
 from __future__ import annotations
 

@@ -24,6 +24,7 @@ class TrafficMonitor:
     def __init__(self, read_counters: Callable[[str, Job], Sequence[BrickProfile]]) -> None:
         self._read_counters = read_counters
         self._job = Job("profile", quiet=True)
+        # By volume: the time of the last sample, and its counters by brick.
         self._previous: dict[str, tuple[float, dict[str, BrickProfile]]] = {}
         self._next_sample_at = 0.0
         self._thread: threading.Thread | None = None
@@ -85,5 +86,5 @@ def traffic_between(
     )
     fops = [fop for brick in counted.values() for fop in brick.fops if fop.name in ("READ", "WRITE")]
     calls = sum(fop.calls for fop in fops)
-    latency = sum(fop.total_time for fop in fops) / calls / 1e6 if calls else None
+    latency = sum(fop.total_time for fop in fops) / calls / 1e6 if calls else None  # milliseconds
     return VolumeTraffic(sum(brick.read for brick in counted.values()) / seconds, written / seconds, latency)

@@ -22,7 +22,10 @@ from nasclustergui.subsystems.logs.collect.read import read_log_collection
 
 
 def drifts(_state: object, _manager: object, cluster: Cluster, job: Job) -> Iterator[Drift]:
-    """Yield the drift; see `Subsystem`. Finally raise NasError if logs are collected and a node was unreachable."""
+    """Yield each difference from the configured log collection.
+
+    Raises NasError at the end if logs are collected and a node was unreachable.
+    """
     state = read_log_collection(cluster.nodes, job)
     yield from collection_drifts(state)
     if state.unreachable and any(setup.role for setup in state.setups):

@@ -26,7 +26,7 @@ from nasclustergui.subsystems.logs.read.reader import find_collected_logs, read_
 from nasclustergui.subsystems.logs.read.recorded import RecordedLogs, playback_of
 
 PAGE_SIZE = 500  # entries per source and page
-MAX_CONCURRENT_READS = 3  # per node; sshd's ten sessions are shared with other users
+MAX_CONCURRENT_READS = 3  # per node; the ten sessions that sshd allows per connection are shared
 MAX_QUEUED_ENTRIES = 8_000  # unconsumed entries at which back-pressure is applied to the nodes
 RETRY_DELAY = 2.0  # seconds before a failed node is retried, unless it reconnects sooner
 MAX_RETRY_DELAY = 15.0
@@ -35,10 +35,10 @@ MAX_RETRY_DELAY = 15.0
 class LogPhase(StrEnum):
     """The reading state of a node."""
 
-    READING = "reading"
-    READ = "read"
-    LIVE = "live"
-    LOST = "lost"
+    READING = "reading"  # its first pages are being read
+    READ = "read"  # they have been read, but no new entries are being followed
+    LIVE = "live"  # new entries are being followed
+    LOST = "lost"  # it does not respond
 
 
 @dataclass(frozen=True)
@@ -280,7 +280,7 @@ class LogSession:
 
     def _read_older_pages(self, start_positions: dict[tuple[str, str], LogPosition]) -> None:
         try:
-            for _page in self._read_pages(start_positions, 16):
+            for _page in self._read_pages(start_positions, concurrency=16):
                 pass
         except Cancelled:
             return

@@ -14,7 +14,7 @@ from nasclustergui.core.units import NBSP, decimal, duration
 # source IDs
 JOURNAL = "journal"
 LOKI = "loki"
-CLI_LOG = "/cli.log"
+CLI_LOG = "/cli.log"  # the end of the ID of the gluster command's own log
 
 
 class LogSeverity(IntEnum):
@@ -144,7 +144,7 @@ class NodeLogs:
         return abs(self.clock_skew) - self.skew_uncertainty > MAX_CLOCK_SKEW
 
 
-MAX_CLOCK_SKEW = 2.0
+MAX_CLOCK_SKEW = 2.0  # seconds
 
 
 def describe_clock_skew(logs: NodeLogs) -> str:

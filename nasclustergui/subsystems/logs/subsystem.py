@@ -12,9 +12,10 @@ class LogsSubsystem(Subsystem[Any, Any]):
     """The logs subsystem; see `Subsystem` for the hooks."""
 
     id = name = "logs"
-    drifts = lazy_hook("drift")
+    drifts = lazy_hook("drift")  # `drift.drifts`, imported on first use
 
     def node_actions(self) -> tuple[NodeAction, ...]:
+        # The function would return the reason why the action is unavailable; it never is.
         return (NodeAction("logs.show", "scroll-text", _("Logs"), lambda _state, _node: "", has_button=True),)
 
 

@@ -1,4 +1,8 @@
-"""Table columns for monitoring, shared by the window and the command line."""
+"""Table columns for monitoring, shared by the window and the command line.
+
+The central node runs Alertmanager and the Prometheus that federates the others. "Managed" means set up by this
+application.
+"""
 
 from __future__ import annotations
 

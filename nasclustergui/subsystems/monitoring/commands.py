@@ -1,4 +1,8 @@
-"""Commands that install, configure and remove Prometheus on a node. The scripts are in resources/monitoring."""
+"""Commands that install, configure and remove Prometheus, Alertmanager and the node exporter on a node.
+
+The scripts are in resources/monitoring. They keep a setup marker in the unit's /etc/default file: the component's state
+before the setup, and a digest of the settings that were applied.
+"""
 
 from __future__ import annotations
 
@@ -59,7 +63,7 @@ def prometheus_settings(
 def alertmanager_settings(config: str) -> ComponentSettings:
     """Build the settings of an Alertmanager without clustering.
 
-    `config` holds the receivers and changes independently.
+    `config` holds the receivers. They are changed separately, so they are not part of the setup marker.
     """
     options = f"--storage.path={_data_dir(ALERTMANAGER)} --cluster.listen-address= {SILENCE_SAVE_INTERVAL_OPTION}"
     return ComponentSettings(f"{_config_option(ALERTMANAGER)} {options} {_listen_option(ALERTMANAGER)}", config)
@@ -84,7 +88,7 @@ def _listen_option(name: str, listen_publicly: bool = False) -> str:
 
 
 def original_state(component: MonitoringComponent) -> str:
-    """Return the component's state before the setup, which is restored on removal."""
+    """Return the state before the setup, which is restored on removal: "on" (running), "off" or "absent"."""
     if recorded_state := component.setup_marker.partition(" ")[0]:
         return recorded_state
     if component.running:
@@ -104,13 +108,22 @@ def install(names: Iterable[str]) -> Command:
 
 
 def configure(component: MonitoringComponent, settings: ComponentSettings) -> Command:
-    """Build the command that applies the settings atomically."""
+    """Build the command that applies the settings atomically.
+
+    The script settle.sh writes them, restarts the unit and waits until it answers at `ready_endpoint`. If it does not,
+    the previous settings are restored.
+    """
     ready_endpoint = f"{PORTS[component.name]}/{'' if component.name == NODE_EXPORTER else '-/ready'}"
     args = (PACKAGES[component.name], setup_marker_for(component, settings), settings.args, ready_endpoint)
     return _script("settle", *args, timeout=120.0, stdin=settings.config.encode())
 
 
 def remove_configuration(names: Iterable[str]) -> Command:
+    """Build the command that undoes `install` and `configure`.
+
+    The script unset.sh deletes the application's settings and data directories. It purges a package that the
+    application installed, and returns any other to its original state.
+    """
     return _script("unset", *(PACKAGES[name] for name in names), timeout=120.0)
 
 

@@ -158,6 +158,7 @@ def dashboard_json(dashboard: GrafanaDashboard) -> dict[str, Any]:
     ]
     if dashboard.has_node_selector:
         names = f"label_values(up, {NODE_LABEL})"
+        # Refresh the list when the time range changes (2), and sort it alphabetically (1).
         multi_select = {"multi": True, "includeAll": True, "refresh": 2, "sort": 1}
         variables.append(
             {

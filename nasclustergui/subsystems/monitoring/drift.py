@@ -1,4 +1,8 @@
-"""Configuration drift of the managed Prometheus setup: missing components, and differing rules or silences."""
+"""Configuration drift of the managed Prometheus setup: missing components, and differing rules or silences.
+
+The central node runs Alertmanager and the Prometheus that federates the others. "Managed" means set up by this
+application.
+"""
 
 from __future__ import annotations
 

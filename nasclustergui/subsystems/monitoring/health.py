@@ -1,4 +1,8 @@
-"""Derive problems from the monitoring state, and events from the changes between two readings."""
+"""Derive problems from the monitoring state, and events from the changes between two readings.
+
+The central node runs Alertmanager and the Prometheus that federates the others. "Managed" means set up by this
+application.
+"""
 
 from __future__ import annotations
 
@@ -169,6 +173,7 @@ def delivery_problems(state: MonitoringState) -> Iterator[Problem]:
 
 
 def _is_outdated(exporter: MonitoringComponent) -> bool:
+    """Return whether a managed node exporter has other settings or another brick check than a setup would write."""
     return exporter.managed and exporter.setup_marker != commands.setup_marker_for(
         exporter, commands.exporter_settings()
     )

@@ -62,7 +62,7 @@ class MetricHistory:
         series.
         If Prometheus cannot be queried and there is no other data, its NasError is raised.
         """
-        if "." in metric:
+        if "." in metric:  # A chart ID, such as "gluster.used"
             return self._from_recorded_states(
                 chart=metric, names=nodes, since=since, until=until, points=points, job=job
             )
@@ -181,12 +181,13 @@ def recorded_samples(
     previous = None
     last_sample_at = -math.inf
     disks = b""
+    # With a step longer than a compressed block, whole blocks can be skipped.
     block_step = step if step > RECORDING_BLOCK_SECONDS else 0.0
     gap = (2 * step if block_step else step) + 3 * METRICS_INTERVAL
     for file in files:
         for item in file.stream(f"{METRICS} {node}", since, until, block_step):
             data, mark, df = item.data.partition(DF_MARKER)
-            disks = mark + df if df else disks
+            disks = mark + df if df else disks  # Not every item has `df` output, so the latest one is reused
             if item.at < last_sample_at + step - 1:
                 continue
             with suppress(NasError):

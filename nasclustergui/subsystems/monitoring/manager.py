@@ -1,6 +1,9 @@
 """Read the monitoring components on each node and query their Prometheus servers.
 
 Modules that need NumPy are imported where they are used, so that commands such as `status` start faster.
+
+The central node runs Alertmanager and the Prometheus that federates the others. "Managed" means set up by this
+application.
 """
 
 from __future__ import annotations
@@ -104,6 +107,8 @@ class MonitoringManager(Manager[MonitoringState]):
         self._query_values: dict[str, dict[SeriesIdentity, float]] = {}  # Latest query results of PromQL rules
 
     def plan_input_readers(self) -> Mapping[type, Reader]:
+        """Return the function that re-reads the state when a plan is rebuilt."""
+
         def read_again(job: Job) -> MonitoringState:
             self.expire()
             return self.read(job)
@@ -125,7 +130,7 @@ class MonitoringManager(Manager[MonitoringState]):
 
     # ---- Reading the state
 
-    @recorded
+    @recorded  # The result is stored in the session's recording
     def read(self, job: Job) -> MonitoringState:
         """Read the current state. Unreachable nodes, and etcd if it is unavailable, keep their last known values."""
         names = [node.name for node in self._cluster.profile.nodes]
@@ -172,7 +177,7 @@ class MonitoringManager(Manager[MonitoringState]):
             read_at=wall_time(),
         )
         if not due and names and _shared_settings(state) != _shared_settings(self._state):
-            self.expire()  # Another administrator changed the settings, so the central node has changed too
+            self.expire()  # Another administrator changed the settings, so the central node's data is outdated too
             self._state = state
             return self.read(job)
         self._state = state

@@ -2,6 +2,9 @@
 
 No progress is stored for an interrupted plan: the next plan is built from the current state and contains what is
 missing.
+
+Steps with the driver "nodes" are plain commands that run on a node. A `@replannable` plan can be rebuilt from fresh
+state.
 """
 
 from __future__ import annotations
@@ -50,7 +53,7 @@ from nasclustergui.subsystems.monitoring.postconditions import MonitoringVerifie
 from nasclustergui.subsystems.monitoring.read import PACKAGES
 
 ICON = "activity"
-TOUCHES = ("monitoring",)
+TOUCHES = ("monitoring",)  # The resource path that these plans lock, so that they run one after another
 METRIC_BYTES_PER_DAY = 9_000_000  # Per node: 1,000 series, scraped every 15 s, at 1.5 bytes per sample
 INFO = Severity.INFO
 WARN = Severity.WARN
@@ -147,7 +150,7 @@ def plan_remove_prometheus(state: MonitoringState, cluster: str) -> Plan:
 
 
 def lifecycle_steps(state: MonitoringState, node: str, event: LifecycleEvent) -> LifecycleSteps:
-    """Return the steps for a node that joins or leaves; none unless the application manages Prometheus."""
+    """Return the steps for a node that joins or leaves the cluster; none unless the application manages Prometheus."""
     central_node = _central_node_name(state)
     node_state = next((other for other in state.nodes if other.node == node), None)
     if not central_node or node_state is None:

@@ -1,4 +1,7 @@
-"""Precondition checks for peer changes, and waiting until the pool reflects them."""
+"""Precondition checks for peer changes, and waiting until the pool reflects them.
+
+The checks return a sentence on what is wrong, or "" if the condition holds.
+"""
 
 from __future__ import annotations
 
@@ -68,11 +71,13 @@ def follow_peer_joined(pool: Pool, step: Step, job: Job) -> None:
     """Wait until the host and all reachable members see each other as connected. `peer probe` returns earlier."""
     host = step.args["host"]
 
-    def missing(pool_survey: PoolSurvey) -> list[str]:
+    def pending_nodes(pool_survey: PoolSurvey) -> list[str]:
         peer = _find_peer(pool_survey, host)
         return _nodes_not_connected(pool_survey, peer.uuid) if peer else [host]
 
-    _wait_for_pool(pool, job, missing, text=_("Waiting until {peer} is connected").format(peer=host), joining=host)
+    _wait_for_pool(
+        pool, job, pending_nodes, text=_("Waiting until {peer} is connected").format(peer=host), joining=host
+    )
 
 
 def follow_peer_named(pool: Pool, step: Step, job: Job) -> None:
@@ -80,38 +85,40 @@ def follow_peer_named(pool: Pool, step: Step, job: Job) -> None:
     host = step.args["host"]
     uuid = step.args["id"]
 
-    def missing(pool_survey: PoolSurvey) -> list[str]:
-        others = {node: view for node, view in pool_survey.peer_lists.items() if own_uuid(view) != uuid}
+    def pending_nodes(pool_survey: PoolSurvey) -> list[str]:
+        others = {node: peer_list for node, peer_list in pool_survey.peer_lists.items() if own_uuid(peer_list) != uuid}
         return [
-            n for n, view in others.items() if not any(peer.uuid == uuid and host in peer.hostnames for peer in view)
+            n
+            for n, peer_list in others.items()
+            if not any(peer.uuid == uuid and host in peer.hostnames for peer in peer_list)
         ]
 
-    _wait_for_pool(pool, job, missing, _("Waiting until the pool knows {peer}").format(peer=host))
+    _wait_for_pool(pool, job, pending_nodes, _("Waiting until the pool knows {peer}").format(peer=host))
 
 
 def follow_peer_left(pool: Pool, step: Step, job: Job) -> None:
     """Wait until the peer has left the pool."""
     uuid = step.args["id"]
 
-    def missing(pool_survey: PoolSurvey) -> list[str]:
-        members = {node: view for node, view in pool_survey.peer_lists.items() if own_uuid(view) != uuid}
-        return [node for node, view in members.items() if any(peer.uuid == uuid for peer in view)]
+    def pending_nodes(pool_survey: PoolSurvey) -> list[str]:
+        members = {node: peer_list for node, peer_list in pool_survey.peer_lists.items() if own_uuid(peer_list) != uuid}
+        return [node for node, peer_list in members.items() if any(peer.uuid == uuid for peer in peer_list)]
 
-    _wait_for_pool(pool, job, missing, _("Waiting until {peer} has left the pool").format(peer=step.args["peer"]))
+    _wait_for_pool(pool, job, pending_nodes, _("Waiting until {peer} has left the pool").format(peer=step.args["peer"]))
 
 
 def follow_peer_mended(pool: Pool, step: Step, job: Job) -> None:
-    """Wait until the peer is connected, has the pool's configuration and has its bricks online."""
+    """Wait until the repaired peer is connected, has the pool's configuration and has its bricks online."""
     node = step.args["node"]
     uuid = step.args["id"]
 
-    def missing(pool_survey: PoolSurvey) -> list[str]:
+    def pending_nodes(pool_survey: PoolSurvey) -> list[str]:
         not_connected = _nodes_not_connected(pool_survey, uuid)
         if not_connected or node in pool_survey.node_errors:
             return not_connected or [node]
         return list(diagnose_peers(pool_survey, pool.read_info(job)).differing_nodes)
 
-    _wait_for_pool(pool, job, missing, _("Waiting until {peer} has rejoined the pool").format(peer=node))
+    _wait_for_pool(pool, job, pending_nodes, _("Waiting until {peer} has rejoined the pool").format(peer=node))
     _wait_for_bricks(pool, uuid, node, job)
 
 
@@ -120,16 +127,17 @@ def follow_glusterd_answers(pool: Pool, step: Step, job: Job) -> None:
     node = step.args["node"]
     uuid = step.args["id"]
 
-    def missing(pool_survey: PoolSurvey) -> list[str]:
+    def pending_nodes(pool_survey: PoolSurvey) -> list[str]:
         return _nodes_not_connected(pool_survey, uuid) or [
             name for name in (node,) if name not in pool_survey.peer_lists
         ]
 
-    _wait_for_pool(pool, job, missing, _("Waiting until glusterd on {peer} responds").format(peer=node))
-    _wait_for_bricks(pool, uuid, node, job, only_volumes=step.args["bricks"].splitlines())
+    _wait_for_pool(pool, job, pending_nodes, _("Waiting until glusterd on {peer} responds").format(peer=node))
+    _wait_for_bricks(pool, uuid, node, job, only_bricks=step.args["bricks"].splitlines())
 
 
-def _wait_for_bricks(pool: Pool, uuid: str, node: str, job: Job, only_volumes: Collection[str] | None = None) -> None:
+def _wait_for_bricks(pool: Pool, uuid: str, node: str, job: Job, only_bricks: Collection[str] | None = None) -> None:
+    """Wait until the peer's bricks, or those named in `only_bricks`, are online. Raises NasError on timeout."""
     deadline = time.monotonic() + SETTLE_TIMEOUT
     down: list[str] = []
     while time.monotonic() < deadline:
@@ -137,7 +145,7 @@ def _wait_for_bricks(pool: Pool, uuid: str, node: str, job: Job, only_volumes: C
         down = [
             brick.name
             for brick in bricks
-            if brick.online is False and (only_volumes is None or brick.name in only_volumes)
+            if brick.online is False and (only_bricks is None or brick.name in only_bricks)
         ]
         if not down:
             return
@@ -150,9 +158,12 @@ def _wait_for_bricks(pool: Pool, uuid: str, node: str, job: Job, only_volumes: C
 
 
 def _wait_for_pool(
-    pool: Pool, job: Job, missing: Callable[[PoolSurvey], list[str]], text: str, joining: str = ""
+    pool: Pool, job: Job, pending_nodes: Callable[[PoolSurvey], list[str]], text: str, joining: str = ""
 ) -> None:
-    """Wait until `missing` returns nothing twice in a row. Raises NasError on timeout or if `joining` is rejected."""
+    """Wait until `pending_nodes`, the nodes that do not show the change yet, is empty twice in a row.
+
+    Raises NasError on timeout, or if the pool rejects the host `joining`.
+    """
     deadline = time.monotonic() + SETTLE_TIMEOUT
     settled_polls = 0
     outstanding: list[str] = []
@@ -162,7 +173,7 @@ def _wait_for_pool(
         if new_peer is not None and new_peer.state is PeerState.REJECTED:
             hint = _("The diagnosis on the Peers page shows which volume's configuration differs.")
             raise NasError(_("{peer} was rejected by the pool.").format(peer=new_peer.hostnames[0]), hint=hint)
-        outstanding = missing(pool_survey)
+        outstanding = pending_nodes(pool_survey)
         settled_polls = 0 if outstanding or not pool_survey.peer_lists else settled_polls + 1
         if settled_polls > 1:
             return
@@ -178,21 +189,23 @@ def _wait_for_pool(
 
 
 def _find_peer(pool_survey: PoolSurvey, host: str) -> Peer | None:
-    return next((peer for view in pool_survey.peer_lists.values() for peer in view if host in peer.hostnames), None)
+    return next(
+        (peer for peer_list in pool_survey.peer_lists.values() for peer in peer_list if host in peer.hostnames), None
+    )
 
 
 def _nodes_not_connected(pool_survey: PoolSurvey, uuid: str) -> list[str]:
     """Return the nodes that don't see this member as connected, including itself if it doesn't see all others."""
     nodes = []
-    for node, view in pool_survey.peer_lists.items():
-        node_uuid = own_uuid(view)
+    for node, peer_list in pool_survey.peer_lists.items():
+        node_uuid = own_uuid(peer_list)
         others = (peer.uuid for n, other in pool_survey.peer_lists.items() if n != node for peer in other)
         if node_uuid != uuid and node_uuid not in others:
             continue  # ignore a node of the profile that is in no pool or in another one
         if not (
-            all(map(_is_connected, view))
+            all(map(_is_connected, peer_list))
             if node_uuid == uuid
-            else any(peer.uuid == uuid and _is_connected(peer) for peer in view)
+            else any(peer.uuid == uuid and _is_connected(peer) for peer in peer_list)
         ):
             nodes.append(node)
     return nodes

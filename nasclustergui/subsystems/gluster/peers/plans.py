@@ -1,6 +1,11 @@
 """Plans that add or remove a peer, repair a rejected peer, or restart glusterd.
 
 They raise InvalidInput for changes that GlusterFS would refuse.
+
+A step's `check` names the preconditions that are tested just before it runs, and its `follow` names the function that
+waits for the work it starts. `expect` is text that the output must contain when the plan is exported as a script.
+`touches` lists the resource paths that a plan locks against other plans. A `@replannable` plan can be rebuilt from
+fresh state.
 """
 
 from __future__ import annotations
@@ -200,7 +205,7 @@ def plan_restart_glusterd(node: str, state: GlusterState, cluster: str) -> Plan:
     args = {"node": node, "id": peer.uuid, "peer": node, "bricks": running}
     undo_text = _("Nothing to undo")
     title = _("Reset systemd's start limit for glusterd on {node}").format(node=node)
-    allow = gluster_step(
+    reset_start_limit = gluster_step(
         title, node, command=commands.ALLOW_START, check="glusterd_hangs", args=args, undo_text=undo_text, expect=""
     )
     title = _("Restart glusterd on {node}").format(node=node)
@@ -221,7 +226,7 @@ def plan_restart_glusterd(node: str, state: GlusterState, cluster: str) -> Plan:
     return Plan(
         title=title,
         cluster=cluster,
-        steps=(allow, restart),
+        steps=(reset_start_limit, restart),
         consequences=consequences,
         undo=undo,
         confirmation_name="",
@@ -272,7 +277,7 @@ def plan_repair_peer(node: str, diagnosis: PeerDiagnosis, state: GlusterState, c
     ]
     undo = _("If a step fails, the previous steps are rolled back. The backup is kept in {folder} on {node}.")
     if node not in diagnosis.differing_nodes:  # the configurations match again, so a restart is enough
-        steps = [steps[0], steps[3]]
+        steps = [steps[0], steps[3]]  # stop and start glusterd
         undo = _("If a step fails, glusterd is started again.")
     steps[-1] = replace(steps[-1], follow="peer_mended").verified_by(observed_by("peer_mended", args))
     names = ["all", *(volume.name for volume in state.volumes)]  # the settings of all volumes are copied
@@ -417,7 +422,7 @@ def _detach_consequences(name: str, state: GlusterState, force: bool) -> Iterato
 
 
 def _quorum_consequences(state: GlusterState, change: int) -> Iterator[Consequence]:
-    """Describe the server quorum after the change, if any volume uses it."""
+    """Describe the server quorum after `change` (+1 or -1) in the number of peers, if any volume uses it."""
     volume = next((volume for volume in state.volumes if has_server_quorum_enabled(volume)), None)
     if volume is None:
         return

@@ -79,7 +79,9 @@ def _reachability_findings(observed: HostObservations) -> Iterator[PreflightFind
         if n != observed.node and any(map(_is_loopback, resolved))
     ]
     closed = [
-        n for n, (resolved, port) in observed.reachability.items() if resolved and port is False and n not in loopback
+        n
+        for n, (resolved, port_open) in observed.reachability.items()
+        if resolved and port_open is False and n not in loopback
     ]
     if unresolved:
         text = _("{host} cannot be resolved on {nodes}").format(host=host, nodes=", ".join(unresolved))

@@ -30,9 +30,9 @@ def read_node_config(pool: Pool, node: str, job: Job) -> NodeConfig:
     return commands.parse_survey(node, pool.run_on_node(node, commands.survey_command(), job))
 
 
-def own_uuid(view: tuple[Peer, ...]) -> str:
+def own_uuid(peer_list: tuple[Peer, ...]) -> str:
     """Return the UUID of the node that reported this peer list, or "" if it isn't listed."""
-    return next((peer.uuid for peer in view if LOCALHOST in peer.hostnames), "")
+    return next((peer.uuid for peer in peer_list if LOCALHOST in peer.hostnames), "")
 
 
 def run_preflight(pool: Pool, host: str, state: GlusterState, job: Job) -> PeerPreflight:
@@ -64,7 +64,7 @@ def run_preflight(pool: Pool, host: str, state: GlusterState, job: Job) -> PeerP
     pool_config = configs.get(state.queried_node)
     names: dict[str, str] = {}
     if node not in members and isinstance(host_config, NodeConfig):
-        # a single node may name its bricks differently
+        # the bricks of a pool that began as one node may use another host name than its peer entry
         bricks = {brick.host for volume in state.volumes for brick in volume.bricks}
         command = shell_command(
             commands.NAMES_SCRIPT, *sorted({peer.hostnames[0] for peer in state.peers} | bricks), timeout=20.0
@@ -86,6 +86,7 @@ def run_preflight(pool: Pool, host: str, state: GlusterState, job: Job) -> PeerP
     )
 
 
+# By member: the addresses to which it resolves the host, and whether glusterd's port is open (None if unknown).
 Reachability = Mapping[str, tuple[tuple[str, ...], bool | None]]
 
 

@@ -68,6 +68,7 @@ def top(session: Session, options: Namespace) -> Exit:
 
 
 def _check_measurement(metric: TopMetric, options: Namespace) -> None:
+    """Validate --bs, --count and --list. A measurement is a throughput test on each brick. Raises InvalidInput."""
     if bool(options.bs) != bool(options.count) or min(options.bs, options.count) < 0:
         raise InvalidInput(_("A measurement requires both --bs and --count, each at least 1."), field="bs")
     if options.bs and not metric.is_throughput:

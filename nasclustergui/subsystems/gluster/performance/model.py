@@ -99,6 +99,7 @@ def is_profiled(volume: Volume) -> bool:
 
 
 def sum_profiles(bricks: Iterable[BrickProfile], name: str) -> BrickProfile:
+    """Add up the counters of several bricks. `name` becomes the `brick` of the result."""
     profiles = list(bricks)
     fops = group_by_key((fop.name, fop) for brick in profiles for fop in brick.fops)
     blocks = group_by_key((block.size, block) for brick in profiles for block in brick.blocks)

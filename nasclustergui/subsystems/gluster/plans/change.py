@@ -40,10 +40,15 @@ def plan_change(
     """Return a plan that runs one gluster command on a volume.
 
     Args:
+        check: The names of the preconditions that are tested just before the command, separated by spaces.
+        follow: The name of the function that waits for the work that the command starts.
         args: Arguments for `check` and `follow`, in addition to the volume's name and UUID.
         undo_advice: A sentence that tells the user how to reverse the plan.
         prompt: The CLI's confirmation prompt, which script mode answers with yes.
-        touches: The affected resources. Defaults to the volume's settings.
+        seconds: The estimated duration.
+        cancel: A sentence on what cancelling the plan leaves behind.
+        touches: The resource paths that the plan locks against other plans. Defaults to the volume's settings.
+        expect: Text that the output must contain when the plan is exported as a script.
         verify: The command's postconditions.
         verify_undo: The postconditions of its undo.
         unverified: Why there can be no postcondition.

@@ -1,4 +1,8 @@
-"""Steps, checks and consequences shared by GlusterFS plans."""
+"""Steps, checks and consequences shared by GlusterFS plans.
+
+A plan lists the resource paths that it changes, such as "gluster/data/settings". Plans with overlapping paths run one
+after another.
+"""
 
 from __future__ import annotations
 
@@ -76,7 +80,15 @@ def gluster_step(
     prompt: str = "",
     expect: str = SUCCESS_MARKER,
 ) -> Step:
-    """Create a `Step` for the gluster driver. `prompt` is the confirmation that script mode answers with yes."""
+    """Create a `Step` for the gluster driver.
+
+    Args:
+        check: The names of the preconditions that are tested just before the command, separated by spaces.
+        args: The data that `check` and `follow` need.
+        follow: The name of the function that waits for the work that the command starts.
+        prompt: The confirmation that script mode answers with yes.
+        expect: Text that the output must contain when the plan is exported as a script.
+    """
     prompts = (prompt,) if prompt else ()
     step = Step(
         title=title,
@@ -129,6 +141,7 @@ def stop_step(volume: Volume, node: str, extra_checks: str = "") -> Step:
     command = commands.volume_stop(volume.name)
     undo = commands.volume_start(volume.name)
     check = f"volume_started same_volume {extra_checks}".strip()
+    # "undo_check" is the precondition of the undo command.
     args = {"volume": volume.name, "id": volume.uuid, "undo_check": "same_volume"}
     step = gluster_step(
         title, node, command, check, args=args, undo_text=undo_text, undo=undo, risk=Risk.CAUTION, prompt=STOP_PROMPT
@@ -156,6 +169,7 @@ def rebalance_step(volume: str, node: str, fix_layout: bool) -> Step:
     command = commands.volume_rebalance(volume, "start", fix_layout)
     undo = commands.volume_rebalance(volume, "stop")
     check = "volume_started no_task no_rebalance_left_over"
+    # The undo only stops the rebalance, so it is not offered once that has finished.
     args = {"volume": volume, "undo": ONLY_WHILE_IT_RUNS}
     return gluster_step(
         title, node, command, check, args=args, undo_text=_("Can be stopped at any time"), undo=undo, follow="rebalance"
@@ -189,7 +203,7 @@ def add_bricks_step(
 
 
 def heal_step(volume: str, node: str, title: str, full: bool, follow: str = "heal", **extra_args: str) -> Step:
-    """Create the heal step. `extra_args` are passed to its follower."""
+    """Create the heal step. `extra_args` are passed to the `follow` function that waits for the heal."""
     args = {"volume": volume, **extra_args, "full": "yes" if full else ""}
     command = commands.volume_heal(volume, full)
     undo_text = _("Nothing to undo")
@@ -199,7 +213,7 @@ def heal_step(volume: str, node: str, title: str, full: bool, follow: str = "hea
 
 
 def timestamp_suffix() -> str:
-    """Return the plan time as a suffix for files and directories that are set aside."""
+    """Return the time at which the plan was first built, as a suffix for renamed files and directories."""
     return time.strftime("%Y%m%d-%H%M%S", time.localtime(plan_time()))
 
 

@@ -1,4 +1,7 @@
-"""The precondition for changing a quorum rule."""
+"""The precondition for changing a quorum rule.
+
+The checks return a sentence on what is wrong, or "" if the condition holds.
+"""
 
 from __future__ import annotations
 
@@ -7,7 +10,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.subsystems.gluster.pool import Check, Pool
 
-BEFORE_PREFIX = "before "
+BEFORE_PREFIX = "before "  # the step argument "before OPTION" holds the option's value at planning time
 
 
 def quorum_unchanged(pool: Pool, step: Step, job: Job) -> str:

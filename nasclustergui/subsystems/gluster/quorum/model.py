@@ -156,7 +156,7 @@ def describe_rule(volume: Volume, brick_set: tuple[Brick, ...]) -> str:
 def _describe_disperse_rule(volume: Volume) -> str:
     required = volume.disperse - volume.redundancy
     text = _("{required} of {n} bricks must be online.").format(required=required, n=volume.disperse)
-    writes = _bricks_needed(volume, [True] * volume.disperse)
+    writes = _bricks_needed(volume, volume.disperse, with_first=True)
     if writes > required:
         text += " " + _("Writes need {required}. With fewer, writes fail but may have been partially applied.").format(
             required=writes
@@ -187,34 +187,33 @@ def allows_split_brain(volume: Volume) -> bool:
 
 
 def _set_quorum(volume: Volume, set_impact: SetImpact, brick_set: tuple[Brick, ...]) -> SetQuorum:
-    up = [brick.online is not False for brick in brick_set]
     return SetQuorum(
         number=set_impact.number,
         bricks=brick_set,
         up=set_impact.up,
         unknown_count=sum(brick.online is None for brick in brick_set),
-        needed=_bricks_needed(volume, [k > 0 for k in range(len(up))]),
-        needed_with_first=_bricks_needed(volume, [True] * len(up)),
+        needed=_bricks_needed(volume, len(brick_set), with_first=False),
+        needed_with_first=_bricks_needed(volume, len(brick_set), with_first=True),
         access=set_impact.access,
         unhealed_access=set_impact.unhealed_access,
         pending=set_impact.pending,
     )
 
 
-def _bricks_needed(volume: Volume, order: list[bool]) -> int:
-    """Return the minimum number of online bricks for writes. If `order[0]` is False, the first brick is excluded."""
-    n = len(order)
-    skip = 0 if order[0] else 1
-    for k in range(1, n + 1 - skip):
-        up = [skip <= i < k + skip for i in range(n)]
+def _bricks_needed(volume: Volume, set_size: int, *, with_first: bool) -> int:
+    """Return the minimum number of online bricks for writes, with or without the first brick among them."""
+    skip = 0 if with_first else 1
+    for k in range(1, set_size + 1 - skip):
+        up = [skip <= i < k + skip for i in range(set_size)]
         if set_access(volume, up) is Access.FULL:
             return k
-    return n
+    return set_size
 
 
 def _simulate_losses(volume: Volume, state: GlusterState) -> tuple[SimulatedLoss, ...]:
-    """Simulate the loss of each node with bricks (each peer under server quorum), and of each brick on nodes with
-    several.
+    """Simulate the loss of each node that has bricks, or of every peer if server quorum is enabled.
+
+    On a node with several bricks, the loss of each single brick is simulated too.
     """
     bricks_by_peer = group_by_key(zip(node_ids(volume.bricks), volume.bricks, strict=True))
     peers = {peer.uuid: peer for peer in state.peers}

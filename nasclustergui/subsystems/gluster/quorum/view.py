@@ -1,4 +1,8 @@
-"""The Quorum section of a volume: its rules, a diagram of its sets, and the effect of one more failure."""
+"""The Quorum section of a volume: its rules, a diagram of its sets, and the effect of one more failure.
+
+A section is a tab of the page. `unreadable` gives the reason why nothing can be changed now, or "". To propose a plan
+is to show it for confirmation.
+"""
 
 from __future__ import annotations
 
@@ -26,12 +30,13 @@ from nasclustergui.subsystems.gluster.quorum.model import (
     quorum_status,
 )
 from nasclustergui.subsystems.gluster.quorum.plans import plan_client_quorum, plan_ratio, plan_server_quorum
+from nasclustergui.subsystems.gluster.quorum_rules import Access
 from nasclustergui.ui.tables.cell import CellKind
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import Badge, Banner, Button, Cell, Label, Panel, Row, Tree, button, col, label, row
 
-RATIOS = ("", "50", "51", "67", "75", "90")
+RATIOS = ("", "50", "51", "67", "75", "90")  # server quorum percentages in the menu; "" is the default
 MAX_DIAGRAM_HEIGHT = 220  # the diagram scrolls beyond this height
 
 
@@ -110,7 +115,7 @@ class QuorumSection(StorageSection):
             self.tree.update_rows(rows)
 
     def _show_client(self, volume: Volume, status: QuorumStatus) -> None:
-        lost = sum(entry.access == 0 for entry in status.sets)
+        lost = sum(entry.access is Access.NONE for entry in status.sets)
         state = "critical" if lost else "ok"
         label_text = (
             ngettext("{n} set without quorum", "{n} sets without quorum", lost).format(n=lost)
@@ -177,11 +182,11 @@ class QuorumSection(StorageSection):
         self.server_card.change_button.set_enabled(not self.unreadable(), self.unreadable())
 
     def _show_note(self, volume: Volume, status: QuorumStatus, view: SectionData) -> None:
-        """Show a banner if a failure that appears safe is not."""
+        """Show a banner if the status is stale, or if a failure would do more harm than the brick counts suggest."""
         pending = volume.heal_pending or 0
         losses = [loss for loss in status.losses if not loss.already_down and not loss.parent_node]
         risky = [loss.name for loss in losses if loss.impact.loses_unhealed_files]
-        banner = ("", "", "")
+        banner = ("", "", "")  # state, title, text
         if view.stale:
             banner = (
                 DisplayState.STALE,

@@ -61,12 +61,12 @@ def _print_limits(target: plans.QuotaTarget, options: Namespace) -> Exit:
 
 def _columns() -> tuple[Column[DirectoryQuota], ...]:
     """Return the window's columns, but with the file count written out and the status last."""
-    directory, _state, used, holds, limit, free, soft, _files = quota_columns()
+    directory, _state, used_percent, used_bytes, limit, free, soft, _files = quota_columns()
     files = Column[DirectoryQuota](
         _("Files"), lambda d: d.objects and f"{count(d.objects.used)} / {count(d.objects.hard)}"
     )
     state = Column[DirectoryQuota](_("Status"), lambda d: status_labels()[d.status][1])
-    return directory, used, holds, limit, free, soft._replace(title=_("Soft")), files, state
+    return directory, used_percent, used_bytes, limit, free, soft._replace(title=_("Soft")), files, state
 
 
 def _directory_json(directory: DirectoryQuota) -> dict[str, Any]:

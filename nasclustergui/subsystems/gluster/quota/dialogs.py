@@ -86,6 +86,7 @@ class QuotaLimitDialog(CompactPlanDialog):
         self._on_path()
 
     def edit(self, limit: DirectoryQuota, files: bool) -> None:
+        """Fill in the directory's size limit or, with `files`, its file count limit."""
         self.path.setText(limit.path)
         self.by_file_count.setChecked(files)
         quota_limit = limit.objects if files else limit.size

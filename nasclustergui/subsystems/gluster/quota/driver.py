@@ -1,4 +1,7 @@
-"""Preconditions and postconditions of quota steps."""
+"""Preconditions and postconditions of quota steps.
+
+The checks return a sentence on what is wrong, or "" if the condition holds.
+"""
 
 from __future__ import annotations
 
@@ -27,7 +30,10 @@ def quota_off(pool: Pool, step: Step, job: Job) -> str:
 
 
 def limit_unchanged(pool: Pool, step: Step, job: Job) -> str:
-    """Check that the limit has not changed since the plan was built. "?" means it was unknown, so any value passes."""
+    """Check that the limit has not changed since the plan was built.
+
+    The argument "old" is "HARD PERCENT", "" if there was no limit, or "?" if it was unknown, so that any value passes.
+    """
     args = step.args
     if args["old"] == "?":
         return ""
@@ -41,8 +47,10 @@ def limit_unchanged(pool: Pool, step: Step, job: Job) -> str:
 
 
 def quota_limit_is(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
-    """Verify a limit. Gluster hides the numbers until usage is counted, and rounds them for paths that aren't
-    UTF-8.
+    """Verify that the hard limit equals the argument "hard", or that there is none if that is "".
+
+    A limit passes while gluster hides its numbers, which it does until usage is counted. If a path is not UTF-8,
+    gluster rounds them, so a difference of 5 % is tolerated.
     """
     path = args["path"]
     limit = read_limits(pool, args["volume"], bool(args["objects"]), job, path).get(path)

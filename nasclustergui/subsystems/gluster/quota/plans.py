@@ -1,4 +1,8 @@
-"""Plans that enable and disable quotas and change limits and quota settings."""
+"""Plans that enable and disable quotas and change limits and quota settings.
+
+A step's `check` names the preconditions that are tested just before it runs. A `@replannable` plan can be rebuilt from
+fresh state.
+"""
 
 from __future__ import annotations
 
@@ -235,7 +239,7 @@ def _limit_consequences(
     if not objects and path != "/" and volume.usable is not None and hard > volume.usable:
         title = _("The limit is larger than the entire volume ({size})").format(size=size(volume.usable))
         consequences.append(Consequence(Severity.WARN, title))
-    if any(0xDC80 <= ord(char) <= 0xDCFF for char in path):
+    if any(0xDC80 <= ord(char) <= 0xDCFF for char in path):  # bytes that surrogateescape could not decode
         title = _("The path is not valid UTF-8, so gluster will list all limits with rounded numbers")
         consequences.append(Consequence(Severity.WARN, title))
     text = _("Below the soft limit, gluster only checks usage every {time}, so fast writers can exceed the limit.")

@@ -45,6 +45,7 @@ PLAIN_LINE = re.compile(
 )
 # Gluster prints limits whose usage is not counted yet like this, even with --xml: before the document or instead of it.
 UNCOUNTED_LINE = re.compile(r"^(?P<path>/.*?)(?: +N/A){6,7} *(?:\n|\Z)", re.MULTILINE)
+# A line of the plain list for a directory that has no limit of the listed kind.
 WITHOUT_LIMIT = re.compile(r"^/.*?(?: +N/A){2}(?: +\d\S*){1,2}(?: +N/A){3} *(?:\n|\Z)", re.MULTILINE)
 # Arguments: "limit-set" or "limit-objects", then directories on a brick. See `parse_stored_limits`.
 LIMIT_SCRIPT = """limit=$1; shift
@@ -55,6 +56,7 @@ DEFAULT_SOFT_LIMIT_MARKER = 2**64 - 1  # a stored soft limit that stands for the
 # seconds; listing takes 0.2 s, but 10 s while a node of the volume is offline, and holds the lock throughout
 LIST_TIMEOUT = 30
 MAX_DIRECTORY_NAMES = 500
+# Arguments: the brick, a directory in it, the maximum number of names. A final "/" marks the output as complete.
 LIST_SCRIPT = """find -P "$1$2" -mindepth 1 -maxdepth 1 -type d ! -name .glusterfs ! -name .trashcan -printf '%f\\0' |
 head -z -n "$3"
 printf '/\\0'"""
@@ -160,15 +162,15 @@ def _parse_path(limit: Element) -> str:
 
 
 def _parse_limit(limit: Element) -> QuotaLimit:
-    sizes = limit.find("used_space") is not None
+    is_size_limit = limit.find("used_space") is not None
     return QuotaLimit(
         hard=required_integer(limit, "hard_limit"),
         percent=int(float(required_text(limit, "soft_limit_percent").removesuffix("%"))),
         soft=required_integer(limit, "soft_limit_value"),
         used=required_integer(limit, "used_space")
-        if sizes
+        if is_size_limit
         else required_integer(limit, "file_count") + required_integer(limit, "dir_count"),
-        available=required_integer(limit, "avail_space" if sizes else "available"),
+        available=required_integer(limit, "avail_space" if is_size_limit else "available"),
         soft_exceeded=_parse_flag(limit, "sl_exceeded"),
         hard_exceeded=_parse_flag(limit, "hl_exceeded"),
     )
@@ -195,7 +197,7 @@ def _plain_limit(match: re.Match[str]) -> QuotaLimit:
 
 
 def _plain_number(output: str) -> int:
-    return parse_size(output.removesuffix("ytes"))
+    return parse_size(output.removesuffix("ytes"))  # gluster prints "512Bytes"
 
 
 def read_quota(pool: Pool, volume: Volume, job: Job) -> VolumeQuota:

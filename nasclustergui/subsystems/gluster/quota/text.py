@@ -18,6 +18,7 @@ METER_COLORS = {LimitStatus.FULL: "critical", LimitStatus.SOFT_EXCEEDED: "warn"}
 
 
 def status_labels() -> Mapping[LimitStatus, tuple[str, str]]:
+    """Return the display state and the label of each status."""
     return {
         LimitStatus.FULL: (DisplayState.CRITICAL, _("Full")),
         LimitStatus.SOFT_EXCEEDED: (DisplayState.WARNING, _("Nearly full")),

@@ -75,7 +75,11 @@ def _run_status(session: Session, options: Namespace) -> Exit:
 
 
 def _plan_repair(volume: Volume, state: GlusterState, survey: RebalanceSurvey, cluster: str, wait: bool) -> Plan:
-    """Return the least disruptive repair plan. Raises InvalidInput if there is nothing to repair."""
+    """Return the least disruptive repair plan. Raises InvalidInput if there is nothing to repair.
+
+    An orphaned rebalance process, which the rest of the pool no longer knows of, is terminated or, with `wait`, waited
+    for. If a glusterd only has a stale record of a rebalance, it is restarted.
+    """
     orphaned = model.orphaned_nodes(volume, survey)
     if not orphaned and survey.stale_record_nodes:
         return plan_clear_stale_record(volume, survey.stale_record_nodes, state, cluster)
@@ -156,8 +160,8 @@ def _status_json(
         data["task"] = pick_fields(task, "kind state id") | _estimate_json(estimate) | {"nodes": nodes}
     elif (last := model.last_run_state(survey)) is not None:
         data["last"] = {"state": last, "nodes": [_node_json(node, state) for node in model.last_run_progress(survey)]}
-    leftovers = {"left_over": model.orphaned_nodes(volume, survey), "held": survey.stale_record_nodes}
-    return data | leftovers | {"findings": [finding_json(finding) for finding in all_findings]}
+    stuck_nodes = {"left_over": model.orphaned_nodes(volume, survey), "held": survey.stale_record_nodes}
+    return data | stuck_nodes | {"findings": [finding_json(finding) for finding in all_findings]}
 
 
 def _estimate_json(estimate: ProgressEstimate) -> dict[str, Any]:

@@ -1,4 +1,10 @@
-"""Checks for orphaned rebalance processes, and waiting for them to finish."""
+"""Checks for orphaned rebalance processes, and waiting for them to finish.
+
+The checks return a sentence on what is wrong, or "" if the condition holds.
+
+A rebalance process is orphaned ("left over") if its node was offline when the rebalance ended and resumed it
+afterwards.
+"""
 
 from __future__ import annotations
 

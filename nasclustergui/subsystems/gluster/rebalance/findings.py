@@ -33,6 +33,8 @@ NO_PROGRESS_NOTICE_AFTER = 300.0  # seconds without a migrated file after which 
 
 
 class RebalanceAction(StrEnum):
+    """The remedies that a finding can offer as buttons."""
+
     START = "start"
     WAIT = "wait"
     TERMINATE = "end"
@@ -43,7 +45,10 @@ class RebalanceAction(StrEnum):
 
 @dataclass(frozen=True)
 class RebalanceFinding:
-    """One result of the assessment. `title` has no full stop, `text` explains it, and `todo` lists steps in order."""
+    """One result of the assessment.
+
+    `title` has no full stop, `text` explains it, `todo` lists steps in order, and `offers` are the buttons to show.
+    """
 
     severity: Severity
     title: str

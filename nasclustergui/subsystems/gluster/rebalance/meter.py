@@ -15,14 +15,17 @@ from nasclustergui.subsystems.gluster.estimate import MIN_MEASURING_TIME, Progre
 from nasclustergui.subsystems.gluster.model import Brick, NodeProgress, Task, TaskKind, TaskState, Volume
 
 GFID_DIRS = 65536  # .glusterfs/xx/yy directories, created on first use
-GFID_PARENTS = 256
+GFID_PARENTS = 256  # .glusterfs/xx directories
 EMPTY_BRICK_INODES = 40  # approximate number of inodes that GlusterFS uses on an empty brick
 MAX_ESTIMATED_PROGRESS = 0.99  # the file count is an estimate, so only "completed" means 100 %
-QUEUE_SIZE = 510  # maximum number of files that are scanned but not yet processed
+MAX_UNPROCESSED = 510  # the most files that are scanned but not yet processed: the queue of 500, plus a margin
 MIN_MOVES_FOR_RATE = 20  # with fewer migrations, the rate is estimated from scanned files
 STALL_TIMEOUT = 30.0  # seconds within which an active node's run time must change
-NEGLIGIBLE_FRACTION = 0.1  # fraction of the largest node's file count
+NEGLIGIBLE_FRACTION = 0.1  # a node with less than this fraction of the largest file count is ignored for the time left
 ACTIVE_STATES = (TaskState.RUNNING, TaskState.NOT_STARTED)
+COMPLETED_ESTIMATE = ProgressEstimate(progress=1.0, seconds_left=(0.0, 0.0, 0.0))
+
+SecondsLeft = tuple[float, float, float]  # the lowest, the most likely and the highest estimate
 
 
 @dataclass(frozen=True)
@@ -42,7 +45,7 @@ def files_for_inodes(used_inodes: float) -> float:
     target_inodes = max(0.0, used_inodes - EMPTY_BRICK_INODES)
     low = 0.0
     high = target_inodes
-    for __ in range(60):
+    for __ in range(60):  # bisection
         n = (low + high) / 2
         low, high = (n, high) if _inodes_for_files(n) < target_inodes else (low, n)
     return (low + high) / 2
@@ -114,8 +117,8 @@ class RebalanceMeter:
     def add(self, timestamp: float, task: Task) -> ProgressEstimate:
         """Add a reading and return the new estimate. `timestamp` is in seconds, on any clock."""
         if task.state is TaskState.COMPLETED:
-            self.by_node = {node_key(node): ProgressEstimate(1.0, (0.0, 0.0, 0.0)) for node in task.nodes}
-            return ProgressEstimate(1.0, (0.0, 0.0, 0.0))
+            self.by_node = {node_key(node): COMPLETED_ESTIMATE for node in task.nodes}
+            return COMPLETED_ESTIMATE
         overall = self._overall.add(timestamp, _sum_progress(task))
         if task.kind is TaskKind.FIX_LAYOUT:
             return ProgressEstimate()  # a fix-layout reports only its run time
@@ -134,7 +137,7 @@ class RebalanceMeter:
         self._progress = max(self._progress, min(MAX_ESTIMATED_PROGRESS, done / total if total else 0.0))
         return self._progress
 
-    def _slowest_time(self, task: Task) -> tuple[float, float, float] | None:
+    def _slowest_time(self, task: Task) -> SecondsLeft | None:
         """Return the remaining time of the slowest node, ignoring nodes that have very few files."""
         largest_total = max(meter.total_files for meter in self._meters.values())
         working = [node_key(node) for node in task.nodes if node.state in ACTIVE_STATES]
@@ -144,7 +147,8 @@ class RebalanceMeter:
         known = [left for key in working if (left := self.by_node[key].seconds_left) is not None]
         if not known:
             return None
-        return max(k[0] for k in known), max(k[1] for k in known), max(k[2] for k in known)
+        lows, likelies, highs = zip(*known, strict=True)
+        return max(lows), max(likelies), max(highs)
 
 
 class NodeMeter:
@@ -157,8 +161,9 @@ class NodeMeter:
 
     def __init__(self, workload: Workload | None) -> None:
         self._workload = workload
-        self._files, self._moves = (workload.files_to_scan, workload.files_to_migrate) if workload else (0.0, 0.0)
-        self.total_files = self._files
+        self._files_to_scan = workload.files_to_scan if workload else 0.0
+        self._files_to_migrate = workload.files_to_migrate if workload else 0.0
+        self.total_files = self._files_to_scan
         self.processed_files = 0.0
         self._scan_rates = RateEstimator()
         self._move_rates = RateEstimator()
@@ -174,12 +179,12 @@ class NodeMeter:
         if node.state not in ACTIVE_STATES:
             self.total_files = self.processed_files = float(node.lookups)
             ended = node.state is TaskState.COMPLETED
-            return ProgressEstimate(1.0, (0.0, 0.0, 0.0)) if ended else ProgressEstimate(self._progress or None)
+            return COMPLETED_ESTIMATE if ended else ProgressEstimate(self._progress or None)
         if self._workload is None:
             return ProgressEstimate(None, seconds_left=None, rate=rate)
-        self.total_files = max(self._files, node.lookups)
+        self.total_files = max(self._files_to_scan, node.lookups)
         fraction = self._fraction_to_move(node.lookups, moved)
-        low = max(float(moved), node.lookups - QUEUE_SIZE)
+        low = max(float(moved), node.lookups - MAX_UNPROCESSED)
         self.processed_files = min(max(moved / fraction if fraction else node.lookups, low), float(node.lookups))
         self._progress = max(
             self._progress,
@@ -190,19 +195,20 @@ class NodeMeter:
     def _fraction_to_move(self, scanned: float, moved: float) -> float:
         """Estimate the fraction of files to migrate: the initial estimate, bounded by the counts observed so far."""
         if not moved:
-            return min(1.0, self._moves / self.total_files) if self.total_files else 0.0
+            return min(1.0, self._files_to_migrate / self.total_files) if self.total_files else 0.0
         min_share = moved / scanned if scanned else 0.0
-        max_share = moved / max(moved, scanned - QUEUE_SIZE, 1.0)
+        max_share = moved / max(moved, scanned - MAX_UNPROCESSED, 1.0)
+        # Without an initial estimate, assume that the queue is 70 % full, midway between a refill and the next.
         expected = (
-            self._moves / self.total_files
-            if self._moves and self.total_files
-            else moved / max(moved, scanned - 0.7 * QUEUE_SIZE)
+            self._files_to_migrate / self.total_files
+            if self._files_to_migrate and self.total_files
+            else moved / max(moved, scanned - 0.7 * MAX_UNPROCESSED)
         )
         return min(max(expected, min_share), max_share, 1.0)
 
-    def _time_left(self, fraction: float, moved: float, scanned: float) -> tuple[float, float, float] | None:
+    def _time_left(self, fraction: float, moved: float, scanned: float) -> SecondsLeft | None:
         """Estimate the remaining time from the migration rate, or from the scan rate if few files are migrated."""
-        if moved >= MIN_MOVES_FOR_RATE or fraction * self.total_files > QUEUE_SIZE:
+        if moved >= MIN_MOVES_FOR_RATE or fraction * self.total_files > MAX_UNPROCESSED:
             return _widen_range(self._move_rates.time_for(max(1.0, fraction * self.total_files - moved)), moved)
         return _widen_range(self._scan_rates.time_for(max(1.0, self.total_files - scanned)), scanned)
 
@@ -236,9 +242,7 @@ def nodes_of(brick_set: tuple[Brick, ...]) -> tuple[str, ...]:
     return tuple(dict.fromkeys(brick.host_uuid or brick.host for brick in brick_set))
 
 
-def _widen_range(
-    time_range: tuple[float, float, float] | None, sample_count: float
-) -> tuple[float, float, float] | None:
+def _widen_range(time_range: SecondsLeft | None, sample_count: float) -> SecondsLeft | None:
     """Widen the time range if it is based on few samples: by a factor of 2 after 16 files, and 1.2 after 400."""
     if time_range is None:
         return None

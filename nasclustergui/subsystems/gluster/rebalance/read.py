@@ -56,6 +56,7 @@ log="/var/log/glusterfs/$1-rebalance.log"
 for pid in $(process "$1"); do echo "process=$pid"; echo "running=$(ps -o etimes= -p "$pid" | tr -d ' ')"; done
 exit 0"""
 )
+# Lets the process reach an age of 15 s, so that glusterd has connected to it, then terminates it and waits 10 s.
 TERMINATE_SCRIPT = (
     FIND_PROCESS_FUNCTION
     + """
@@ -192,8 +193,9 @@ def survey_rebalance(pool: Pool, volume: Volume, job: Job) -> RebalanceSurvey:
 
 
 def _with_corrected_state(run: NodeRebalance, volume: Volume) -> NodeRebalance:
-    """Mark a finished run as completed. glusterd fails to record that if the process exited before it had
-    connected.
+    """Mark a finished run as completed.
+
+    glusterd fails to record the end if the process exited before glusterd had connected to it.
     """
     completed = [task.state for task in volume.tasks] == [TaskState.COMPLETED] and all(
         brick.online for brick in volume.bricks

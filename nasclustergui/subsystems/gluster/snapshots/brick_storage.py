@@ -49,6 +49,7 @@ def parse_brick_storage(node: str, bricks: Sequence[Brick], result: Result) -> t
 
 
 def _classify(brick: Brick, kind: str, device: str, filesystem: str, pool: str) -> BrickStorage:
+    """Interpret the four fields of one line of `SCRIPT`. For ZFS, `pool` holds the GlusterFS release instead."""
     match kind:
         case "nopath":
             return BrickStorage(brick.name, supports_snapshots=None, reason=_("its directory does not exist"))
@@ -80,7 +81,7 @@ def read_brick_storage(pool: Pool, volumes: Sequence[Volume], job: Job) -> Mappi
 
     by_node, errors = query_each(filter(None, bricks_by_node), read_node)
     by_brick = {storage.brick: storage for storages in by_node.values() for storage in storages}
-    errors[""] = _("its node is not in the profile")
+    errors[""] = _("its node is not in the profile")  # such bricks have "" as their node
     return {
         volume.name: tuple(
             by_brick.get(brick.name) or BrickStorage(brick.name, supports_snapshots=None, reason=errors[brick.node])

@@ -1,4 +1,7 @@
-"""Preconditions and postconditions of snapshot steps."""
+"""Preconditions and postconditions of snapshot steps.
+
+The checks return a sentence on what is wrong, or "" if the condition holds.
+"""
 
 from __future__ import annotations
 

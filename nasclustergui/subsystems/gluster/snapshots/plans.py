@@ -1,4 +1,8 @@
-"""Plans that change snapshots. They raise InvalidInput for anything that gluster would reject or mishandle."""
+"""Plans that change snapshots. They raise InvalidInput for anything that gluster would reject or mishandle.
+
+A step's `check` names the preconditions that are tested just before it runs. `touches` lists the resource paths that a
+plan locks against other plans. A `@replannable` plan can be rebuilt from fresh state.
+"""
 
 from __future__ import annotations
 
@@ -556,7 +560,7 @@ def _config_step(volume: str, node: str, option: str, new: int | None, current: 
     undo_text = _("Undo: restore {value}").format(value=old)
     title = title.format(option=option, value=value)
     check = "volume_exists" if volume else ""
-    scope = volume.split()
+    scope = volume.split()  # no argument for the pool
     command = snapshot_command("config", *scope, option, value)
     undo = snapshot_command("config", *scope, option, old)
     risk = Risk.CAUTION if (option, value) == ("auto-delete", "enable") else Risk.SAFE

@@ -185,6 +185,7 @@ def _parse_node_schedule(node: str, unit: re.Match[str], block: Sequence[str]) -
     argv = unit_lines.get("exec", "").split()
     last = [line.removeprefix("last ") for line in block if line.startswith("last ")]
     next_at = properties.get("timer NextElapseUSecRealtime", "").partition(" ")[2]  # "Tue 2026-11-24 02:00:00 UTC"
+    # `last` holds the lines of the result file: the Unix time, the outcome and the message.
     has_result = len(last) >= 3 and last[0].isdigit() and last[1] in OUTCOMES
     return NodeSchedule(
         node=node,

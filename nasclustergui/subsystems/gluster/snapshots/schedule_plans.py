@@ -1,4 +1,9 @@
-"""Plans that install a snapshot schedule on the nodes and remove it."""
+"""Plans that install a snapshot schedule on the nodes and remove it.
+
+A step's `check` names the preconditions that are tested just before it runs. `expect` is text that the output must
+contain when the plan is exported as a script. `touches` lists the resource paths that a plan locks against other plans.
+A `@replannable` plan can be rebuilt from fresh state.
+"""
 
 from __future__ import annotations
 
@@ -102,7 +107,7 @@ def plan_unschedule(status: ScheduleStatus, cluster: str) -> Plan:
     if not status.installed_on:
         raise AlreadyInEffect(_("This schedule is not installed on any node."))
     name = status.volume
-    unit = SnapshotSchedule(name, status.period, 1).unit_name
+    unit = SnapshotSchedule(name, status.period, keep=1).unit_name  # the name does not depend on `keep`
     remove = shell_command(schedule_script.REMOVE_SCRIPT, unit)
     removed = path_is_free(f"/etc/systemd/system/{unit}.timer")
     title = _("Remove the schedule from {node}")

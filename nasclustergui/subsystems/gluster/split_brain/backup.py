@@ -1,4 +1,4 @@
-"""Back up losing copies on their own node, outside the bricks."""
+"""Back up the copies that lose a split-brain resolution, on their own node and outside the bricks."""
 
 from __future__ import annotations
 

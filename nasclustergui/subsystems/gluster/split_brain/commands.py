@@ -1,5 +1,7 @@
-"""Commands that inspect the copies of entries on the bricks. Values are passed as arguments or input, never
-inlined.
+"""Commands that inspect the copies of split-brain entries on the bricks.
+
+Values are passed as arguments or input, never inlined. The shell functions `handle` (a GFID's link below .glusterfs)
+and `path_of` (its path in the volume) come from `PATH_FUNCTIONS`.
 """
 
 from __future__ import annotations
@@ -99,7 +101,10 @@ def names_command(brick: str, items: Sequence[str]) -> Command:
 
 
 def parse_names(response: GlusterResponse, items: Sequence[str]) -> Mapping[str, tuple[bool, frozenset[str]]]:
-    """Return (only changed names?, names) for each item. Raises CommandFailed or UnexpectedOutput."""
+    """Return, for each item, whether only the names recorded as changed were listed, and the names.
+
+    Raises CommandFailed or UnexpectedOutput.
+    """
     *records, rest = script_output(response).split("\0\0")
     rows = [record.split("\0") for record in records]
     if rest or any(len(row) < 2 or row[1] not in ("changes", "all") for row in rows):

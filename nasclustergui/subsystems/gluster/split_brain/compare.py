@@ -144,7 +144,7 @@ def summary_text(split_brains: SplitBrainList) -> str:
     """Return a summary such as "7 entries in split-brain", noting any bricks that couldn't be read."""
     n = split_brains.total
     text = ngettext("{n} entry in split-brain", "{n} entries in split-brain", n).format(n=count(n))
-    # GlusterFS counts only their directory
+    # Entries beyond the total are names that refer to different files; GlusterFS counts only their directory.
     conflict_count = len(split_brains.entries) - min(n, len(split_brains.entries))
     if conflict_count:
         conflicts_text = ngettext("{n} name in them refers", "{n} names in them refer", conflict_count).format(

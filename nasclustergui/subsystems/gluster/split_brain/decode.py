@@ -45,7 +45,7 @@ def decode_copy(brick: Brick, row: Sequence[str], brick_ids: Mapping[str, str]) 
         gid=int(gid),
         owner=owner,
         group=group,
-        nlink=int(nlink) - (kind is not FileType.DIRECTORY),
+        nlink=int(nlink) - (kind is not FileType.DIRECTORY),  # without the hard link below .glusterfs
         mtime=mtime,
         ctime_ns=ctime,
         atime_ns=atime,

@@ -1,4 +1,7 @@
-"""Checks before a split-brain is resolved, and verification afterwards."""
+"""Checks before a split-brain is resolved, and verification afterwards.
+
+The checks return a sentence on what is wrong, or "" if the condition holds.
+"""
 
 from __future__ import annotations
 
@@ -27,6 +30,8 @@ POLL_INTERVAL = 1.0  # seconds
 RESOLVE_TIMEOUT = 20.0  # seconds for the copies of one entry to agree
 STALL_TIMEOUT = 300.0  # seconds without another entry becoming identical before verification fails
 
+# An entry as the user saw it: "item" (its ID in commands), "shown" (its path for display), "kind", and "copies"
+# (a fingerprint of each brick's copy).
 PlannedEntry = Mapping[str, Any]
 
 
@@ -120,7 +125,7 @@ def _copies_agree(copies: Sequence[BrickCopy]) -> bool:
     return (
         all_readable
         and decode.classify_name_conflict(copies) is None
-        and decode.classify_split_brain(copies) is SplitBrainKind.UNCLEAR
+        and decode.classify_split_brain(copies) is SplitBrainKind.UNCLEAR  # they do not all blame each other
     )
 
 

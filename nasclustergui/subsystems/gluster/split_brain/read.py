@@ -1,4 +1,7 @@
-"""Read a volume's split-brain entries: the list from GlusterFS, and the details of each copy from the bricks."""
+"""Read a volume's split-brain entries: the list from GlusterFS, and the details of each copy from the bricks.
+
+An item identifies an entry on a brick: "gfid:…" or its path in the volume.
+"""
 
 from __future__ import annotations
 
@@ -157,6 +160,7 @@ def _read_set(
     unread: dict[str, str],
     job: Job,
 ) -> list[SplitBrainEntry]:
+    """Read the entries of one replica set. Bricks that cannot be read are added to `unread`, with the reason."""
     if not items:
         return []
     copies = read_set_copies(pool, brick_set, items, brick_ids, job=job)
@@ -199,8 +203,8 @@ def _compare_names(
     truncated: set[str] = set()
     for entry in directories:
         lists = [names[entry.heal_id] for names in listings.values()]
-        only_changed_names = bool(lists) and all(only_noted for only_noted, _names in lists)
-        union = sorted(set().union(*(names for _noted, names in lists)))
+        only_changed_names = bool(lists) and all(only_changed for only_changed, _names in lists)
+        union = sorted(set().union(*(names for _only_changed, names in lists)))
         if not only_changed_names and any(len(names) > commands.NAMES_LIMIT for __, names in lists):
             truncated.add(entry.heal_id)
             union = union[: commands.NAMES_LIMIT]

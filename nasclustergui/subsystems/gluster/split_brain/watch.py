@@ -28,7 +28,7 @@ class SplitBrainWatch:
         self._lock = threading.Lock()
         self._counts: dict[str, dict[str, int]] = {}
         self._checked_at: dict[str, float] = {}
-        self._backlogs: dict[str, tuple[int, float]] = {}
+        self._backlogs: dict[str, tuple[int, float]] = {}  # by volume: the lowest backlog, and when it was reached
         self._idle = threading.Event()  # cleared while a check runs
         self._idle.set()
 

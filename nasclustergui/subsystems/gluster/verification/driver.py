@@ -1,4 +1,8 @@
-"""The verifiers for `gluster.postconditions`. Each one queries GlusterFS again."""
+"""The verifiers for `gluster.postconditions`. Each one queries GlusterFS again.
+
+A verifier returns a sentence on what it observed instead, or "" if the postcondition holds. In `args`, a flag is "yes"
+or "".
+"""
 
 from __future__ import annotations
 
@@ -106,7 +110,10 @@ def task_ended(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
 
 
 def option_is(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
-    """Verify an option's value. Without "value" it must be unset; with "unset", being unset is also accepted."""
+    """Verify an option's value.
+
+    Without the argument "value", the option must be unset. With the argument "unset", it may also be unset.
+    """
     option = args["option"]
     expected = args.get("value")
     if args["volume"] == POOL:

@@ -184,7 +184,7 @@ def _check_directories(
     force: bool,
     set_aside_occupied: bool,
 ) -> Plan:
-    """Inspect the brick directories and add warnings, or steps that set them aside, to the plan.
+    """Inspect the brick directories, and add warnings to the plan or steps that rename occupied ones (--set-aside).
 
     Raises InvalidInput for a directory that GlusterFS would reject. Unresponsive nodes are reported on stderr.
     """

@@ -43,7 +43,7 @@ class VolumeForm(QWidget):
     """The form for a new volume's name, type and brick directory.
 
     Signals:
-        shape_changed: Emitted with the new `SetShape`.
+        shape_changed: Emitted with the new `SetShape`: the volume type and the number of bricks per set.
         text_changed: The name or the directory was edited.
     """
 

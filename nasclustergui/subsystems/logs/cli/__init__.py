@@ -50,7 +50,7 @@ def add(parser: argparse.ArgumentParser) -> None:
     search.add_argument(
         "--on", default="", metavar="NODE", help=_("the node that runs Loki (default: the first one found)")
     )
-    search.set_defaults(corrected=False)
+    search.set_defaults(corrected=False)  # no clock skew correction; the shared printing code reads this option
     commands.add_command(
         "stop-collecting", _("remove log collection, including the collected logs"), "collect.cli:stop", change=True
     )

@@ -91,7 +91,7 @@ class _EntryPrinter:
                         node=logs.node
                     )
                 )
-            if self._options.corrected:
+            if self._options.corrected:  # sort as if the node's clock matched ours
                 self._timeline.set_skew(logs.node, logs.clock_skew)
         for page in update.pages:
             self._timeline.add_page(page)

@@ -94,7 +94,10 @@ def _collector_config_for(addresses: Iterable[str]) -> str:
 
 
 def accepts_exactly(collector: NodeLogSetup, senders: Sequence[NodeLogSetup]) -> bool:
-    """Return whether the collector accepts all senders and no one else, wherever the floating addresses are."""
+    """Return whether the collector's configuration admits every sender, and no address outside the cluster.
+
+    The result does not depend on which node currently holds a floating address, such as a virtual IP.
+    """
     if collector.config_digest == digest(collector_config(senders)):
         return True
     if collector.config_digest != digest(_collector_config_for(collector.allowed_senders)):

@@ -1,4 +1,8 @@
-"""Plans that set up and remove central log collection."""
+"""Plans that set up and remove central log collection.
+
+Steps with the driver "nodes" are plain commands that run on a node. `touches` lists the resource paths that a plan
+locks against other plans.
+"""
 
 from __future__ import annotations
 
@@ -249,6 +253,7 @@ def _role_steps(
     Args:
         config: The configuration to write, or None if it is already correct.
         postcondition: What must hold once the service is running.
+        days: The retention on the collector; 0 for a sender, which needs no logrotate.
     """
     node = setup.node
     missing = [name for name in setup.missing_packages if name != "logrotate" or days]

@@ -18,6 +18,9 @@ from nasclustergui.subsystems.logs.collect.model import (
     NodeLogSetup,
 )
 
+# Prints "@TAG VALUE" lines. @admitted lists the senders that a collector accepts, @to_loki is the digest of the
+# Promtail configuration, and @sends is the state of its service. In /proc/net/tcp, 0C1C is Loki's port 3100 and 0A
+# is a listening socket.
 _SCRIPT = r"""for p in rsyslog rsyslog-relp logrotate; do
   [ "$(dpkg-query -W -f '${db:Status-Status}' "$p" 2>/dev/null)" = installed ] || echo "@missing $p"
 done

@@ -37,6 +37,10 @@ _MAX_CHUNK_SIZE = 3600  # bytes; PIPE_BUF is 4096
 # mawk buffers its I/O unless given -W interactive, which other awks reject. tail -c +N counts from 1. A file that has
 # shrunk was copied and truncated (copytruncate), so its unread end is in the copy. A renamed file may still be written
 # until its daemon reopens the log, so it is followed under its new name too.
+#
+# Functions: `feed` streams the journal, `look` checks one file for growth and rotation, and `send` sends its bytes from
+# offset a to z. File N has the variables fN (path), iN (inode), oN (offset), cN (its number in the output) and oldN
+# (set once it has been rotated).
 _SCRIPT = r"""
 LC_ALL=C; export LC_ALL
 journal=$1 rate=$2 cap=$3 piece=$4; shift 4

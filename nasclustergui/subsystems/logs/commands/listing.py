@@ -106,8 +106,9 @@ def parse_utc_offset(text: str) -> int:
     return sign * (int(text[1:3]) * 3600 + int(text[3:5]) * 60)
 
 
-def _parse_file(rest: str, directory: str) -> tuple[LogSource, LogPosition] | None:
-    words = rest.split(" ", 4)
+def _parse_file(line: str, directory: str) -> tuple[LogSource, LogPosition] | None:
+    """Parse "READABLE INODE SIZE MTIME PATH" into the source and its end position. None if it is malformed."""
+    words = line.split(" ", 4)
     if len(words) != 5 or not all(word.isdigit() for word in words[1:4]):
         return None
     path = words[4]

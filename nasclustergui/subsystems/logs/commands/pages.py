@@ -60,7 +60,7 @@ def journal_arguments(query: LogQuery) -> list[str]:
     """Return the journalctl arguments for the query, except for the time range."""
     words = ["-q", "-o", "json", "--all", f"--output-fields={FIELDS}"]  # without --all, long fields are null
     if query.severity > LogSeverity.DEBUG:
-        words += ["-p", str(7 - query.severity)]
+        words += ["-p", str(7 - query.severity)]  # the syslog priority
     if query.unit:
         words += ["-u", query.unit]
     return words
@@ -88,7 +88,7 @@ def journal_fields_command(cursor: str, root: bool, large: Sequence[str] = ()) -
 
 def file_block_command(path: str, before: LogPosition | None, size: int, root: bool) -> Command:
     """Read `size` bytes before a position, from the file or its rotated predecessors."""
-    position = before or LogPosition("", 0, -1)
+    position = before or LogPosition(inode=0, offset=-1)  # the end of the current file
     words = ("sh", "-c", _PAGE_SCRIPT, "sh", path, str(position.inode), str(position.offset), str(size))
     return Command(words, timeout=60.0, root=root, recorded=False)
 

@@ -44,7 +44,7 @@ def count_bars(keys: Sequence[EntryKey], rows: Sequence[LogEntry], n: int = BAR_
 
 def bar_start(bar: int, first: int, span: int, n: int = BAR_COUNT) -> int:
     """Return a bar's start time in microseconds, rounded up because none of its entries is older."""
-    return first - (-span * bar // n)
+    return first - (-span * bar // n)  # ceiling division
 
 
 class LogHistogram(QWidget):

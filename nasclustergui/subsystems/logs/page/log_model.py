@@ -64,9 +64,14 @@ class LogModel(QAbstractTableModel):
         self.rebuild()
 
     def add_new_entries(self, entries: Iterable[LogEntry]) -> None:
+        # `grown` are multi-line entries that have received further lines.
         fresh, grown = self.timeline.add_new_entries(entries)
-        floor = self.timeline.complete_since
-        shown = [(key, e) for key, e in fresh if (floor is None or key.timestamp_us >= floor) and self._match(e)]
+        visible_since = self.timeline.complete_since
+        shown = [
+            (key, e)
+            for key, e in fresh
+            if (visible_since is None or key.timestamp_us >= visible_since) and self._match(e)
+        ]
         self._insert(shown)
         for key, entry in grown:
             n = bisect_left(self.keys, key)

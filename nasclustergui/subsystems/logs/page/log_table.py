@@ -35,8 +35,8 @@ from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.manager import role_color
 
 Index = QModelIndex | QPersistentModelIndex
-_WIDTHS = (128, 84, 104, 150, 160, -1)
-_OPTIONAL_COLUMNS = {SOURCE: 1000, UNIT: 820}  # See `hide_below` of `Tree`
+_WIDTHS = (128, 84, 104, 150, 160, -1)  # In pixels; the message column takes the rest
+_OPTIONAL_COLUMNS = {SOURCE: 1000, UNIT: 820}  # Hidden while the table is narrower than this many pixels
 _MESSAGE_SHARE = 0.55  # Of the width; optional columns give way to long messages
 
 
@@ -77,7 +77,7 @@ class LogTable(FlatTable):
         self.hovered_row = -1
         self.placeholder = ""  # Shown while the text filter hides all entries
         self._at_end = True
-        self._saved_keys: list[EntryKey | None] = [None, None]
+        self._saved_keys: list[EntryKey | None] = [None, None]  # Of the top row and the current row
         self.setModel(model)
         self.setItemDelegate(LogDelegate(model, self))
         self.setAccessibleName(_("Log entries"))
@@ -152,7 +152,8 @@ class LogTable(FlatTable):
 
     def scroll_to_time(self, micros: int) -> None:
         """Scroll the first entry at or after this time to the top."""
-        self.verticalScrollBar().setValue(bisect_left(self.log_model.keys, EntryKey(micros, -(1 << 62))))
+        before_all_at_that_time = EntryKey(micros, serial=-(1 << 62))
+        self.verticalScrollBar().setValue(bisect_left(self.log_model.keys, before_all_at_that_time))
 
     # ---- Keyboard and mouse
 

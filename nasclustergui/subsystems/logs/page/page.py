@@ -55,10 +55,11 @@ from nasclustergui.ui.widgets.parts import (
 )
 
 RELAYOUT_DELAY_MS = 30
-TICK_MS = 200
+TICK_MS = 200  # how often new entries are fetched from the session
 HIDDEN_TICK_MS = 1000
 HISTOGRAM_INTERVAL_MS = 500  # counting 50,000 entries takes about 25 ms
 MAX_ENTRIES_PER_TICK = 1500  # a tick with this many takes about 40 ms
+MIN_OLDER_ROWS = 50  # a request for older entries continues until more rows than this have appeared
 MAX_OLDER_ROUNDS = 6  # pages read per request for older entries, if too few become visible
 
 
@@ -222,8 +223,8 @@ class LogsPage(ServicePage):
 
     def _on_bar_clicked(self, at: int) -> None:
         """Scroll to a bar's time. If Loki counted lines there that are not loaded yet, query that interval."""
-        floor = self.model.timeline.complete_since
-        if self._line_counts is not None and floor is not None and at < floor:
+        loaded_since = self.model.timeline.complete_since
+        if self._line_counts is not None and loaded_since is not None and at < loaded_since:
             begin = at // 10**6
             self.filters.show_range(
                 begin, begin + self._line_counts.span_us // len(self._line_counts.bars) // 10**6 - 1
@@ -302,7 +303,7 @@ class LogsPage(ServicePage):
 
     def _on_older_loaded(self) -> None:
         self._rounds_left -= 1
-        if self._rounds_left > 0 and len(self.model.rows) <= self._rows_before + 50:
+        if self._rounds_left > 0 and len(self.model.rows) <= self._rows_before + MIN_OLDER_ROWS:
             self._read_round()
         else:
             self._rounds_left = 0

@@ -30,7 +30,7 @@ def format_time(micros: int, now: float | None = None) -> str:
     seconds, microseconds = divmod(micros, 1_000_000)
     exact = time.strftime("%H:%M:%S", time.localtime(seconds)) + f".{microseconds // 1000:03}"
     day = short_time(seconds, now)
-    if day.count(":") == 2:
+    if day.count(":") == 2:  # `short_time` shows seconds only for today
         return exact
     return f"{day.rpartition(' ')[0] if ':' in day else day} {exact}"
 

@@ -15,7 +15,7 @@ FOLLOWER_TIMEOUT = 6.0  # seconds; the script that streams a node's logs sends a
 
 
 class LogStatusLine(NamedTuple):
-    """The status line: a key of `states.STATES`, its text, and a list of problems."""
+    """The status line: a display state such as "ok" or "warn", its text, and a list of problems."""
 
     state: str
     text: str

@@ -23,9 +23,11 @@ _PAGE_SIZE = 1000
 
 @dataclass
 class FetchedLogs:
-    """Fetched logs. `answers` and `streams` are the arguments of `RecordingFile.add`.
+    """Fetched logs, in the form in which `RecordingFile.add` stores them.
 
     Attributes:
+        answers: The list of log sources of each node.
+        streams: The entries of each node, under the key "logs NODE".
         errors: Why some logs are missing.
         truncated: There were too many entries, so only the most recent ones were kept.
     """

@@ -20,7 +20,7 @@ _GLUSTER_LINE = re.compile(
     r"(?:(\(-->.*? ?\)) (?=[^\s:]+: ))?(?:([^\s:]+): )?(.*)",
     re.DOTALL,
 )
-_LEVEL_LETTERS = ("DT", "I", "N", "W", "E", "CAM")
+_LEVEL_LETTERS = ("DT", "I", "N", "W", "E", "CAM")  # GlusterFS's level letters for each LogSeverity, in order
 _SEVERITY_BY_LETTER = {
     letter: severity for severity, letters in zip(LogSeverity, _LEVEL_LETTERS, strict=True) for letter in letters
 }

@@ -1,4 +1,9 @@
-"""Parse the output of the follow script, and track the positions from which to resume after a disconnect."""
+"""Parse the output of the follow script, and track the positions from which to resume after a disconnect.
+
+Each output line starts with "j" for the journal or with the number of a file, followed by its kind: " " a line, "+" a
+fragment of one, "!" a number of skipped lines, ">" or "<" a file position, "." the end of the journal. A line "t" ends
+a poll of the files.
+"""
 
 from __future__ import annotations
 

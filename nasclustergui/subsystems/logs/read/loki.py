@@ -152,6 +152,7 @@ class LokiLogs(NodeLogs):
         def read(data: Any) -> None:
             for item in data["result"]:
                 severity = _severity(item["metric"])
+                # The index within a bar: 0 below warning, 1 for warnings, 2 for errors or worse.
                 kind = 2 if severity >= LogSeverity.ERROR else int(severity is LogSeverity.WARNING)
                 for at, amount in item["values"]:  # `at` is the end of the interval
                     if 0 <= (bar := round((float(at) - first) / step) - 1) < n:

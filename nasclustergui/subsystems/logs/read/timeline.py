@@ -83,7 +83,8 @@ class LogTimeline:
     def first_visible_index(self) -> int:
         """The index of the first visible entry."""
         floor = self.complete_since
-        return 0 if floor is None else bisect_left(self.keys, EntryKey(floor, -(1 << 62)))
+        # The very low serial number sorts before all entries of that time.
+        return 0 if floor is None else bisect_left(self.keys, EntryKey(floor, serial=-(1 << 62)))
 
     def has_older(self) -> bool:
         """Return whether older entries can be read or are hidden."""

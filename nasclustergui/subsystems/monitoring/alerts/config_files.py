@@ -1,5 +1,6 @@
-"""Generate the Prometheus rules file and the Alertmanager configuration, which notify while the application
-is closed.
+"""Generate the Prometheus rules file and the Alertmanager configuration.
+
+With these, notifications go out even while the application is closed.
 """
 
 from __future__ import annotations
@@ -48,7 +49,7 @@ def rule_expression(rule: AlertRule) -> str:
     """
     metric = node_metrics().get(rule.metric)
     comparison = ">" if rule.fires_above else "<"
-    query = metric.query.replace("$r", "1m") if metric is not None else rule.query
+    query = metric.query.replace("$r", "1m") if metric is not None else rule.query  # $r is the rate interval
     if "#" in query:
         query += "\n"  # End the PromQL comment
     result = f"({query}) {comparison} {exact_number(rule.threshold)}"

@@ -1,4 +1,8 @@
-"""Find the node that evaluates rules and sends notifications, and the settings that it is missing."""
+"""Find the node that evaluates rules and sends notifications, and the settings that it is missing.
+
+The central node runs Alertmanager and the Prometheus that federates the others. "Managed" means set up by this
+application.
+"""
 
 from __future__ import annotations
 
@@ -64,7 +68,10 @@ def leftover_silences(state: MonitoringState, node_state: MonitoringNode) -> lis
 
 
 def missing_webhooks(state: MonitoringState, node_state: MonitoringNode) -> list[str]:
-    """Return the webhook references whose URL is stored neither on this node nor in etcd."""
+    """Return the webhooks whose secret URL is stored neither on this node nor in etcd.
+
+    They are given as references: masked URLs that end with the name of the file that should hold the real one.
+    """
     stored = node_state.webhook_files if node_state.component(ALERTMANAGER).managed else ()
     if stored is None:
         return []

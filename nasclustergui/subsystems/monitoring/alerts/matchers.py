@@ -1,4 +1,8 @@
-"""Translate the application's silences into Alertmanager matchers."""
+"""Translate the application's silences into Alertmanager matchers.
+
+A silence names problems by prefixes of their keys, such as "monitoring/RULE/NODE", "nodes/NODE/KIND" or
+"gluster/VOLUME/KIND".
+"""
 
 from __future__ import annotations
 
@@ -9,6 +13,7 @@ from nasclustergui.subsystems.monitoring.labels import labels_of_key
 from nasclustergui.subsystems.monitoring.metrics import NODE_LABEL
 from nasclustergui.subsystems.monitoring.model import Silence
 
+# The alert rule for each kind of node problem; "link" is a lost connection to the node.
 _RULE_OF_NODE_PROBLEM = {"link": "node-silent", "memory": "memory", "disk": "disk-full"}
 _BRICK_PROBLEMS = {"", "set", "down", "server-quorum", "unknown"}  # Problem kinds of a volume with offline bricks
 

@@ -1,4 +1,11 @@
-"""Plans that change alert rules, silences, acknowledgements and receivers."""
+"""Plans that change alert rules, silences, acknowledgements and receivers.
+
+Steps with the driver "nodes" are plain commands that run on a node. A `@replannable` plan can be rebuilt from fresh
+state.
+
+The central node runs Alertmanager and the Prometheus that federates the others. "Managed" means set up by this
+application.
+"""
 
 from __future__ import annotations
 
@@ -54,7 +61,7 @@ from nasclustergui.subsystems.monitoring.model import (
 from nasclustergui.subsystems.monitoring.parse import silence_mark
 
 ICON = "bell"
-TOUCHES = ("monitoring",)
+TOUCHES = ("monitoring",)  # The resource path that these plans lock, so that they run one after another
 INFO = Severity.INFO
 WARN = Severity.WARN
 _CHECK_RULES = Command(("promtool", "check", "rules", RULES_FILE), root=False)
@@ -205,7 +212,7 @@ def plan_silence(state: MonitoringState, silence: Silence, cluster: str, problem
 def plan_end_silence(state: MonitoringState, id: str, cluster: str, problem_title: str = "") -> Plan:
     """Plan ending a silence or an acknowledgement.
 
-    For an acknowledgement, `id` is the problem's key and `problem` its title. Raises NotFound.
+    For an acknowledgement, `id` is the problem's key and `problem_title` its title. Raises NotFound.
     """
     before = next((item for item in state.silences if item.id == id), None)
     if before is None:
@@ -327,7 +334,10 @@ def _plan_unacknowledge(state: MonitoringState, key: str, cluster: str, problem_
 
 
 def _cleanup_steps(state: MonitoringState, cluster: str, keep_id: str) -> Iterable[Step]:
-    """Yield steps that delete expired silences and acknowledgements. Changes to either include this cleanup."""
+    """Yield steps that delete expired silences and acknowledgements, except the one with the ID or key `keep_id`.
+
+    Every change to either includes this cleanup.
+    """
     title = _("Delete an expired entry")
     for silence in state.silences:
         if silence.ends_at <= plan_time() and silence.id != keep_id and not silence.external:
@@ -476,6 +486,10 @@ def _nodes_running_managed(state: MonitoringState, component: str) -> list[Monit
 
 
 def _store_step(state: MonitoringState, title: str, key: str, value: object, cluster: str, before: object) -> Step:
+    """Build the step that changes a setting from `before` to `value` (None deletes it), in etcd or else locally.
+
+    The keys are rules/NAME, silences/ID, seen/KEY (acknowledgements) and receivers/alertmanager.
+    """
     return put(
         title, key=KEY_PREFIX + key, value=value, before=before, local_cluster="" if state.stored_in_etcd else cluster
     )

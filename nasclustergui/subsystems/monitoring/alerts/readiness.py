@@ -1,4 +1,8 @@
-"""Check each link of the chain that turns an alert into an email or a webhook call."""
+"""Check each link of the chain that turns an alert into an email or a webhook call.
+
+The central node runs Alertmanager and the Prometheus that federates the others. "Managed" means set up by this
+application.
+"""
 
 from __future__ import annotations
 
@@ -72,6 +76,7 @@ def notification_gap(state: MonitoringState | None, error: NasError | None) -> P
 
 
 def _gap_problem(finding: Finding) -> Problem:
+    """Return the problem that reports an unmet or unknown requirement."""
     severity, title = {
         Readiness.MISSING: (Severity.WARN, _("Nobody is notified by email or webhook")),
         Readiness.INCOMPLETE: (Severity.WARN, _("Some notifications are not sent")),

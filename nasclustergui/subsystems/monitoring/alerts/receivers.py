@@ -1,4 +1,7 @@
-"""Steps that configure Alertmanager's receivers without revealing their secrets."""
+"""Steps that configure Alertmanager's receivers without revealing their secrets.
+
+Steps with the driver "nodes" are plain commands that run on a node.
+"""
 
 from __future__ import annotations
 

@@ -37,7 +37,7 @@ def mask_url(url: str) -> str:
     parts = _URL_PATTERN.fullmatch(url)
     assert parts is not None
     if not parts["login"] and parts["rest"] in ("", "/"):
-        return parts.string[:]
+        return parts.string[:]  # the slice is a plain str, even if `url` is of a subclass
     host = "" if "@" in parts["rest"] and not re.fullmatch(r"(\[.*\]|[^:]*)(:\d+)?", parts["host"]) else parts["host"]
     return f"{parts['scheme'] or ''}{host}/***"
 
@@ -48,7 +48,10 @@ def is_valid_url(url: str) -> bool:
 
 
 def conceal_urls(receivers: Receivers, origin: str = LEGACY_ORIGIN) -> Receivers:
-    """Replace each secret URL with a `PendingWebhook`. File names derive from `origin`, never from the secret."""
+    """Replace each secret URL with a `PendingWebhook`.
+
+    File names are hashed from the text `origin`, such as the time of the change, and never from the secret.
+    """
     hooks = tuple(_reference(hook, f"{origin} {index}") for index, hook in enumerate(receivers.webhooks))
     return receivers._replace(webhooks=hooks)
 

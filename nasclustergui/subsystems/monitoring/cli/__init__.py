@@ -140,9 +140,10 @@ def _add_receiver_commands(commands: CommandGroup) -> None:
 
 def _add_receiver_options(parser: argparse.ArgumentParser) -> None:
     """Add the options that describe the receivers. Omitted options are None, meaning unchanged."""
-    repeatable = _("can be repeated; “” removes all")
-    for name, metavar in {"mail": "ADDRESS", "hook": "URL"}.items():
-        parser.add_argument(f"--{name}", dest=name, action="append", metavar=metavar, help=repeatable)
+    text = _("an email recipient; can be repeated; “” removes all")
+    parser.add_argument("--mail", action="append", metavar="ADDRESS", help=text)
+    text = _("a webhook URL; can be repeated; “” removes all")
+    parser.add_argument("--hook", action="append", metavar="URL", help=text)
     text = _(
         "like --hook, but read the URL from the first line of this file (- for standard input), which keeps "
         "it out of the process list"

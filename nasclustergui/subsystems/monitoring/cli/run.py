@@ -164,8 +164,15 @@ def add_silence(session: Session, options: Namespace) -> Exit:
     if unknown := [item for item in prefixes if "/" not in item]:
         hint = _("Specify a rule name, or a prefix of a problem key from “status --json”.")
         raise InvalidInput(_("There is no rule named {name}.").format(name=unknown[0]), field="about", hint=hint)
-    times = begins if options.later else 0.0, begins + options.seconds
-    spec = Silence("", prefixes, tuple(options.nodes), *times, options.reason, session.user)
+    spec = Silence(
+        id="",
+        key_prefixes=prefixes,
+        nodes=tuple(options.nodes),
+        starts_at=begins if options.later else 0.0,  # 0 stands for the time of the plan
+        ends_at=begins + options.seconds,
+        reason=options.reason,
+        created_by=session.user,
+    )
     return _plan_and_run(session, options, plans.plan_silence, state, spec)
 
 

@@ -28,7 +28,7 @@ from nasclustergui.ui.pages.section import Section
 from nasclustergui.ui.pages.tabs import Tab
 from nasclustergui.ui.tables.action_table import ActionTable
 
-FLOW = AlertsFlow
+FLOW = AlertsFlow  # Handles the monitoring actions that start outside this page
 # Action ID → the tab to show and the action to trigger in its table
 _RULE_ACTIONS = {
     "monitoring.open-rule": ("rules", ""),
@@ -153,6 +153,6 @@ def summary_line(state: MonitoringState) -> str:
         ngettext("retention {n} day", "retention {n} days", round(state.retention_days)).format(
             n=round(state.retention_days)
         ),
-        _("up to {size} per node").format(size=size(state.used_bytes)) if state.used_bytes else "",
+        _("using up to {size} per node").format(size=size(state.used_bytes)) if state.used_bytes else "",
     )
     return " · ".join(filter(None, parts))

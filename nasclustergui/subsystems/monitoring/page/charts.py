@@ -1,4 +1,8 @@
-"""The Charts tab: current cluster totals, per-node history over any time range, and the disk space forecast."""
+"""The Charts tab: current cluster totals, per-node history over any time range, and the disk space forecast.
+
+The first group of charts shows node metrics such as "cpu_percent". The others come from subsystems, and their IDs
+contain a dot, such as "gluster.used".
+"""
 
 from __future__ import annotations
 
@@ -56,6 +60,7 @@ from nasclustergui.ui.widgets.parts import ContentStack, box, button, col, combo
 from nasclustergui.ui.widgets.scrolling import PlainScrollArea
 
 FULLEST_METRIC = "fullest_percent"
+# The axis of each unit. "%+" is a percentage whose axis scales with the values, and "" is a plain count.
 UNITS = {
     "%": PERCENT,
     "%+": Quantity(percent, min_top=10.0),
@@ -69,6 +74,7 @@ NO_CHARTS: Mapping[str, Sequence[Chart]] = MappingProxyType({})
 _REFRESH_INTERVAL_MS = 5_000
 _FORECAST_INTERVAL_MS = 3_600_000
 _FORECAST_HISTORY_SECONDS = 60 * 86400.0
+_FORECAST_POINTS = 500
 _TIME_RANGES = (900, 3600, 86400, 7 * 86400, 30 * 86400)
 _DEBOUNCE_MS = 150
 _STALE_AFTER = 15.0  # Seconds after which the latest value is stale
@@ -325,7 +331,11 @@ class ChartsSection(Section):
         """Return the nodes whose disks are forecast to fill up, soonest first."""
         names = [node.name for node in self._nodes.nodes]
         now = wall_time()
-        series = history.load(FULLEST_METRIC, names, now - _FORECAST_HISTORY_SECONDS, now, 500, job) if names else {}
+        series = (
+            history.load(FULLEST_METRIC, names, now - _FORECAST_HISTORY_SECONDS, now, _FORECAST_POINTS, job)
+            if names
+            else {}
+        )
         results = [
             (name, prediction) for name, values in series.items() if (prediction := forecast(*values)) is not None
         ]

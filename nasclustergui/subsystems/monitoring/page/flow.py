@@ -1,4 +1,7 @@
-"""Monitoring actions that start outside the Rules tab: from the Alerts page, from a query or from a node."""
+"""Monitoring actions that start outside the Rules tab: from the Alerts page, from a query or from a node.
+
+A `Flow` opens the dialogs of such actions and passes on the plans that they produce.
+"""
 
 from __future__ import annotations
 

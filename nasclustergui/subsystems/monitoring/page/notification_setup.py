@@ -68,8 +68,9 @@ class NotificationSetup(QObject):
         self._refresh()
 
     def on_plan_ended(self, job: Job, plan: Plan, error: Exception | None) -> None:
-        if plan.touches != TOUCHES:
+        if plan.touches != TOUCHES:  # it does not lock the monitoring resource, so it is not a monitoring plan
             return
+        # the recipe records which function built the plan
         is_test = plan.recipe is not None and plan.recipe.function is inspect.unwrap(plan_test_notification)
         # a change may have broken what an earlier test confirmed
         self._test_result = _test_finding(error) if is_test and not job.cancelled else None

@@ -41,7 +41,7 @@ from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.facts import Fact, FactGrid
 from nasclustergui.ui.widgets.parts import Button, button, col
 
-table_action = partial(RowAction, table_wide=True)
+table_action = partial(RowAction, table_wide=True)  # An action that needs no selected row
 danger_action = partial(RowAction, kind="danger-quiet")
 
 

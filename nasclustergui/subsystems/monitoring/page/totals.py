@@ -60,9 +60,11 @@ class ClusterTotal(NamedTuple):
 
 
 def _cpu_total(nodes: list[tuple[NodeState, Sample]]) -> ClusterTotal:
-    busy = [(sample.cpu_percent, node.cores or 1) for node, sample in nodes if not math.isnan(sample.cpu_percent)]
-    cores = sum(item for _percent, item in busy)
-    cpu_percent = sum(item * weight for item, weight in busy) / cores if cores else math.nan
+    usage_and_cores = [
+        (sample.cpu_percent, node.cores or 1) for node, sample in nodes if not math.isnan(sample.cpu_percent)
+    ]
+    cores = sum(node_cores for _usage, node_cores in usage_and_cores)
+    cpu_percent = sum(usage * node_cores for usage, node_cores in usage_and_cores) / cores if cores else math.nan
     return ClusterTotal(
         percent(cpu_percent), cpu_percent, cpu_percent / 100, _("of {n} cores").format(n=count(cores)) if cores else ""
     )

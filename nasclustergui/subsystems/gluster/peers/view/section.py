@@ -1,4 +1,8 @@
-"""The Peers section: view, add, name, remove and repair the peers of the pool."""
+"""The Peers section: view, add, name, remove and repair the peers of the pool.
+
+A section is a tab of the page. `self.reading` is its background query, with the latest `value` and `error`.
+`unreadable` gives the reason why nothing can be changed now, or "". To propose a plan is to show it for confirmation.
+"""
 
 from __future__ import annotations
 
@@ -165,14 +169,14 @@ class PeersSection(StorageSection):
                 unreadable=self.unreadable(),
             )
         else:
-            self.card.show_node(str(selected.data), selected.cells[5].text)
+            self.card.show_node(str(selected.data), explanation=selected.cells[5].text)
 
     # ---- Actions
 
     def open_add_dialog(self, host: str = "") -> AddPeerDialog:
         member_nodes = {peer.node for peer in self.state.peers}
         candidates = [node for node in self._nodes() if node not in member_nodes]
-        plan = lambda diagnosis: plan_probe(diagnosis, self.state, self.reader.cluster)  # noqa: E731
+        plan = lambda preflight: plan_probe(preflight, self.state, self.reader.cluster)  # noqa: E731
         dialog = AddPeerDialog(
             candidates=candidates,
             check_host=self._check_host,

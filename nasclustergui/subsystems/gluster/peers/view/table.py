@@ -60,7 +60,7 @@ def peer_rows(
     diagnosis: PeerDiagnosis = NO_DIAGNOSIS,
     profile: Collection[str] = (),
 ) -> list[Row]:
-    """Return a row per peer, followed by the profile's nodes that are not in the pool."""
+    """Return a row per peer, followed by those node names in `profile` that are not in the pool."""
     members = [
         _peer_row(peer, state, survey, diagnosis)
         for peer in sorted(state.peers, key=lambda p: natural_sort_key(peer_name(p)))
@@ -200,6 +200,7 @@ class PeerCard(SelectionCard):
     def show_peer(
         self, peer: Peer, state: GlusterState, survey: PoolSurvey, diagnosis: PeerDiagnosis, unreadable: str
     ) -> None:
+        """Show a pool member. `unreadable` is why nothing can be changed now, or ""."""
         badge = peer_badge(peer, diagnosis)
         name = peer_name(peer)
         config = survey.configs.get(peer.node)
@@ -216,6 +217,7 @@ class PeerCard(SelectionCard):
         self._bricks.show()
         self._show_differences(name, diagnosis)
         connected = peer.state is PeerState.CONNECTED
+        # The buttons to show, each with the reason why it is disabled, or "".
         actions: dict[str, str] = {
             PeerAction.ADD_HOST_NAME: unreadable or ("" if connected else _("The peer is not connected."))
         }

@@ -154,11 +154,11 @@ class BlockSizeChart(QWidget):
         plot_height = bottom - theme.px(LEGEND_HEIGHT)
         painter.fillRect(QRectF(0, bottom, self.width(), 1), theme.role_color("line"))
         for block, slot in zip(self._blocks, self._slots(), strict=True):
-            bar = min(slot.width() / 2 - 3, theme.px(22))
+            bar_width = min(slot.width() / 2 - 3, theme.px(22))
             middle = slot.center().x()
-            for x, n, role in ((middle - bar - 1, block.reads, 0), (middle + 1, block.writes, 1)):
+            for x, n, color_index in ((middle - bar_width - 1, block.reads, 0), (middle + 1, block.writes, 1)):
                 height = max(plot_height * n / maximum, 2 if n else 0)
-                painter.fillRect(QRectF(x, bottom - height, bar, height), theme.series_color(role))
+                painter.fillRect(QRectF(x, bottom - height, bar_width, height), theme.series_color(color_index))
             painter.setPen(theme.role_color("text3"))
             painter.setFont(theme.font("tick"))
             painter.drawText(QRectF(slot.x(), bottom, slot.width(), theme.px(AXIS_HEIGHT)), _CENTER, size(block.size))
@@ -174,6 +174,7 @@ class BlockSizeChart(QWidget):
             x += theme.text_width(text, "caption") + theme.px(16)
 
     def _slots(self) -> list[QRectF]:
+        """Return the area of each block size's pair of bars."""
         n = len(self._blocks)
         width = min(theme.px(MAX_SLOT_WIDTH), self.width() / n) if n else 0
         return [QRectF(k * width, 0, width, self.height()) for k in range(n)]
@@ -210,8 +211,10 @@ class TopPanel(QWidget):
         self.measurement_combo = combo([(_("No measurement"), (0, 0))], _("Measurement"))
         self.measurement_combo.setToolTip(_("A measurement writes a temporary file to every brick and reads it back."))
         text = _("Measure {total} in blocks of {size}")
-        for block, times in MEASUREMENTS:
-            self.measurement_combo.addItem(text.format(total=size(block * times), size=size(block)), (block, times))
+        for block_size, block_count in MEASUREMENTS:
+            self.measurement_combo.addItem(
+                text.format(total=size(block_size * block_count), size=size(block_size)), (block_size, block_count)
+            )
         self.read_button = tool_button(_("Read"), "refresh-cw", self.read_requested.emit)
         self.reset_button = tool_button(_("Reset counters…"), icon="", callback=self.clear_requested.emit)
         self._read_at = ElidedLabel("", "caption", "text3")
@@ -242,8 +245,8 @@ class TopPanel(QWidget):
     def selection(self) -> tuple[TopMetric, int, int, int]:
         """Return the metric, files per brick, and the block size and block count of the measurement (0 for none)."""
         metric = TopMetric(self.metric_combo.currentData())
-        block, times = self.measurement_combo.currentData() if metric.is_throughput else (0, 0)
-        return metric, int(self.list_size.currentData()), int(block), int(times)
+        block_size, block_count = self.measurement_combo.currentData() if metric.is_throughput else (0, 0)
+        return metric, int(self.list_size.currentData()), int(block_size), int(block_count)
 
     def reset(self) -> None:
         """Show the empty state."""

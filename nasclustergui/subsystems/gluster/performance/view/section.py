@@ -1,4 +1,8 @@
-"""The Performance section of a volume: on-demand profiling and the busiest files."""
+"""The Performance section of a volume: on-demand profiling and the busiest files.
+
+A section is a tab of the page. `self.reading` is its background query, with the latest `value` and `error`.
+`unreadable` gives the reason why nothing can be changed now, or "". To propose a plan is to show it for confirmation.
+"""
 
 from __future__ import annotations
 
@@ -104,12 +108,18 @@ class PerformanceSection(StorageSection):
         volume = self.volume
         if volume is None:
             return
-        metric, limit, block, times = self.top_panel.selection()
+        metric, limit, block_size, block_count = self.top_panel.selection()
         self.top_panel.stack.show_loading()
         self.reader.read(
             self,
             lambda pool, job: read_top(
-                pool, volume=volume.name, metric=metric, limit=limit, job=job, block_size=block, block_count=times
+                pool,
+                volume=volume.name,
+                metric=metric,
+                limit=limit,
+                job=job,
+                block_size=block_size,
+                block_count=block_count,
             ),
             lambda bricks: self.top_panel.show_bricks(bricks, metric, wall_time()),
             self.top_panel.stack.show_failed,

@@ -1,4 +1,8 @@
-"""The rebalance section of a volume: progress per node, remaining time, and the result of the last run."""
+"""The rebalance section of a volume: progress per node, remaining time, and the result of the last run.
+
+A section is a tab of the page. `self.reading` is its background query, with the latest `value` and `error`.
+`unreadable` gives the reason why nothing can be changed now, or "". To propose a plan is to show it for confirmation.
+"""
 
 from __future__ import annotations
 
@@ -86,7 +90,7 @@ class RebalanceSummaryBar(QWidget):
         self.run_time.set_value(duration(max((n.seconds for n in nodes), default=None)))
 
     def _show_time_left(self, left: tuple[float, float, float] | None, has_counters: bool, is_stale: bool) -> None:
-        """Show the remaining time, e.g. "about 6 min" with "4 to 9 min" beside it."""
+        """Show the remaining (lowest, likely, highest) seconds, e.g. as "about 6 min" with "4 to 9 min" beside it."""
         if left is None:
             self.time_left.set_value(_("no estimate yet") if has_counters else DASH, detail="", stale=is_stale)
             return
@@ -283,6 +287,7 @@ def _progress_key(survey: RebalanceSurvey) -> dict[str, object]:
 
 
 def _action_labels() -> Mapping[RebalanceAction, tuple[str, str, str]]:
+    """Return the text, icon and button style of each action."""
     return {
         RebalanceAction.START: (_("Rebalance…"), "arrow-left-right", "normal"),
         RebalanceAction.WAIT: (_("Wait, then rebalance…"), "hourglass", "normal"),

@@ -91,11 +91,11 @@ def node_rows(
     """
     items = []
     for node in sorted(nodes, key=lambda n: node_name(n, state)):
-        running = node.state is TaskState.RUNNING
+        node_running = node.state is TaskState.RUNNING
         estimate = estimates.get(node_key(node), ProgressEstimate())
-        has_counters = kind is not TaskKind.FIX_LAYOUT and (live or not running)
+        has_counters = kind is not TaskKind.FIX_LAYOUT and (live or not node_running)
         bar = node_bar(node, estimate) if has_counters and live else None
-        rate = estimate.rate if running else None
+        rate = estimate.rate if node_running else None
         seconds = node.seconds if live or has_counters else None
         counts = node if has_counters else None
         name = node_name(node, state)

@@ -296,6 +296,7 @@ class SnapshotCard(SelectionCard):
         # gluster can only delete by volume while the volume exists
         can_delete_all = bool(snapshots) and volume is not None
         self.delete_action = "delete-all" if can_delete_all else ""
+        # The buttons to show, each with the reason why it is disabled, or "".
         actions = (
             {"schedule": blocker or (take_blocker if unsupported else ""), "limits": blocker}
             if volume is not None

@@ -1,4 +1,8 @@
-"""The Snapshots section of the pool: snapshots and schedules by volume, and the actions on them."""
+"""The Snapshots section of the pool: snapshots and schedules by volume, and the actions on them.
+
+A section is a tab of the page. `self.reading` is its background query, with the latest `value` and `error`.
+`unreadable` gives the reason why nothing can be changed now, or "". To propose a plan is to show it for confirmation.
+"""
 
 from __future__ import annotations
 
@@ -197,8 +201,9 @@ class SnapshotsSection(StorageSection):
     # ---- Actions
 
     def run_action(self, action: str) -> None:
-        """Run an action such as "take", "schedule", "limits", "pool", "delete-all" or "activate" on the
-        selected row.
+        """Run an action such as "take", "schedule", "limits", "delete-all" or "activate" on the selected row.
+
+        "pool" opens the snapshot limits of the pool.
         """
         if self.reading.value is not None and action:
             self.propose(lambda: self._plan_or_open_dialog(action))

@@ -89,6 +89,7 @@ class CopiesPanel(QWidget):
         self._update_buttons(entry, unreadable)
 
     def set_reading(self, reading: bool) -> None:
+        """Show whether file contents are being read, and enable the buttons accordingly."""
         self.is_reading = reading
         self._buttons.set_present(self.stop_button, reading)
         reason = _("The copies are being read.") if reading else self._compare_blocker
