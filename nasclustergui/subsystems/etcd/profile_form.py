@@ -80,10 +80,11 @@ class EtcdForm(ProfilePart):
         return replace(profile, etcd=etcd)
 
     def look_up(self, profile: Profile) -> tuple[str, ...]:
+        """Return the endpoints for "Fill from nodes", which are then passed to `fill`. May block."""
         return default_endpoints(profile)
 
     def fill(self, discovered: Iterable[str]) -> None:
         self.endpoints.lines.set_lines(discovered)
 
 
-PART = EtcdForm
+PART = EtcdForm  # the profile editor finds a subsystem's form under this name

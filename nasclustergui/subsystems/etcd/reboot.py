@@ -22,13 +22,13 @@ def check_reboot(store: Store, state: EtcdState, nodes: frozenset[str], job: Job
     leaving = [member for member in voters if member.node in nodes]
     remaining_voters = [member for member in voters if member.node not in nodes]
     versions = [member.version for member in state.members]
-    returning = [member for member in state.members if member.healthy and member.node in nodes]
-    for member in returning:
+    restarting_members = [member for member in state.members if member.healthy and member.node in nodes]
+    for member in restarting_members:
         yield from check_next_start(store.nodes[member.node], member, versions, job)
-    if returning:
+    if restarting_members:
         yield from _check_remaining_voter_certificates(store, remaining_voters, job)
     majority = state.quorum.majority
-    if leaving and 1 < majority <= len(remaining_voters):  # `impact` reports the case of too few members
+    if leaving and 1 < majority <= len(remaining_voters):  # `impact.py` reports too few remaining voters
         tasks = {str(member.id): partial(_read_peers, store, member) for member in remaining_voters}
         answers = {int(member_id): answer for member_id, answer in gather(tasks, job).items()}
         yield from check_connections(remaining_voters, answers, majority)

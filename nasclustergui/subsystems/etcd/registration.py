@@ -1,5 +1,7 @@
 """Node registration in etcd: the heartbeat's user, its past events, and waiting for a registration to appear
 or expire.
+
+A heartbeat service on each node registers it by keeping keys under `NODES_PREFIX` alive with a lease.
 """
 
 from __future__ import annotations
@@ -83,8 +85,10 @@ def _events(client: EtcdClient, node: str, changes: tuple[WatchEvent, ...], job:
     for change in changes:
         deleted = change.kind is EventKind.DELETE
         if not deleted and change.kv.version != 1:
-            continue
-        if (at := _last_heartbeat_at(client, node, change.kv.mod_revision - deleted, job)) is None:
+            continue  # an update of the key, not a new registration
+        # A deletion also removes the heartbeat's time, so read that from the revision before.
+        revision = change.kv.mod_revision - 1 if deleted else change.kv.mod_revision
+        if (at := _last_heartbeat_at(client, node, revision, job)) is None:
             continue
         if deleted:
             title = _("Node {node} stopped sending heartbeats").format(node=node)

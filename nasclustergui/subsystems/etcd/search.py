@@ -56,6 +56,7 @@ def search_items(state: EtcdState) -> Iterator[SearchItem]:
 
 
 def search_sources(state: EtcdState, manager: EtcdService) -> Iterator[SearchSource]:
+    """Yield the source of the key names, which are not part of the state and must be loaded separately."""
     yield SearchSource(_("etcd keys"), partial(_load_keys, manager))
 
 

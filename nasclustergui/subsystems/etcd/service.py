@@ -38,7 +38,10 @@ if TYPE_CHECKING:
 
 
 class EtcdService(Manager[EtcdState]):
-    """The `Manager` for etcd. Creating the client may prompt for a password, so never call it in the GUI thread."""
+    """Reads etcd's state and runs its plan steps, by delegating to an `EtcdManager` that is created on first use.
+
+    Creating the client may prompt for a password, so never call it in the GUI thread.
+    """
 
     runs_locally = True
 
@@ -114,9 +117,12 @@ class EtcdService(Manager[EtcdState]):
         return client, manager
 
     def _certificate_check(self, client: EtcdClient) -> Callable[[], tuple[tuple[str, float], ...]]:
-        """Return the background check of expiry times. A single reading would end before its first result."""
+        """Return a function that gives the certificates' expiry times, which are read in the background.
+
+        A one-off command would exit before the first result, so it gets a function that returns nothing.
+        """
         if not self._cluster.live:
-            return tuple
+            return lambda: ()
         from nasclustergui.subsystems.etcd.access.read import CertificateExpiryCache, read_expiry_times
 
         return CertificateExpiryCache(lambda: read_expiry_times(client))
@@ -181,20 +187,24 @@ class EtcdService(Manager[EtcdState]):
         )
 
     def plan_input_readers(self) -> Mapping[type, Reader]:
+        """Return the functions that read a plan's inputs again when it is rebuilt, by the type of the input."""
         from nasclustergui.subsystems.etcd.manager import readers
 
         return readers(self.store)
 
     def check(self, step: Step, job: Job) -> None:
+        """Check the step's precondition just before it runs."""
         self.manager().check(step, job)
 
     def run(self, node: str, command: Command, job: Job) -> Result:
         return self.manager().run(node, command, job)
 
     def follow(self, step: Step, job: Job) -> None:
+        """Wait for the background work that the step has started."""
         self.manager().follow(step, job)
 
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
+        """Return "" if the step had the expected effect, and otherwise what was observed."""
         return self.manager().verify(condition, step, job)
 
     def close(self) -> None:
@@ -220,7 +230,7 @@ def read_tabs_for_recording(store: Store, job: Job) -> None:
 
 
 class EtcdGuard:
-    """The `Guard` that implements the cluster lock in etcd."""
+    """The cluster lock, a key in etcd that keeps two administrators from running plans at the same time."""
 
     def __init__(self, manager: Callable[[], EtcdManager], user: str) -> None:
         """`manager` may block: it prompts for a password once."""

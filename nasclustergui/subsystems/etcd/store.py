@@ -38,7 +38,7 @@ class Store:
         return self.admin_login.client(self.client.profile.endpoints) or self.client
 
     def log_in(self, user: str, password: Secret, job: Job | None = None) -> None:
-        """Use this user for administration from now on. Raises StoreError, with `.login` set for a wrong password."""
+        """Use this user for administration from now on. Raises StoreError, with `login_failed` for a wrong password."""
         self.admin_login.log_in(self.client.profile, user, password, job)
 
 
@@ -83,7 +83,7 @@ def journal_tail(store: Store, node: str, unit: str, lines: int, job: Job) -> st
         return str(error)
 
 
-DRIVER = "etcd"
+DRIVER = "etcd"  # the ID of the subsystem that runs these steps
 
 
 def etcd_step(
@@ -100,6 +100,7 @@ def etcd_step(
 ) -> Step:
     """Build a step that runs on `node` or, by default, on this workstation. `args` are passed to `check` and `follow`.
 
+    `check` names a `Precondition`, and `follow` a `Follower`.
     For a step that runs on this workstation, the postconditions are derived from its command.
     """
     result = Step(
@@ -142,6 +143,7 @@ def etcd_plan(
     """Build a plan. Its title defaults to that of the first step.
 
     `undo_text` describes how to undo the plan, and `cancel_text` what cancelling it midway leaves behind.
+    `touches` lists the resource paths that it locks, and `seconds` is its estimated duration.
     """
     steps = (step_or_steps,) if isinstance(step_or_steps, Step) else tuple(step_or_steps)
     name = title or steps[0].title

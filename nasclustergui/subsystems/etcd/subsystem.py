@@ -1,4 +1,8 @@
-"""Registers etcd as a subsystem. Loaded at startup, so it must not import the client or the features."""
+"""Registers etcd as a subsystem. Loaded at startup, so it must not import the client or the features.
+
+Among the node roles, a "manager" is a node that runs an etcd member, and a "worker" is one that does not. `lazy_hook`
+binds a hook to the function of the same name in the given module, which is imported on first use.
+"""
 
 from __future__ import annotations
 
@@ -137,6 +141,7 @@ class Etcd(Subsystem[EtcdState, EtcdService]):
         return text.format(n=state.quorum.online_voters, total=n)
 
     def sidebar_status(self, state: EtcdState, error: NasError | None) -> tuple[str, bool]:
+        """Return the sidebar's text and whether etcd is healthy."""
         if state.members_hidden:
             return "", error is None
         healthy = 0 if error is not None else state.quorum.online_voters
@@ -245,6 +250,7 @@ def why_not_demote(state: ClusterState, node: NodeState) -> str:
 
 
 def why_not_clean_up(state: ClusterState, node: NodeState) -> str:
+    """Return why there is nothing to clean up, or "". Leftovers are the etcd service or data of a former member."""
     has_leftovers = node.name in state.nodes_with_leftovers.get("etcd", ())
     return _etcd_unavailable_reason(state) or ("" if has_leftovers else _("The node has no etcd leftovers."))
 

@@ -12,7 +12,7 @@ from nasclustergui.subsystems.etcd.model import EtcdState, Member, count_quorum
 
 
 def topology_rows(state: EtcdState, scenario: FailureScenario) -> Iterator[TopologyRow]:
-    """Yield the row of the members. It has none if only root may list them."""
+    """Yield the row that shows the members. It is empty if only root may list them."""
     row_state, status_text = _cluster_status(state, scenario)
     count = len(state.members)
     yield TopologyRow(

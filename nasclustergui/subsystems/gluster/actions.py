@@ -71,7 +71,10 @@ def action_labels() -> Mapping[VolumeAction, tuple[str, str]]:
 
 
 def disabled_reasons(volume: Volume, state: GlusterState, unreadable: str = "") -> Mapping[VolumeAction, str]:
-    """Return why each action is unavailable, or "" if it is available. A non-empty `unreadable` disables all."""
+    """Return why each action is unavailable, or "" if it is available.
+
+    `unreadable` is why the pool cannot be read now. If it is not empty, it disables all actions.
+    """
     if unreadable:
         return dict.fromkeys(VolumeAction, unreadable)
     started = volume.status is VolumeStatus.STARTED

@@ -1,4 +1,4 @@
-"""Pure functions that merge readings taken at different times into one state."""
+"""Pure functions that merge the results of queries made at different times (readings) into one state."""
 
 from __future__ import annotations
 
@@ -161,7 +161,7 @@ def _merge_volume(
         if merged.online:
             if (index := reading.backlog.get(key)) is not None:
                 indices[brick.name] = index
-            merged = replace(merged, heal_pending=index and index.entries)
+            merged = replace(merged, heal_pending=None if index is None else index.entries)
         bricks.append(merged)
     before = {
         name: index

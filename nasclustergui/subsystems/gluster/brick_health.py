@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
-from nasclustergui.core.events import Action, Problem, Severity
+from nasclustergui.core.events import Action, Problem, Severity, Urgency
 from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.units import short_time
 from nasclustergui.subsystems.gluster.model import (
@@ -36,11 +36,14 @@ def volume_problem(
     todo: tuple[str, ...],
     action: Action,
     *,
-    urgency: int = 0,
+    urgency: Urgency = Urgency.NORMAL,
     explained_by: str = "",
     **values: str,
 ) -> Problem:
-    """Create a problem for a volume. `values` fills the placeholders of the title other than `{volume}`."""
+    """Create a problem for a volume. `values` fills the placeholders of the title other than `{volume}`.
+
+    `todo` lists the recommended steps. `explained_by` names a node; while that is unreachable, the problem is hidden.
+    """
     title = title.format(volume=volume.name, **values)
     key = f"gluster/{volume.name}/{key}"
     return Problem(
@@ -119,7 +122,7 @@ def _quorum_problem(volume: Volume, state: GlusterState) -> Problem:
         text=text,
         todo=todo,
         action=action,
-        urgency=2,
+        urgency=Urgency.SERVICE_OUTAGE,
     )
 
 
@@ -127,7 +130,13 @@ def _no_access_problem(volume: Volume, offline_bricks: list[Brick], state: Glust
     text = _("No set has enough bricks online. Offline: {bricks}.").format(bricks=_brick_names(offline_bricks))
     title = _("Volume {volume}: clients have no access")
     return volume_problem(
-        volume, "down", Severity.CRITICAL, title, text, *_recovery_advice(volume, offline_bricks, state), urgency=2
+        volume,
+        "down",
+        Severity.CRITICAL,
+        title,
+        text,
+        *_recovery_advice(volume, offline_bricks, state),
+        urgency=Urgency.SERVICE_OUTAGE,
     )
 
 
@@ -195,7 +204,14 @@ def _set_problem(
         title = _lost_access_title(volume, access)
         text = _lost_access_text(number, up, offline_bricks)
         return volume_problem(
-            volume, key, severity=Severity.CRITICAL, title=title, text=text, todo=todo, action=action, urgency=2
+            volume,
+            key,
+            severity=Severity.CRITICAL,
+            title=title,
+            text=text,
+            todo=todo,
+            action=action,
+            urgency=Urgency.SERVICE_OUTAGE,
         )
     tolerance = (
         _("The set can tolerate one more node failure.")
@@ -281,7 +297,7 @@ def worst_case_problem(volume: Volume, state: GlusterState) -> Problem | None:
 def unknown_brick_problems(volume: Volume, state: GlusterState) -> list[Problem]:
     """Report bricks with unknown status, which never count as healthy.
 
-    A reading that failed entirely or is still running is reported once by `status_read_problems` instead.
+    A status query that failed entirely or is still running is reported once by `status_read_problems` instead.
     """
     unknown = [brick.name for brick in volume.bricks if brick.online is None]
     nodes = {brick.node for brick in volume.bricks if brick.online is None}
@@ -368,7 +384,7 @@ def status_read_problems(state: GlusterState) -> list[Problem]:
             action=_status_read_action(state),
             subject=blocking_nodes or "gluster",
             caused_by_nodes=tuple(state.blocking_nodes),
-            urgency=1,
+            urgency=Urgency.CAUSES_OTHER_PROBLEMS,
         )
     ]
 

@@ -71,8 +71,8 @@ def client_effects(volume: Volume, state: GlusterState, scenario: FailureScenari
 
 
 def _loses_access(client: PartialClient, volume: Volume, state: GlusterState, scenario: FailureScenario) -> bool:
-    def access(view: Volume, unreachable_bricks: frozenset[str]) -> list[Access]:
-        (outcome,) = node_loss_impact(replace(state, volumes=(view,)), unreachable_bricks).volumes
+    def access(view: Volume, offline_nodes: frozenset[str]) -> list[Access]:
+        (outcome,) = node_loss_impact(replace(state, volumes=(view,)), offline_nodes).volumes
         return [min(set_outcome.access, set_outcome.unhealed_access) for set_outcome in outcome.sets]
 
     view = _as_seen_by(client, volume)

@@ -1,4 +1,7 @@
-"""Discover the trusted storage pool from one node, and find the parts of it that the profile does not cover."""
+"""Discover the trusted storage pool from one node, and find the parts of it that the profile does not cover.
+
+A `Gap` is such a part: something that runs in the cluster but that the application cannot check.
+"""
 
 from __future__ import annotations
 

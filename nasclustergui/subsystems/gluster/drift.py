@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
 
 def drifts(state: GlusterState, manager: GlusterManager, cluster: Cluster, job: Job) -> Iterator[Drift]:
-    """Yield the drift of all volumes; see `Subsystem`."""
+    """Yield a `Drift` for each volume and node whose stored configuration differs from that of the other nodes."""
     if not state.volumes:
         return
     by_checksum = {

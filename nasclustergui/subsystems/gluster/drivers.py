@@ -1,8 +1,14 @@
-"""The registry of the features' step drivers.
+"""The registry of the functions that run before and after the command of a plan step.
 
-A feature with its own preconditions, long-running work or postconditions has a `driver` module. The functions in its
-`CHECKS` are looked up by the names in `Step.check`, those in `FOLLOWS` by `Step.follow` (without their `follow_`
-prefix), and those in `VERIFIERS` by `Postcondition.verifier`.
+A step refers to these functions by name, so that plans can be stored. A feature lists its own in three tables of its
+`driver` module, each of which is optional:
+
+- `CHECKS`: preconditions, named in `Step.check`. They run just before the command, and return why it must not run,
+  or "".
+- `FOLLOWS`: functions that wait for the background work that the command started, such as a heal. They are named in
+  `Step.follow` without their `follow_` prefix, and raise NasError if the work fails.
+- `VERIFIERS`: functions that read back the command's effect, named in `Postcondition.verifier`. They return "" if it
+  is present, and otherwise what they observed.
 """
 
 from __future__ import annotations
@@ -36,16 +42,19 @@ __all__ = ["Check", "Follow", "Pool", "checks", "follows", "verifiers"]
 
 @cache
 def checks() -> Mapping[str, Check]:
+    """Return the precondition checks of all features, by name."""
     return _functions_by_name("CHECKS")
 
 
 @cache
 def follows() -> Mapping[str, Follow]:
+    """Return all functions that wait for a step's background work, by name."""
     return _functions_by_name("FOLLOWS")
 
 
 @cache
 def verifiers() -> Mapping[str, Verifier]:
+    """Return all functions that read back a step's effect, by name."""
     return _functions_by_name("VERIFIERS")
 
 

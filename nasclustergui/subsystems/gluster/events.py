@@ -1,4 +1,4 @@
-"""Timeline events derived from two consecutive readings of the pool."""
+"""Timeline events derived from two consecutive states of the pool."""
 
 from __future__ import annotations
 
@@ -19,7 +19,7 @@ from nasclustergui.subsystems.gluster.model import (
 
 
 def events_between(old: GlusterState, new: GlusterState) -> tuple[Event, ...]:
-    """Return the events between two readings, ordered by subject. An unknown value does not count as a change."""
+    """Return the events between two states, ordered by subject. An unknown value does not count as a change."""
     return (*_peer_events(old, new), *_volume_events(old, new))
 
 
@@ -59,7 +59,7 @@ def _volume_events(old: GlusterState, new: GlusterState) -> Iterator[Event]:
             yield _event(new, Severity.OK, _("Volume {volume} was created").format(volume=volume.name), volume.name)
             continue
         if previous.without_free_space == volume.without_free_space:
-            continue
+            continue  # at most the free space has changed
         yield from _status_events(previous, volume, new)
         yield from _brick_events(previous, volume, new)
         yield from _task_events(previous, volume, new)
@@ -106,7 +106,8 @@ def _task_events(previous: Volume, volume: Volume, new: GlusterState) -> Iterato
     for task in before.values():
         if task.state is TaskState.RUNNING and volume.status is VolumeStatus.STARTED:
             # GlusterFS drops stopped tasks from its status
-            text = _task_titles()[task.kind][2].format(volume=volume.name)
+            _started, _finished, stopped, _failed = _task_titles()[task.kind]
+            text = stopped.format(volume=volume.name)
             yield _event(new, Severity.INFO, text, volume.name)
 
 

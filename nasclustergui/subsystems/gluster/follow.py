@@ -1,4 +1,4 @@
-"""Follow work that a step started in the cluster until it ends: rebalances, heals and starting bricks.
+"""Wait for the background work that a plan step started, reporting its progress: rebalances, heals and brick starts.
 
 The work runs in the cluster, so a failed query does not mean that it failed. An unresponsive node, a busy lock or a
 broken connection is logged once and the query is retried.

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from nasclustergui.core.events import Action, Problem, Severity
+from nasclustergui.core.events import Action, Problem, Severity, Urgency
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.units import count, percent, size
 from nasclustergui.subsystems.gluster.brick_health import (
@@ -58,7 +58,7 @@ def _peer_problem(peer: Peer, state: GlusterState) -> Problem | None:
     todo: tuple[str, ...] = ()
     severity = Severity.WARN
     label = _("Show peer")
-    explained_by = name
+    explained_by = name  # the problem is not shown separately while this node is unreachable
     match peer.state:
         case PeerState.CONNECTED:
             return None
@@ -114,7 +114,9 @@ def _with_unknown_bricks(problem: Problem, peer: Peer, state: GlusterState) -> P
     names = summarize_names(volume.name for volume in volumes)
     text = _("GlusterFS reports no status for its bricks of {volumes}.").format(volumes=names)
     severity = max(problem.severity, *(consequence.severity for consequence in consequences))
-    return replace(problem, severity=severity, text=join_sentences(problem.text, text), urgency=1)
+    return replace(
+        problem, severity=severity, text=join_sentences(problem.text, text), urgency=Urgency.CAUSES_OTHER_PROBLEMS
+    )
 
 
 def _explain_half_accepted(peer: Peer, state: GlusterState) -> tuple[str, tuple[str, ...]]:

@@ -1,4 +1,8 @@
-"""The effects on files when nodes or disks fail, for `Subsystem.impact`. The rules are in `safety`."""
+"""The effects on files when nodes or disks fail, for `Subsystem.impact`. The rules are in `safety`.
+
+In a `FailureScenario`, `nodes` and `disks` are those that are assumed to fail, `unreachable` are the nodes that are
+already down, and `offline_nodes` are both kinds of nodes together.
+"""
 
 from __future__ import annotations
 
@@ -110,9 +114,10 @@ def _unread_status_effects(state: GlusterState) -> Iterator[Effect]:
 
 
 def _unknown_state_effects(volume: Volume, state: GlusterState, scenario: FailureScenario) -> Iterator[Effect]:
-    """Yield an effect for each unknown in the affected sets.
+    """Yield an effect for each status or heal backlog that is unknown in the affected sets.
 
-    Bricks that fail in the scenario count too; otherwise more failures could give a better result.
+    Bricks that fail in the scenario count too. Otherwise, adding a failure could hide an unknown and so improve the
+    result.
     """
     touched = [brick for group in volume.sets if any(_goes_offline(b, scenario) for b in group) for brick in group]
     if unknown := [brick for brick in touched if brick.online is None]:
@@ -240,9 +245,8 @@ def _explain_server_quorum_loss(volume: Volume, state: GlusterState, scenario: F
     todo = _("Bring {nodes} back online first.").format(
         nodes=summarize_names([n for n in offline if n not in scenario.nodes])
     )
-    return text.format(connected=connected, total=len(names), needed=needed), todo if {
-        *offline
-    } - scenario.nodes else ""
+    are_others_offline = bool(set(offline) - scenario.nodes)
+    return text.format(connected=connected, total=len(names), needed=needed), todo if are_others_offline else ""
 
 
 def _explain_set_loss(

@@ -242,9 +242,8 @@ def raise_name_conflict(spec: VolumeSpec, existing: Volume) -> NoReturn:
 def matches_spec(spec: VolumeSpec, volume: Volume) -> bool:
     """Return whether the volume has the spec's type and bricks. More bricks may have been added since."""
     requested = preview_volume(normalize_spec(spec))
-    return _type_signature(volume) == _type_signature(requested) and _brick_locations(volume)[
-        : len(requested.bricks)
-    ] == _brick_locations(requested)
+    first_bricks = _brick_locations(volume)[: len(requested.bricks)]
+    return _type_signature(volume) == _type_signature(requested) and first_bricks == _brick_locations(requested)
 
 
 def _type_signature(volume: Volume) -> tuple[object, ...]:

@@ -1,4 +1,4 @@
-"""The GlusterFS manager: reads the pool state, and runs and follows plan steps."""
+"""The GlusterFS manager: reads the pool state, runs plan steps and waits for the work that they start."""
 
 from __future__ import annotations
 
@@ -165,7 +165,7 @@ class GlusterManager(Manager[GlusterState]):
         return self._with_split_brain(self._read_patiently(job), job)
 
     def _read_patiently(self, job: Job) -> GlusterState:
-        """Wait for a slow brick status, or report the delay."""
+        """Read the state, waiting until the brick status has either arrived or counts as overdue."""
         return self._read_with_liveness(job, status_timeout=LATE_AFTER + 0.5)
 
     def _with_split_brain(self, state: GlusterState, job: Job) -> GlusterState:
@@ -274,14 +274,16 @@ class GlusterManager(Manager[GlusterState]):
                 case other:
                     raise InvalidInput(_("Cannot follow the progress of “{work}”.").format(work=other))
         finally:
-            self._expire_after(step.args)
+            self._expire_after(step.args)  # a step on a volume has "volume" among these keys
 
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
+        """Return "" if the step had the expected effect, and otherwise what was observed."""
         if condition.verifier not in verifiers():
             return super().verify(condition, step, job)
         return verifiers()[condition.verifier](self.pool, condition.args, step, job)
 
     def plan_input_readers(self) -> Mapping[type, Reader]:
+        """Return the functions that read a plan's inputs again when it is rebuilt, by the type of the input."""
         from nasclustergui.subsystems.gluster.readers import plan_input_readers
 
         return plan_input_readers(self.pool, self.read_for_planning)

@@ -38,8 +38,9 @@ def find_missing_changes(volume: Volume, indices: IndexByBrick, before: IndexByB
 def _missing_in_replica_set(indices: IndexByBrick) -> dict[str, MissingChanges]:
     """Return the kind of changes that each brick of a replica set is missing.
 
-    A replica blames (holds pending changes for) others but never itself, so one that blames every blamed replica is not
-    blamed by any.
+    A replica blames the others for which it holds pending changes, but never itself. The marks name bricks by an ID
+    that is not known here, so the outdated ones are found indirectly: a replica whose marks name all blamed bricks
+    cannot be one of them. Any other replica is assumed to be missing changes.
     """
     missing = dict.fromkeys(indices, MissingChanges.NOTHING)
     for kind in (MissingChanges.DATA, MissingChanges.ENTRY):

@@ -1,4 +1,7 @@
-"""Immutable state of a GlusterFS trusted storage pool."""
+"""Immutable state of a GlusterFS trusted storage pool.
+
+`@stored_as` gives the names under which renamed fields are kept in recordings and JSON output.
+"""
 
 from __future__ import annotations
 
@@ -380,7 +383,7 @@ class VolumeTraffic(NamedTuple):
 @stored_as(standalone_nodes="standalone", queried_node="asked", blocking_nodes="waits_for", hung_nodes="hung")
 @dataclass(frozen=True)
 class GlusterState:
-    """One reading of the pool.
+    """The state of the pool, as read at one time.
 
     Attributes:
         version: The GlusterFS version of the queried node, or "" if unknown.

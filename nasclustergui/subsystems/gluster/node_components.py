@@ -15,7 +15,7 @@ from nasclustergui.subsystems.gluster.quorum_rules import Access, set_access
 from nasclustergui.subsystems.gluster.safety import Availability, node_loss_impact
 
 HostedBrick = tuple[Volume, Brick]
-READING_GRACE_PERIOD = 5.0  # a reading that started before the node failed may finish this many seconds later
+READING_GRACE_PERIOD = 5.0  # a status query that started before the node failed may finish this many seconds later
 
 
 def brick_node(brick: Brick) -> str:
@@ -42,7 +42,10 @@ def nodes_outside_pool(state: GlusterState, profile: Profile) -> dict[str, str]:
 
 
 def node_components(state: GlusterState, profile: Profile) -> Iterator[NodeComponent]:
-    """Yield each node's status badges, the most urgent first within a severity, and then its bricks."""
+    """Yield what the Nodes page lists for each node: its status badges, and then its bricks.
+
+    Among badges of equal severity, the most urgent comes first.
+    """
     if len(state.peers) > 1:
         for node, reason in nodes_outside_pool(state, profile).items():
             yield NodeComponent(node, "warn", _("Not in pool"), reason, can_join=True)

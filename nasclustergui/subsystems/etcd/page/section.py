@@ -70,7 +70,7 @@ class EtcdSection(section.Section):
             self.query_job = None
 
     def propose_from_state(self, make_plan: Callable[..., Plan], *args: object) -> None:
-        """Propose the plan `make_plan(latest state, cluster name, *args)`."""
+        """Build the plan `make_plan(latest state, cluster name, *args)` and show it to the user for review."""
         if (state := self.view.state) is not None:
             self.propose(lambda: make_plan(state, self.reader.cluster, *args))
 
@@ -81,7 +81,7 @@ class EtcdReader(background_reader.BackgroundReader[Store]):
     lock_changed = Signal()
 
     def __init__(self, profile: Profile, jobs: Jobs | None = None, store: StoreFactory | None = None) -> None:
-        """`store` may prompt for etcd's password, and is called in worker threads only."""
+        """`store` returns the handle for etcd access. It may prompt for a password, so only workers call it."""
         super().__init__(jobs, store)
         self.cluster = profile.name
         self.profile = profile

@@ -33,6 +33,7 @@ def run(session: Session, options: Namespace) -> Exit:
 
 
 def _build_plan(session: Session, volume: Volume, state: GlusterState, words: Sequence[str], ensure: bool) -> Plan:
+    """Build the plan for a subcommand. With `ensure` (`--ensure`), one that changes nothing raises AlreadyInEffect."""
     cluster = session.profile.name
     match list(words):
         case ["enable" | "disable" as word]:
@@ -47,6 +48,7 @@ def _build_plan(session: Session, volume: Volume, state: GlusterState, words: Se
         case ["scrub", action]:
             return plans.plan_scrub(volume, action, state, cluster)
         case [option, value] if option in SETTINGS:
+            # Without --ensure, an unchanged value is set again: an empty `current` makes it look like a change.
             current = current_settings(volume) if ensure or current_settings(volume)[option] != value else {}
             return plans.plan_settings(volume, {option: value}, current, state, cluster)
         case ["heal", *paths]:

@@ -1,4 +1,7 @@
-"""Preconditions of the bitrot steps, and progress tracking while corrupted copies are rebuilt."""
+"""Preconditions of the bitrot steps, and progress tracking while corrupted copies are rebuilt.
+
+A precondition check returns why the step must not run, or "" if it may.
+"""
 
 from __future__ import annotations
 
@@ -65,6 +68,7 @@ def bitrot_good_copies(pool: Pool, step: Step, job: Job) -> str:
 
 def follow_bitrot_healed(pool: Pool, step: Step, job: Job) -> None:
     """Wait until every removed copy is rebuilt and matches the others. Raises OutcomeUnknown if progress stalls."""
+    # (GFID, brick) pairs, from lines of "gfid@brick"
     waiting = [line.partition("@")[::2] for line in step.args["files"].splitlines()]
     total = len(waiting)
     seconds_left = STALL_TIMEOUT

@@ -1,4 +1,9 @@
-"""Verify the copies of a file on their nodes, and plan the repair of corrupted copies from good ones."""
+"""Verify the copies of a file on their nodes, and plan the repair of corrupted copies from good ones.
+
+A step's `check` names its preconditions, and its `follow` the function that waits for the result. `expect=""` means
+that the output need not contain a success marker. A plan's `touches` are the resource paths that it locks.
+`@replannable` lets a plan be rebuilt from fresh state.
+"""
 
 from __future__ import annotations
 
@@ -18,6 +23,7 @@ from nasclustergui.subsystems.gluster.plans.steps import command_node, gluster_s
 from nasclustergui.subsystems.gluster.pool import Pool, query_each, shell_command
 
 READ_TIMEOUT = 1800.0  # seconds; the entire file is read
+MAX_LISTED_FILES = 6  # files that a plan describes individually
 
 # Prints one line: "missing", or "marked|plain SIZE SHA256 SIGNATURE" (the attribute in hex, "-" if there is none).
 INSPECT_SCRIPT = """brick=$1 gfid=$2
@@ -53,7 +59,7 @@ def parse_copy(brick: str, result: Result) -> FileCopy:
 
 def parse_signature(signature: str) -> str:
     """Extract the SHA-256 from `trusted.bit-rot.signature`: one byte type, eight bytes version, then the hash
-    (10.3).
+    (as of GlusterFS 10.3).
     """
     return signature[18:] if len(signature) == 2 * (1 + 8 + 32) and signature.startswith("01") else ""
 
@@ -253,13 +259,13 @@ def _consequences(
         "verified good copy exists."
     )
     consequences = [Consequence(Severity.WARN, title, text)]
-    for file in corrupted_files[:6]:
+    for file in corrupted_files[:MAX_LISTED_FILES]:
         others = [copy for copy in copies.get(file.key, ()) if copy.brick != file.brick]
         text = "; ".join(f"{copy.brick}: {integrity_text(copy)}" for copy in others)
         title = _("{file}: corrupted on {brick}").format(file=file.path, brick=file.brick)
         consequences.append(Consequence(Severity.INFO, title, text))
-    if len(corrupted_files) > 6:
-        text = ngettext("and {n} more file", "and {n} more files", len(corrupted_files) - 6)
-        consequences.append(Consequence(Severity.INFO, text.format(n=len(corrupted_files) - 6)))
+    if unlisted := len(corrupted_files[MAX_LISTED_FILES:]):
+        text = ngettext("and {n} more file", "and {n} more files", unlisted)
+        consequences.append(Consequence(Severity.INFO, text.format(n=unlisted)))
     consequences.append(Consequence(Severity.OK, _("Clients keep reading and writing the files using the good copies")))
     return tuple(consequences)

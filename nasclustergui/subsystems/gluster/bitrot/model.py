@@ -40,6 +40,7 @@ class NodeScrubStatus:
         node: The name in the profile, or else gluster's name for the node.
         scrubbed: Number of files checked in the last run.
         skipped: Number of files skipped in the last run because they were open or not signed yet.
+        errors: Number of corrupted files, which gluster calls the error count.
         last_run_at: Unix time at which the last run ended, None before the first run.
         seconds: Duration of the last run.
     """

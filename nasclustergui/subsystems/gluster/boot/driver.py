@@ -1,4 +1,7 @@
-"""The postcondition that a mount is restored at boot."""
+"""The postcondition that a mount is restored at boot.
+
+A verifier returns "" if the step had its effect, and otherwise what it observed.
+"""
 
 from __future__ import annotations
 
@@ -11,8 +14,9 @@ from nasclustergui.subsystems.gluster.pool import Arguments, Pool, Verifier
 
 
 def mounted_at_boot(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
-    """Verify the mount. Obstacles of other mounts and those that need manual work are left to the next reboot
-    check.
+    """Verify that the path would be mounted at boot.
+
+    Only causes that a plan can fix for this mount are reported. The check before the next reboot reports the others.
     """
     path = args["path"]
     obstacles = read_obstacles(pool, step.node, [path], job)[path]

@@ -28,7 +28,7 @@ _TRUE_VALUES = ("on", "yes", "true", "enable", "1")
 
 @dataclass(frozen=True)
 class GlusterdStore:
-    """The on-disk state of one glusterd.
+    """The on-disk state of one glusterd, which GlusterFS calls its store.
 
     Attributes:
         peer_uuids: The UUIDs of the peers that have a usable file.

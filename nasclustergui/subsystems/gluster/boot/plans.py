@@ -1,4 +1,7 @@
-"""The plan that configures a brick's file system to be mounted at boot."""
+"""The plan that configures a brick's file system to be mounted at boot.
+
+A plan's `touches` are the resource paths that it locks.
+"""
 
 from __future__ import annotations
 
@@ -32,6 +35,7 @@ systemctl daemon-reload"""
 
 
 def has_remedy(obstacle: BootObstacle) -> bool:
+    """Return whether `plan_mount_at_boot` can remove this reason for a missing mount."""
     by_command = (ObstacleCause.UNIT_DISABLED, ObstacleCause.ZFS_CANMOUNT, ObstacleCause.ZFS_SERVICE)
     return obstacle.cause in by_command or fstab_entry(obstacle) is not None
 

@@ -17,7 +17,7 @@ from nasclustergui.subsystems.gluster.pool import Pool, query_each
 
 
 def check_mounts(pool: Pool, state: GlusterState, nodes: frozenset[str], cluster: str, job: Job) -> Iterator[Effect]:
-    """Yield one effect per obstacle.
+    """Yield one predicted effect of the reboot for each reason why a mount would not be restored.
 
     Bricks that are already offline are skipped, since a reboot makes them no worse.
     """

@@ -1,4 +1,7 @@
-"""The precondition check for renaming an old directory at a brick path."""
+"""The precondition check for renaming an old directory at a brick path.
+
+A precondition check returns why the step must not run, or "" if it may.
+"""
 
 from __future__ import annotations
 

@@ -57,6 +57,7 @@ def remove(session: Session, options: Namespace) -> Exit:
     if arguments.action == "status":
         return _print_status(volume, options)
     if arguments.action in ("", "start", "force"):
+        # With --ensure, there is nothing to do if the bricks are already gone.
         raise_if_bricks_in_place(options, volume, to_remove=arguments.bricks)
     pending = None
     if arguments.replica:

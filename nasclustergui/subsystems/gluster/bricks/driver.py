@@ -1,6 +1,8 @@
 """Precondition checks for removing bricks and adding replicas, and progress tracking for a brick removal.
 
 The removal runs on the cluster, so it continues independently of the tracking.
+
+A precondition check returns why the step must not run, or "" if it may.
 """
 
 from __future__ import annotations

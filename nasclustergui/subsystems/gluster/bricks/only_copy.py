@@ -23,6 +23,7 @@ from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeStatus, 
 from nasclustergui.subsystems.gluster.parallel import group_by_key
 from nasclustergui.subsystems.gluster.pool import Pool, query_each
 
+# By brick name: the entries pending heal, only their number, or None if unknown.
 PendingLists = dict[str, frozenset[str] | int | None]
 
 

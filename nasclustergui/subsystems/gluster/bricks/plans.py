@@ -1,4 +1,8 @@
-"""Plans that shrink a volume by removing whole sets. Files are migrated first unless the removal is forced."""
+"""Plans that shrink a volume by removing whole sets. Files are migrated first unless the removal is forced.
+
+A step's `check` names its preconditions, and its `follow` the function that waits for the result. A plan's `touches`
+are the resource paths that it locks. `@replannable` lets a plan be rebuilt from fresh state.
+"""
 
 from __future__ import annotations
 
@@ -210,6 +214,7 @@ def removal_step(
     follow = "removal" if follows_migration else ""
     prompt = CLI_PROMPTS.get(action, "")
     shape = "\n".join(brick.name for brick in volume.bricks)
+    # "shape" is for the `same_shape` check. "undo" says that the undo command only stops a migration in progress.
     args = {"volume": volume.name, "bricks": "\n".join(bricks), "shape": shape, "undo": ONLY_WHILE_IT_RUNS}
     step = gluster_step(
         title, node, command, check, args=args, undo_text=undo_text, undo=undo, risk=risk, follow=follow, prompt=prompt

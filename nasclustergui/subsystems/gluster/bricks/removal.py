@@ -153,14 +153,14 @@ class RemovalMeter:
         self.by_node: dict[str, ProgressEstimate] = {}
 
     def add(self, timestamp: float, task: Task) -> ProgressEstimate:
-        """Add a reading and return the new estimate. Its time is in seconds, on any clock."""
+        """Add the task's current counters and return the new estimate. `timestamp` is in seconds, on any clock."""
         estimate = self._estimate(timestamp, task)
         self.by_node = {node_key(node): estimate for node in task.nodes}
         return estimate
 
     def _estimate(self, timestamp: float, task: Task) -> ProgressEstimate:
         if task.state is TaskState.COMPLETED:
-            return ProgressEstimate(1.0, (0.0, 0.0, 0.0))
+            return ProgressEstimate(progress=1.0, seconds_left=(0.0, 0.0, 0.0))
         done = float(sum(node.files for node in task.nodes))
         self._rates.add(timestamp, done)
         if not self._files_left:

@@ -38,7 +38,7 @@ def _add_group(subparsers: Any, name: str, text: str) -> CommandGroup:
 def _add_volume_command(
     group: CommandGroup, name: str, text: str, handler: str = "volumes.cli:run", *, change: bool = True
 ) -> argparse.ArgumentParser:
-    """Add a command whose first argument is a volume name."""
+    """Add a command whose first argument is a volume name. `change` marks one that can modify the cluster."""
     parser = group.add_command(name, text, handler, change=change)
     parser.add_argument("name", metavar="NAME", help=_("volume name"))
     return parser

@@ -18,6 +18,7 @@ class BrickArguments:
     Attributes:
         bricks: The brick names in order, such as "node1:/bricks/d1/data".
         force: Whether the last argument was `force`.
+        thin_arbiter: "host:/path" of the thin arbiter, which is not included in `bricks`, or "".
     """
 
     bricks: tuple[str, ...]

@@ -195,7 +195,7 @@ def read_clients_of_volumes(pool: Pool, volumes: Sequence[Volume], job: Job) -> 
 def read_connected_clients(
     pool: Pool, volume: Volume, job: Job, timeout: float = CLIENT_LIST_TIMEOUT
 ) -> ConnectedClients:
-    """Read who uses the volume, for a plan. Raises only Cancelled, and takes little longer than `timeout` seconds."""
+    """Read who uses the volume, for a plan. Raises only Cancelled, and gives up after about `timeout` seconds."""
     name = volume.name
     if volume.status is not VolumeStatus.STARTED:
         return ConnectedClients(volume=name)

@@ -11,7 +11,7 @@ from collections.abc import Sequence
 from nasclustergui.core.command import Command
 from nasclustergui.core.resources import compact_script
 
-LOCK = "gluster"
+LOCK = "gluster"  # the `Command.lock` of commands that take a glusterd lock; they are sent one at a time
 READ_TIMEOUT = 5  # seconds, for queries that take no lock
 STATUS_TIMEOUT = 8  # for queries that take the lock; by default an unplugged node would block them for 120 s
 CHANGE_TIMEOUT = 60  # `rebalance start` alone blocks for 10 s

@@ -23,7 +23,7 @@ class FailureOutcome(IntEnum):
     """The result of a failure: data may be lost, the data is intact but inaccessible, or it stays accessible."""
 
     LOST = 0
-    DATA_ONLY = 1
+    DATA_ONLY = 1  # the data is intact, but clients cannot fully use it
     ACCESS = 2
 
 
@@ -62,7 +62,10 @@ def worst_outcome(draft: LayoutDraft, losses: int, domain: str = "node") -> Fail
 
 
 def critical_pairs(draft: LayoutDraft) -> str:
-    """Name the critical node pairs, such as "node1 + node3", if there are only one or two. Otherwise return ""."""
+    """Name the node pairs whose joint failure would interrupt access, such as "node1 + node3".
+
+    Return "" unless there are only one or two such pairs.
+    """
     slots = [(slot, disk) for number in draft.complete_sets() for slot, disk in enumerate(draft.members(number))]
     volume = draft.shape.as_volume(
         tuple(Brick(d.node, path="", arbiter=draft.shape.is_arbiter(slot)) for slot, d in slots)
@@ -146,7 +149,8 @@ def layout_warnings(draft: LayoutDraft) -> list[LayoutNote]:
             "2 replicas can end up in split-brain if the nodes lose contact; an arbiter on a third node prevents this"
         )
         notes.append(LayoutNote("warn", text))
-    if draft.shape.type is VolumeType.DISPERSE and draft.shape.data_bricks & (draft.shape.data_bricks - 1):
+    is_power_of_two = draft.shape.data_bricks & (draft.shape.data_bricks - 1) == 0
+    if draft.shape.type is VolumeType.DISPERSE and not is_power_of_two:
         notes.append(LayoutNote("info", _("Writes are fastest when the number of data bricks is 2, 4, 8 or 16")))
     for _position, disk in draft.assigned():
         name = {"disk": disk.label, "node": disk.node}

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from dataclasses import dataclass
 
 from PySide6.QtCore import QPointF, QRectF
@@ -98,8 +99,8 @@ def _max_columns(width: int) -> int:
 def _column_count(size: int, width: int) -> int:
     """Return the column count that fills the rows evenly: if 5 fit, 6 slots are laid out as 3 and 3."""
     fit = max(1, min(size, _max_columns(width)))
-    rows = -(-size // fit)
-    return -(-size // rows)
+    rows = math.ceil(size / fit)
+    return math.ceil(size / rows)
 
 
 def _lay_out_box(number: int, positions: list[SlotPosition], y: float, width: int, columns: int) -> SetBox:

@@ -170,7 +170,7 @@ def _diagnosis_json(findings: VolumeDiagnosis, diagnosis: BrickDiagnosis) -> dic
         "brick": diagnosis.brick,
         "set": diagnosis.set_number,
         "online": diagnosis.online,
-        **pick_fields(diagnosis, "trouble sentence advice"),
+        **pick_fields(diagnosis, "trouble sentence advice"),  # the JSON keys of `fault`, `description` and `advice`
         "advised": recommend_remedy(findings, diagnosis),
         "only_copy": only_copy.reason if only_copy else "",
         "to_heal": diagnosis.pending_entries,

@@ -1,4 +1,7 @@
-"""Precondition checks for resetting or replacing a brick, and progress tracking until its heal is verified."""
+"""Precondition checks for resetting or replacing a brick, and progress tracking until its heal is verified.
+
+A precondition check returns why the step must not run, or "" if it may.
+"""
 
 from __future__ import annotations
 
@@ -128,6 +131,10 @@ class _BrickHealFollower:
             raise NasError(text, hint=hint)
 
     def _require_progress(self, progress: tuple[float, int], brick_set: tuple[Brick, ...]) -> None:
+        """Raise NasError if the heal has stalled or only split-brain is left.
+
+        `progress` is the fraction healed and the number of entries pending heal.
+        """
         if progress != self._last_progress:
             self._last_progress = progress
             self._progressed_at = time.monotonic()

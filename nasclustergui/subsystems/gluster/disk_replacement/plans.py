@@ -1,4 +1,9 @@
-"""Plans that replace a brick, reset it on a new disk, restart it, or finish and verify its heal."""
+"""Plans that replace a brick, reset it on a new disk, restart it, or finish and verify its heal.
+
+A step's `check` names its preconditions, and its `follow` the function that waits for the result. `expect=""` means
+that the output need not contain a success marker. A plan's `touches` are the resource paths that it locks.
+`@replannable` lets a plan be rebuilt from fresh state.
+"""
 
 from __future__ import annotations
 

@@ -22,9 +22,11 @@ BrickDestination = tuple[BrickSpec, BrickStorage]  # a new brick and the current
 
 
 class BrickRemedy(StrEnum):
+    """What to do about a brick. The values appear in JSON output and must not change."""
+
     RESTART = "take back"  # restart the brick with its existing data
-    SAME_PATH = "same place"
-    ELSEWHERE = "elsewhere"
+    SAME_PATH = "same place"  # reset-brick
+    ELSEWHERE = "elsewhere"  # replace-brick
     FINISH = "finish"  # heal and verify
     NOTHING = "nothing"
 

@@ -1,4 +1,8 @@
-"""Preconditions and postconditions of geo-replication steps, and waiting for the workers to change state."""
+"""Preconditions and postconditions of geo-replication steps, and waiting for the workers to change state.
+
+A precondition check returns why the step must not run, or "" if it may. A verifier returns "" if the step had its
+effect, and otherwise what it observed.
+"""
 
 from __future__ import annotations
 

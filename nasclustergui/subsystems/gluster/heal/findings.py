@@ -50,7 +50,10 @@ class HealAction(StrEnum):
 
 @dataclass(frozen=True)
 class HealFinding:
-    """One result of the diagnosis. `title` has no full stop, `text` explains it, and `todo` lists steps in order."""
+    """One result of the diagnosis. `title` has no full stop, `text` explains it, and `todo` lists steps in order.
+
+    `offers` are the actions that are shown as buttons.
+    """
 
     cause: HealCause
     severity: Severity

@@ -22,7 +22,7 @@ class VolumeHealHistory:
 
     Attributes:
         bricks: The backlog over time by brick name; NaN where it could not be read.
-        points: The total backlog, oldest first. It restarts after a gap.
+        points: The total backlog, oldest first. It is cleared whenever the backlog is unknown.
         estimate: The heal progress. Empty while a brick is offline, since that brick can't be healed.
         progressed_at: Unix time when the backlog last shrank or first appeared; 0.0 without a backlog.
         peak, peak_at: The largest backlog since it was last empty, and its time.
@@ -61,9 +61,9 @@ class HealHistory:
         return self._volumes.setdefault(volume.uuid, VolumeHealHistory())
 
     def record(self, state: GlusterState) -> None:
-        """Record a reading.
+        """Record the backlogs of a newly read state.
 
-        If its brick status is not newer, nothing is added, or a gap if the status was unreadable.
+        If its brick status is not newer than the last one, nothing is added, except NaN if reading the status failed.
         """
         healable = {volume.uuid: volume for volume in state.volumes if can_heal(volume)}
         self._volumes = {uuid: history for uuid, history in self._volumes.items() if uuid in healable}

@@ -1,4 +1,7 @@
-"""Plans for the self-heal daemon. The plans that trigger heals are in `gluster.plans`."""
+"""Plans for the self-heal daemon. The plans that trigger heals are in `gluster.plans`.
+
+A step's `check` names its preconditions. `@replannable` lets a plan be rebuilt from fresh state.
+"""
 
 from __future__ import annotations
 

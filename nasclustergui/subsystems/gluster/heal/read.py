@@ -272,7 +272,7 @@ def read_crawl_statistics(pool: Pool, volume: Volume, job: Job) -> tuple[CrawlSt
 
 
 def read_probe(pool: Pool, volume: Volume, job: Job) -> HealProbe:
-    """Probe the bricks' nodes in parallel, without a lock. Unreachable nodes are listed in `failed`."""
+    """Probe the bricks' nodes in parallel, without a lock. Unreachable nodes are listed in `node_errors`."""
     nodes = dict.fromkeys(brick.node for brick in volume.bricks if brick.node)
     parse = partial(parse_probe, volume)
     results, errors = query_each(nodes, lambda node: pool.query_node(node, probe_command(volume, node), parse, job))

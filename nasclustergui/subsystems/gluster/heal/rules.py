@@ -22,22 +22,22 @@ DISK_ERRORS = ("Input/output error", "Read-only file system", "Structure needs c
 
 
 def no_quorum(context: HealContext) -> HealFinding | None:
-    disconnected = [
+    inaccessible_sets = [
         (number, brick_set)
         for number, brick_set in enumerate(context.volume.sets, 1)
         if set_access(context.volume, [brick.online is not False for brick in brick_set]) is Access.NONE
     ]
-    if not disconnected:
+    if not inaccessible_sets:
         return None
-    number, brick_set = disconnected[0]
+    number, brick_set = inaccessible_sets[0]
     up = sum(brick.online is not False for brick in brick_set)
     title = _("Set {number} has too few bricks online: {up} of {bricks}").format(
         number=number, up=up, bricks=len(brick_set)
     )
-    if len(disconnected) > 1:
-        title = _("{n} sets have too few bricks online").format(n=len(disconnected))
+    if len(inaccessible_sets) > 1:
+        title = _("{n} sets have too few bricks online").format(n=len(inaccessible_sets))
     text = _("The affected files are inaccessible and cannot be healed until more bricks are online.")
-    down = [brick for _number, members in disconnected for brick in members if brick.online is False]
+    down = [brick for _number, members in inaccessible_sets for brick in members if brick.online is False]
     todo = (_("Bring these bricks back online: {bricks}.").format(bricks=join_brick_names(down)),)
     offers = (HealAction.START_BRICKS,) if any(_is_startable(context, brick) for brick in down) else ()
     return HealFinding(

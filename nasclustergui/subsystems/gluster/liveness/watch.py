@@ -73,7 +73,11 @@ def irregular_counts(volumes: Sequence[Volume], survey: BrickSurvey) -> dict[str
 
 
 def examine_first(pool: Pool, volumes: Sequence[Volume], job: Job) -> LivenessFindings:
-    """Like `examine`, but quicker for a waiting caller: daemons that only use their local brick cause no delay."""
+    """Run the first round, for which a caller may be waiting.
+
+    Unlike `examine`, it waits for clients to reconnect only if a real client is missing a brick. Counts that are
+    irregular only because a daemon uses just its local brick cause no delay.
+    """
     findings = examine(pool, volumes, LivenessFindings(), job, settle=False)
     return examine(pool, volumes, LivenessFindings(), job) if any(findings.partial_clients.values()) else findings
 
@@ -137,6 +141,7 @@ class LivenessWatch:
             job.check()
 
     def expire(self) -> None:
+        """Make the next round due at once."""
         with self._lock:
             self._ended_at = None
 

@@ -1,4 +1,7 @@
-"""Checks before an option is changed, and verification that gluster applied the change."""
+"""Checks before an option is changed, and verification that gluster applied the change.
+
+A precondition check returns why the step must not run, or "" if it may.
+"""
 
 from __future__ import annotations
 

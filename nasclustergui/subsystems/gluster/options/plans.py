@@ -1,4 +1,8 @@
-"""Plans that change options, with one reversible step per option."""
+"""Plans that change options, with one reversible step per option.
+
+A step's `check` names its preconditions. A plan's `touches` are the resource paths that it locks. `@replannable` lets a
+plan be rebuilt from fresh state.
+"""
 
 from __future__ import annotations
 
@@ -233,11 +237,12 @@ def _option_step(
         undo = set_option(scope, name, previous)
     check = "same_volume option_unchanged" if change.volume is not None else "option_unchanged"
     args = {"volume": scope, "option": name, "was_set": "" if previous is None else "yes", "old": previous or ""}
+    # "undo_check" names the preconditions of the undo command, which are checked with "old" and "new" swapped.
     args |= {"new": value or "", "id": change.volume.uuid if change.volume is not None else "", "undo_check": check}
     title = _step_title(options.get(name) or VolumeOption(name), previous, value)
     risk = Risk.worst(*(warning.risk for warning in warnings))
     prompt = next((warning.prompt for warning in warnings), "")
-    follow = "option_applied"
+    follow = "option_applied"  # reads the option back after the command
     step = gluster_step(
         title, node, command, check, args=args, undo_text=undo_text, undo=undo, risk=risk, follow=follow, prompt=prompt
     )

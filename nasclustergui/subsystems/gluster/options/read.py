@@ -106,7 +106,8 @@ def _cached_help(pool: Pool, pool_values: Mapping[str, ReportedValue], job: Job)
     """
     release = pool_values[MAX_OP_VERSION].value if MAX_OP_VERSION in pool_values else ""
     if not release or release not in pool.option_help:
-        with collect_response_times():  # this read must not count towards the age of the values
+        # During playback, keep the time of this response from counting towards the age of the option values.
+        with collect_response_times():
             pool.option_help[release] = {
                 entry.name: entry for entry in pool.query(volume_set_help(), parse_option_help, job)
             }
@@ -226,7 +227,7 @@ def build_option_groups(groups: Mapping[str, Mapping[str, str]], node: str) -> t
     others = [
         OptionGroup(name, name, *_group_values(name, groups, node)) for name in ("metadata-cache", "nl-cache", *rest)
     ]
-    return (*(profile for profile in common.values() if profile.values), *others)
+    return (*(group for group in common.values() if group.values), *others)
 
 
 def _group_titles() -> Mapping[str, str]:

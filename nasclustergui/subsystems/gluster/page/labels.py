@@ -167,7 +167,7 @@ def _failure_badge(volume: Volume, peers: Sequence[Peer]) -> StatusBadge | None:
     if all(brick.online is None for brick in volume.bricks):
         return StatusBadge("unknown", _("Unknown"))
     down = [n for n, brick_set in enumerate(volume.sets) if any(brick.online is False for brick in brick_set)]
-    degraded = [set_health(volume, node, peers) for node in down]
+    degraded = [set_health(volume, number, peers) for number in down]
     if degraded:
         worst = min(degraded, key=lambda health: (health.accessible, health.tolerated_failures))
         return StatusBadge(worst.severity, _access_label(volume), _failure_detail(volume, worst))

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import math
+
 from PySide6.QtCore import QPointF, QRectF, Qt
 from PySide6.QtGui import QHelpEvent, QPainter, QPaintEvent, QResizeEvent
 from PySide6.QtWidgets import QToolTip, QWidget
@@ -100,7 +102,8 @@ class SetsDiagram(QWidget):
         head = theme.px(HEADER_HEIGHT)
         slot_height = theme.px(SLOT_HEIGHT)
         fit = max(1, min(len(bricks), int((area.width() - 2 * INSET + GAP) // (theme.px(MIN_SLOT_WIDTH) + GAP))))
-        columns = -(-len(bricks) // -(-len(bricks) // fit))
+        row_count = math.ceil(len(bricks) / fit)
+        columns = math.ceil(len(bricks) / row_count)  # fills the rows evenly
         slot_width = (area.width() - 2 * INSET - (columns - 1) * GAP) / columns
         bottom = area.y() + head
         for index, brick in enumerate(bricks):

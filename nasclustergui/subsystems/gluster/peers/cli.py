@@ -155,5 +155,6 @@ def _diagnosis_json(diagnosis: PeerDiagnosis) -> dict[str, Any]:
         }
         for difference in diagnosis.volumes
     ]
+    # "unread", "agree" and "majority" are the JSON keys of `node_errors`, `agreeing_nodes` and `has_majority`.
     details = pick_fields(diagnosis, "versions op_versions unread") | {"does_not_see": diagnosis.unseen_peers}
     return pick_fields(diagnosis, "agree majority rejected") | {"volumes": volumes} | details

@@ -62,14 +62,17 @@ done
 echo "glusterd was started and does not answer" >&2
 exit 1
 """
+# Backs up glusterd's directory to $1, which must not exist.
 COPY_SCRIPT = """[ ! -e "$1" ] || { echo "$1 exists already" >&2; exit 1; }
 cp -a /var/lib/glusterd "$1" && echo "copied to $1"
 """
+# Deletes the entries $2… of glusterd's directory, provided that $1 is a backup of it.
 CLEAR_SCRIPT = """backup=$1; shift
 [ -s "$backup/glusterd.info" ] || { echo "there is no copy in $backup" >&2; exit 1; }
 cd /var/lib/glusterd || exit 1
 for part do rm -rf "./$part" || exit 1; done
 """
+# Replaces the contents of glusterd's directory with the backup $1.
 RESTORE_SCRIPT = """[ -s "$1/glusterd.info" ] || { echo "there is no copy in $1" >&2; exit 1; }
 cd /var/lib/glusterd || exit 1
 find . -mindepth 1 -maxdepth 1 -exec rm -rf {} + && cp -a "$1/." .

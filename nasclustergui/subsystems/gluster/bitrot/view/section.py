@@ -125,6 +125,7 @@ class BitrotSection(StorageSection):
     # ---- Display
 
     def unreadable(self) -> str:
+        """Return why no changes are possible now, or ""."""
         return super().unreadable() if self.reading.error is None else _("The scrub status is currently unavailable.")
 
     def _show(self) -> None:
@@ -204,15 +205,19 @@ class BitrotSection(StorageSection):
             return
         if copies is None:
             text = self._copy_errors.get(key) or _("Reading the copies and checking them against their signatures…")
-            offers = {"check-copies": "", "heal": _("The copies have not been checked yet.")}
+            disabled_reasons = {"check-copies": "", "heal": _("The copies have not been checked yet.")}
         else:
             text = "\n".join(f"{copy.brick}: {integrity_text(copy)}{_copy_detail(copy)}" for copy in copies)
             blocker = heal_blocker(volume, file.brick, copies)
-            offers = {"check-copies": "", "heal": blocker}
+            disabled_reasons = {"check-copies": "", "heal": blocker}
             text += f"\n{blocker}" if blocker else ""
         facts = _("on {brick}, GFID {gfid}").format(brick=file.brick, gfid=file.gfid)
         self.card.show_item(
-            file.display_name, badge=StatusBadge("critical", _("Corrupted")), facts=facts, note=text, actions=offers
+            file.display_name,
+            badge=StatusBadge("critical", _("Corrupted")),
+            facts=facts,
+            note=text,
+            actions=disabled_reasons,
         )
 
     # ---- Actions

@@ -81,7 +81,7 @@ class SetRow(Panel):
         brick_set = volume.sets[number]
         known = [(b.used, b.size) for b in brick_set if b.used is not None and b.size is not None and not b.arbiter]
         text = _("usage unknown")
-        if known:
+        if known:  # the usage of the fullest brick and the size of the smallest, scaled to the whole set
             part, total = size_parts(
                 *(volume.data_brick_count * n for n in (max(known)[0], min(n for _used, n in known)))
             )

@@ -47,7 +47,7 @@ class Stage(IntEnum):
 
 
 def _current_stage(remedy: BrickRemedy, blocker: str) -> Stage:
-    """Return the stage of a brick that has been diagnosed. `missing` is what blocks the plan."""
+    """Return the stage of a brick that has been diagnosed. `blocker` is what prevents a plan, or ""."""
     if remedy is BrickRemedy.NOTHING:
         return Stage.FINISHED
     if remedy is BrickRemedy.FINISH:
@@ -126,7 +126,7 @@ class ReplacementStages(QWidget):
         volume: Volume,
         diagnosis_error: str,
     ) -> None:
-        """Update the stages. `missing` is what blocks the plan, and `unknown` is why the diagnosis failed."""
+        """Update the stages. `blocker` is what prevents a plan, and `diagnosis_error` is why the diagnosis failed."""
         reached = _current_stage(remedy, blocker) if findings and diagnosis else Stage.DIAGNOSE
         heal_text = ""
         fraction = None

@@ -82,7 +82,7 @@ class RemedyChoice(QWidget):
         self._show_disks()
 
     def set_remedies(self, blockers: dict[BrickRemedy, str], selected: BrickRemedy) -> None:
-        """Show the remedies in `refused`, which maps each to why it is unavailable, or to "" if it is available."""
+        """Show the remedies in `blockers`, which maps each to why it is unavailable, or to "" if it is available."""
         for remedy in REMEDIES:
             self._lines[remedy].setVisible(remedy in blockers)
             reason = blockers.get(remedy, "")

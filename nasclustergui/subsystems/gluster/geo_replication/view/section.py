@@ -100,6 +100,7 @@ class GeoReplicationSection(StorageSection):
         return self.reading.value if isinstance(self.reading.value, tuple) else ()
 
     def unreadable(self) -> str:
+        """Return why no changes are possible now, or ""."""
         return (
             super().unreadable()
             if self.reading.error is None
@@ -144,7 +145,7 @@ class GeoReplicationSection(StorageSection):
         self._show_card()
 
     def selected_session(self) -> GeoSession | None:
-        """Return the selected session from the latest reading."""
+        """Return the selected session as it was last read."""
         selected = self.selected_item(GeoSession)
         return next(
             (candidate for candidate in self.sessions if selected is not None and candidate.target == selected.target),
@@ -162,7 +163,7 @@ class GeoReplicationSection(StorageSection):
             actions = ["pause", "stop"]
         else:
             actions = ["start"]
-        offers = dict.fromkeys((*actions, "settings", "delete"), self.unreadable())
+        disabled_reasons = dict.fromkeys((*actions, "settings", "delete"), self.unreadable())
         facts = [_("user {user}").format(user=session.target.user)]
         if session.last_synced:
             facts.append(_("last synced {time} (node time)").format(time=session.last_synced))
@@ -171,7 +172,7 @@ class GeoReplicationSection(StorageSection):
             badge=session_badge(session),
             facts=" · ".join(facts),
             note=_session_note(session),
-            actions=offers,
+            actions=disabled_reasons,
         )
 
     # ---- Actions

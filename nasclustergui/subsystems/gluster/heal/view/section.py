@@ -123,15 +123,16 @@ class HealSection(TaskSection):
         findings = diagnose_heal(
             volume, view.state, history, probe=self._probe, previous_probe=self._previous_probe, entries=listed, now=now
         )
+        # `view.unreadable` is why the pool cannot be read now, or "".
         blockers = disabled_reasons(volume, view.state, view.unreadable)
-        refused = {
+        reasons_by_action = {
             # this also starts daemons, so it stays available when all bricks are online
             HealAction.START_BRICKS: view.unreadable,
             HealAction.HEAL: blockers[VolumeAction.HEAL],
             HealAction.ENABLE: view.unreadable,
             HealAction.FAILED_DISK: blockers[VolumeAction.FAILED_DISK],
         }
-        self.findings_view.set_findings(findings, refused)
+        self.findings_view.set_findings(findings, reasons_by_action)
         self.index_heal_button.set_enabled(not blockers[VolumeAction.HEAL], blockers[VolumeAction.HEAL])
         self.full_heal_button.set_enabled(not blockers[VolumeAction.HEAL_FULL], blockers[VolumeAction.HEAL_FULL])
         self.summary.show_volume(volume, history, view.stale)
@@ -153,6 +154,7 @@ class HealSection(TaskSection):
 
 
 def _action_labels() -> Mapping[HealAction, tuple[str, str, str]]:
+    """Return the text, icon and button style of each action."""
     return {
         HealAction.START_BRICKS: (_("Start offline bricks…"), "rotate-cw", "normal"),
         HealAction.HEAL: (_("Index heal…"), "heart-pulse", "normal"),

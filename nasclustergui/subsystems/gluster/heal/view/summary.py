@@ -17,8 +17,9 @@ from nasclustergui.ui.charts.strip_chart import ChartLine, StripChart
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.parts import ElidedLabel, col, row
 
-CHART_SECONDS = 900.0  # seconds
-CHART_GAP_AFTER = 45.0  # seconds; readings are up to 15 s apart, or more if GlusterFS is slow
+CHART_SECONDS = 900.0  # the time span that the chart shows
+# Seconds without a value that interrupt the line. Values are up to 15 s apart, or more if GlusterFS is slow.
+CHART_GAP_AFTER = 45.0
 MAX_CHART_LINES = 6  # the number of chart colours
 LEGEND_SWATCH_WIDTH = 34  # pixels per legend entry, excluding its name
 LEGEND_RESERVED_WIDTH = 100  # pixels taken by the margins and the latest value

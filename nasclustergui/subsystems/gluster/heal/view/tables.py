@@ -75,9 +75,9 @@ def brick_columns() -> tuple[Column[BrickHealRow], ...]:
 
     def role(line: BrickHealRow) -> tuple[str, str, str]:
         behind = line.role.role in (HealRole.BEHIND, HealRole.BOTH) and line.role.missing_entries
-        return *labels[line.role.role][:2], _("about {n} missing").format(
-            n=count(line.role.missing_entries)
-        ) if behind else ""
+        state, label, _explanation = labels[line.role.role]
+        detail = _("about {n} missing").format(n=count(line.role.missing_entries)) if behind else ""
+        return state, label, detail
 
     def pending_tooltip(line: BrickHealRow) -> str:
         return unknown if line.brick.heal_pending is None else ""

@@ -39,7 +39,7 @@ from nasclustergui.ui.widgets.parts import (
 
 @dataclass(frozen=True)
 class OptionsReading:
-    """One reading of the options. `explicit` holds the options that were set at that time, to detect later changes."""
+    """The options as read at one time. `explicit` holds those that were set then, to detect later changes."""
 
     options: OptionSet
     groups: tuple[OptionGroup, ...]
@@ -51,7 +51,7 @@ class OptionsSection(StorageSection):
 
     Attributes:
         staged: The staged changes.
-        reading: The options as read from gluster.
+        reading: The background query of the options, with its latest `value` and `error`.
     """
 
     filter_hint = N_("Search options")
