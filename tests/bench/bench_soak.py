@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import statistics
 import time
 from collections.abc import Iterator, Sequence
 from contextlib import contextmanager
@@ -96,10 +95,13 @@ def read_footprint(pid: int) -> Footprint:
 
 
 def growth(title: str, values: Sequence[float], at_most: float) -> Figure:
-    """Compare the last quarter of the run with the second. During the first, pages are built and caches fill."""
+    """Compare the last quarter of the run with the second. During the first, pages are built and caches fill.
+
+    The lowest values are compared, because running readings hold threads and memory for a moment.
+    """
     quarter = len(values) // 4
-    early = statistics.median(values[quarter : 2 * quarter])
-    late = statistics.median(values[-quarter:])
+    early = min(values[quarter : 2 * quarter])
+    late = min(values[-quarter:])
     return Figure(
         title=f"growth during {len(values)} faults: {title}",
         value=f"{late - early:+.1f}",

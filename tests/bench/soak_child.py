@@ -12,13 +12,15 @@ from nasclustergui.app import Application
 from nasclustergui.window.main_window import MainWindow
 
 PAGE_MS = 3000
+# Once opened, it follows the logs until it holds 50,000 entries. That takes hours and would look like a leak.
+SKIPPED_PAGES = ("logs",)
 _turns = itertools.count()
 
 
 def show_next_page() -> None:
     for window in Application.topLevelWidgets():
         if isinstance(window, MainWindow) and window.pages:
-            page_ids = list(window.pages)
+            page_ids = [page_id for page_id in window.pages if page_id not in SKIPPED_PAGES]
             window.show_page(page_ids[next(_turns) % len(page_ids)])
 
 
