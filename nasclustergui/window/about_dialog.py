@@ -51,6 +51,7 @@ class AboutDialog(DialogFrame):
         self.setAttribute(Qt.WidgetAttribute.WA_DeleteOnClose)
         self._jobs = jobs
         columns = [(_("Component"), -1), (_("Version"), 84), (_("Licence"), 160)]
+        # A width of -1 takes the remaining space. `hide_below` maps a column to the table width that it needs
         self.tree = Tree(columns, flat=True, hide_below={1: 330, 2: 300}, name=_("Components"), severity_first=False)
         self.filter = SearchField(_("Filter components and licences"), 260)
         self.text = OutputView(_("Licence"), wrap=True, fill="surface", style="caption")

@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 
 
 class AppFeatures(QObject):
-    """One per window. `settings` are the current settings. In `smoke` mode nothing is saved or reported.
+    """One per window. `settings` are the current settings. In a `smoke` test nothing is saved or reported.
 
     Signals:
         settings_changed: The user has changed a setting.
@@ -109,6 +109,7 @@ class AppFeatures(QObject):
         settings = replace(self.settings, **values)
         if settings != self.settings and not self._smoke:
             self.settings = settings
+            # `touches` names what a job changes; jobs that share a name run one after the other
             self._jobs.submit_quiet(self, partial(update_settings, **values), touches=("settings",))
 
     def close(self) -> None:

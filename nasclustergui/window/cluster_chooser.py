@@ -125,5 +125,5 @@ class ClusterChooser(DialogFrame):
             work=partial(profiles.remove_profile, path),
             done=lambda _result: self.cluster_list.refresh(),
             failed=failed,
-            touches=("profiles",),
+            touches=("profiles",),  # Runs after any other job that changes the profile files
         )

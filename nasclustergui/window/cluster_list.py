@@ -104,6 +104,7 @@ class ClusterList(QWidget):
             (_("Size"), 90),
             (_("File"), 150),
         ]
+        # A width of -1 takes the remaining space. `hide_below` maps a column to the table width that it needs
         self.tree = Tree(columns, flat=True, hide_below={5: 900, 4: 700}, name=_("Clusters"), severity_first=False)
         self._stack = ContentStack(self.tree, _("Loading cluster profiles…"))
         self._error_banner = Banner(DisplayState.CRITICAL, title="")

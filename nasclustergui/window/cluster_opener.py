@@ -165,6 +165,8 @@ class ClusterOpener(QObject):
             load()
 
     def _load(self, find: Callable[[], Path], name: str, quiet: bool = False) -> None:
+        """Open the profile file that `find` returns. With `quiet`, a failure shows no error dialog."""
+
         def read() -> tuple[Path, Profile]:
             path = find()
             return path, profiles.load_profile(path)

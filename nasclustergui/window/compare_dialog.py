@@ -30,7 +30,8 @@ class ComparablePlayer(Protocol):
     bar: PlaybackBar
 
     @property
-    def is_settled(self) -> bool: ...
+    def is_settled(self) -> bool:
+        """Whether the data for the time on the playback clock has been read completely."""
 
     def snapshot(self) -> ClusterSnapshot: ...
 
@@ -68,6 +69,7 @@ class CompareDialog(DialogFrame):
         self._other = self.reference  # The last snapshot that was completely read
         self._sides = (_SnapshotPanel(_("Before")), _SnapshotPanel(_("After")))
         columns = [(_("Difference"), -1), (_("Before"), 210), (_("After"), 270)]
+        # A width of -1 takes the remaining space. `hide_below` maps a column to the table width that it needs
         self.tree = Tree(columns, flat=True, hide_below={1: 560}, name=_("Comparison"), severity_first=False)
         self._stack = ContentStack(self.tree, _("Reading cluster status…"))
         self.field = PlaybackTimeField(player.bar.slider)
@@ -96,7 +98,7 @@ class CompareDialog(DialogFrame):
         return (self.reference, shown) if self.reference.at <= shown.at else (shown, self.reference)
 
     def refresh(self) -> None:
-        """Follow the player, unless it is still reading: its time would then be new, but its verdict old."""
+        """Follow the player, unless it is still reading: its time would then be new, but its status old."""
         if not self._player.is_settled:
             return
         self._other = self._player.snapshot()

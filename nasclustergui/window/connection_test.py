@@ -67,7 +67,7 @@ class ConnectionResult:
 
     Attributes:
         subject: The node's name or the subsystem's id.
-        state: A theme state; "busy" while the test runs.
+        state: A `DisplayState`; "busy" while the test runs.
         label: The state as a short text.
         text: What happened.
         hint: What to do about it.

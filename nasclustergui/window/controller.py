@@ -98,14 +98,14 @@ class ClusterController(QObject):
         self.series_store = SeriesStore()
         self.event_log = PlaybackEventLog(session) if session.playback is not None else EventLog(session)
         self._maintenance: RunningMaintenance | None = None
-        self._headlines = HeadlineTracker()
+        self._headlines = HeadlineTracker()  # turns each new headline of the verdict into an event
         self._before_jump: set[str] = set()  # subsystems whose state is still from before a jump in the recording
         self._samples: deque[tuple[str, Sample]] = deque()
         # readings and their arrival times, not yet merged into `state`
         self._pending_readings: dict[str, tuple[object, float]] = {}
         self._evaluated_at = 0.0
         self._node_verdict_inputs = _verdict_inputs(self.state.nodes)
-        self._gap_keys: set[str] = set()
+        self._gap_keys: set[str] = set()  # discovered services and nodes that no subsystem checks
         self._disks_without_usage: tuple[Disk, ...] = ()
         self._disks_basis: tuple[object, ...] = ()  # the inputs from which `disks` was computed
         self._link_signal_pending = threading.Event()  # set while a `_link_changed` signal is queued
@@ -374,7 +374,7 @@ class ClusterController(QObject):
         self._disks_basis = basis
 
     def set_leftovers(self, subsystem: str, nodes: frozenset[str]) -> None:
-        """Record the nodes that still have leftovers of a subsystem to which they no longer belong."""
+        """Record the nodes that still hold files or configuration of a subsystem to which they no longer belong."""
         self.state = replace(self.state, nodes_with_leftovers={**self.state.nodes_with_leftovers, subsystem: nodes})
         self.changed.emit()
 

@@ -21,7 +21,7 @@ from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import Banner, Field, Icon, box, button, col, label, row
 
 _NODE_PASSWORD_KINDS = (PromptKind.PASSWORD, PromptKind.SUDO_PASSWORD)
-SharedKey = tuple[PromptKind, str]
+SharedKey = tuple[PromptKind, str]  # the kind of password and the user name, for an answer that all nodes share
 
 
 class _PendingPrompt(Future[PromptAnswer | None]):
@@ -64,8 +64,8 @@ class CredentialPrompter(QObject):
         dialog: The open dialog, or None.
     """
 
-    _posted = Signal()  # these two signals cross threads
-    _dropped = Signal()
+    _posted = Signal()  # a prompt was queued; emitted in a worker thread
+    _dropped = Signal()  # a cluster's prompts were cancelled; emitted in any thread
 
     def __init__(self, window: QWidget | None = None) -> None:
         super().__init__(window)

@@ -13,10 +13,12 @@ from nasclustergui.core.i18n import _
 
 
 class DesktopNotifier(QObject):
-    """Notifies once per cause of one open cluster, and never while the window is active.
+    """Notifies once about each alert of one open cluster, and never while the window is active.
+
+    An alert is a group of problems: one cause, such as an offline node, and its consequences.
 
     Attributes:
-        min_severity: Returns the minimum severity to notify about, as stored in the settings.
+        min_severity: Returns the minimum severity to notify about: "warn", "critical", or "" for never.
 
     Signals:
         opened: The user clicked a notification.

@@ -20,14 +20,14 @@ from nasclustergui.ui.jobs.runner import Jobs
 
 # In seconds
 CHECK_INTERVAL = 60.0
-MAX_CURRENT_AGE = 120.0
+MAX_CURRENT_AGE = 120.0  # An older observation is shown only as the last known one
 
 MAX_PARALLEL_CHECKS = 2
 
 
 @dataclass(frozen=True)
 class HealthObservation:
-    """A cluster's health at the Unix time `at`. This is real time, also during playback, and includes a suspend."""
+    """A cluster's health at the Unix time `at`. This is the real clock, even in playback or across a suspend."""
 
     health: ClusterHealth
     at: float
@@ -85,6 +85,7 @@ class HealthMonitor(QObject):
         return self._observations[path].at if path in self._observations else 0.0
 
     def _is_due(self, path: Path) -> bool:
+        """Return whether to check again. A check that needs the user, such as for a password, is not repeated."""
         last = self.observation(path)
         return path not in self._running and (
             last is None or (last.age >= CHECK_INTERVAL and not last.health.needs_user)

@@ -85,7 +85,7 @@ class _KeyList(PlainScrollArea):
 class HostKeyDialog(SmallDialog):
     """Asks the user to verify unknown host keys, with one row per node or jump host.
 
-    Show it with `open()`. Once it is accepted, store `selected_keys()` with `SshNodes.accept`.
+    Show it with `open()`. Once it is accepted, store `selected_keys()` with `SshNodes.accept_host_key`.
     """
 
     def __init__(

@@ -181,6 +181,7 @@ class MainWindow(QWidget):
 
     @property
     def is_recording(self) -> bool:
+        """Whether the window plays back a recording instead of showing a live cluster."""
         return self.profile is not None and bool(self.profile.recording_notice)
 
     def add_page(self, page: Page) -> None:

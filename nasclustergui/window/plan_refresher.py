@@ -1,4 +1,4 @@
-"""Rebuild a plan from fresh readings before it is shown, since a page's or dialog's data may be outdated."""
+"""Rebuild a plan from the cluster's current state before it is shown, since a page's data may be outdated."""
 
 from __future__ import annotations
 

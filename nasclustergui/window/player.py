@@ -125,7 +125,7 @@ class RecordingPlayer(QObject):
 
     @property
     def is_settled(self) -> bool:
-        """Whether the state and the verdict belong to the time on the clock."""
+        """Whether the state and the overall status belong to the time on the clock."""
         return not self._seek_timer.isActive() and not self._workspace.controller.is_reading
 
     def snapshot(self) -> ClusterSnapshot:
@@ -204,7 +204,10 @@ class RecordingPlayer(QObject):
         if running and clock.now() >= clock.last - 1:
             self.seek(clock.first)
         self._stepped_at = time.monotonic()
-        self._play_timer.start() if running else self._play_timer.stop()
+        if running:
+            self._play_timer.start()
+        else:
+            self._play_timer.stop()
         self.bar.show_playing(running)
 
     def _on_step(self) -> None:

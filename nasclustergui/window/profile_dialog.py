@@ -80,7 +80,7 @@ class ProfileDialog(DialogFrame):
         self.form.cluster.name.setFocus(Qt.FocusReason.OtherFocusReason)
 
     def _load_other_profile_names(self) -> None:
-        """Load the names of the other profiles."""
+        """Load the names of the other profiles, so that the form can reject a duplicate."""
 
         def names() -> frozenset[str]:
             others = (
@@ -157,6 +157,7 @@ class ProfileDialog(DialogFrame):
             file = profiles.save_profile(profile, path)
             return file, profiles.load_profile(file)
 
+        # `touches` names what a job changes; jobs that share a name run one after the other
         self._jobs.submit_quiet(
             owner=self, work=save, done=self._on_saved, failed=self._on_failed, touches=("profiles",)
         )

@@ -181,6 +181,7 @@ class SshLoginForm(ProfilePart):
         self.port.setValue(ssh.port)
         self.keys.lines.set_lines(ssh.identity_files)
         self.known_hosts.edit.setText(ssh.known_hosts)
+        # in the profile, None stands for ~/.ssh/config and "" for no configuration file
         use = {None: _CONFIG_DEFAULT, "": _CONFIG_NONE}.get(ssh.config, _CONFIG_CUSTOM)
         self.config_choice.setCurrentIndex(self.config_choice.findData(use))
         self.config.edit.setText(ssh.config or "")

@@ -30,7 +30,7 @@ MAX_RECENT = 5
 
 
 class IndexLoader(QObject):
-    """Fills one index: first from the window's commands and the cluster's state, then from queries.
+    """Fills one index: first from the window's commands and the cluster's state, then from queries to the cluster.
 
     Attributes:
         state: The state that it was started with, or None if no cluster is open.

@@ -40,6 +40,7 @@ class ServicesDialog(SmallDialog):
         self.finished.connect(self.deleteLater)
 
     def _service_row(self, entry: Entry, absence: InvalidInput | None) -> QWidget:
+        """Build a service's line. `absence` says what the profile lacks for it; None if it was only not found."""
         not_found = _("Not found on any node. Its page appears as soon as it is installed on one.")
         hint = Label(not_found if absence is None else absence.hint, "caption", "text2", wrap=True)
         layout = row(Icon(entry.icon, "text2", 16), (col(Label(entry.title, "strong"), hint, gap=2), 1), gap=10)

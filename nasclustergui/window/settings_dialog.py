@@ -156,6 +156,7 @@ class SettingsDialog(SmallDialog):
         self.deleteLater()
 
     def _save(self) -> None:
+        # `touches` names what a job changes; jobs that share a name run one after the other
         self._jobs.submit_quiet(
             self, partial(save_settings, self.settings), failed=self._on_failed, touches=("settings",)
         )

@@ -65,6 +65,7 @@ class SshHostsDialog(DialogFrame):
         self._hosts: tuple[ConfiguredHost, ...] = ()
         self._selected: set[str] = set()
         columns = [(_("Host"), -1), (_("Address"), 220), (_("User"), 110), (_("File"), 130)]
+        # A width of -1 takes the remaining space. `hide_below` maps a column to the table width that it needs
         self.tree = _HostTree(columns, flat=True, hide_below={3: 640, 2: 520}, name=_("Hosts"), severity_first=False)
         self.filter = SearchField(_("Filter hosts"), 260)
         self._stack = ContentStack(self.tree, _("Reading ~/.ssh/config…"))

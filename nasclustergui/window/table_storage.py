@@ -17,7 +17,7 @@ from nasclustergui.ui.tables.storage import TableStorage
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.window.main_window import MainWindow
 
-_TOUCHES = ("columns",)  # Makes the reads and writes of the file run in order
+_TOUCHES = ("columns",)  # Jobs that name the same resource run one after the other, so file accesses stay in order
 
 
 class FileTableStorage(TableStorage):

@@ -93,6 +93,7 @@ class Workspace(QObject):
         self.plan_refresher.ready.connect(self.show_plan)
         self.dock = JobsDock(jobs)
         frame.set_cluster(session.profile, _profile_summary(session))
+        # a subsystem's page module may define `make`, which creates its page, and `FLOW`, its class for `flows`
         subsystem_views = {subsystem.id: view for subsystem, view in page_modules(session.profile)}
         self.services: dict[str, ServicePage] = {
             name: view.make(session, jobs) for name, view in subsystem_views.items() if hasattr(view, "make")
@@ -337,6 +338,7 @@ class Workspace(QObject):
 
     def propose(self, plan: Plan) -> None:
         """Show a plan, rebuilding it first if it was made from readings that may be outdated."""
+        # `recipe` says how to build the plan again; it is `fresh` if its inputs have just been read
         if plan.recipe is None or plan.recipe.fresh:
             self.plan_refresher.stop()
             self.show_plan(plan)
@@ -435,6 +437,7 @@ class Workspace(QObject):
             text, action = follow_up
             self.main_window.toasts.show(DisplayState.OK, text, self._toast_link(action.label, action.command), *undo)
         else:
+            # `finding` is the result of a job that checks or measures something
             text = job.finding or _("Done: {title}").format(title=plan.title)
             self.main_window.toasts.show(DisplayState.OK, text, (_("Show"), self.dock.show_on_request), *undo)
 

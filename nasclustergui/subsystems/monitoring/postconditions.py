@@ -13,7 +13,7 @@ from nasclustergui.subsystems.monitoring.model import SILENCES_FILE, AlertRule, 
 from nasclustergui.subsystems.monitoring.parse import silence_mark
 from nasclustergui.subsystems.monitoring.read import MANAGED_MARK, PACKAGES
 
-DRIVER = "monitoring"
+DRIVER = "monitoring"  # The subsystem whose verifiers check these postconditions
 
 
 class MonitoringVerifier(StrEnum):
@@ -41,7 +41,7 @@ done"""
 
 
 def rules_are_loaded(rules: Iterable[AlertRule]) -> Postcondition:
-    """Require that Prometheus has loaded the file and evaluates exactly the enabled rules."""
+    """Require that Prometheus has loaded the rules file and evaluates exactly the enabled rules."""
     names = sorted(rule.name for rule in rules if rule.enabled)
     description = _("Prometheus has loaded the rules")
     return Postcondition(description, MonitoringVerifier.RULES.value, {"names": json.dumps(names)}, driver=DRIVER)
@@ -55,13 +55,13 @@ def targets_are_loaded(addresses: Collection[str]) -> Postcondition:
 
 
 def silence_is_present(silence_id: str, count: int) -> Postcondition:
-    """Require that Alertmanager has at least `count` silences for the application's silence with this ID."""
+    """Require at least `count` Alertmanager silences that the application created under its own `silence_id`."""
     args = {"id": silence_id, "count": str(count)}
     return Postcondition(_("Alertmanager has the silence"), MonitoringVerifier.SILENCES.value, args, driver=DRIVER)
 
 
 def silence_is_ended(silence_id: str) -> Postcondition:
-    """Require that Alertmanager has no silence with this ID, which is either the application's or its own."""
+    """Require that Alertmanager has no silence with this ID, whether the application or Alertmanager assigned it."""
     args = {"id": silence_id, "count": "0"}
     return Postcondition(
         _("Alertmanager no longer has the silence"), MonitoringVerifier.SILENCES.value, args, driver=DRIVER

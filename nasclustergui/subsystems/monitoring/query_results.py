@@ -18,7 +18,7 @@ from nasclustergui.recording.playback import Playback
 from nasclustergui.recording.recorder import Recorder
 from nasclustergui.subsystems.monitoring.parse import QuerySeries
 
-SOURCE = "prometheus query"  # The source of the results in a recording
+SOURCE = "prometheus query"  # A recording stores each result under this name and the text of its query
 POINTS = 500  # Values per series
 MAX_SERIES = 500
 MAX_RECORDED_SERIES = 20
@@ -32,7 +32,7 @@ class PromqlResult(NamedTuple):
         queried_at: The Unix time at which the range ends.
         seconds: The length of the range.
         series_count: The number of series that Prometheus returned.
-        series: The first of those series.
+        series: Those series, or only the first ones if there are too many.
     """
 
     queried_at: float
@@ -42,7 +42,7 @@ class PromqlResult(NamedTuple):
 
 
 def record_result(recorder: Recorder, query: str, result: PromqlResult) -> None:
-    """Record the first series of a result."""
+    """Add a result to the recording, with at most `MAX_RECORDED_SERIES` of its series."""
 
     def serialize() -> bytes:
         series = [_to_plain(item, result) for item in result.series[:MAX_RECORDED_SERIES]]
@@ -53,7 +53,7 @@ def record_result(recorder: Recorder, query: str, result: PromqlResult) -> None:
 
 def recorded_queries(playback: Playback) -> tuple[str, ...]:
     """Return the queries that had been run by the playback position, the most recent first."""
-    queries = {request for file in playback.files for source, request in file.requests() if source == SOURCE}
+    queries = {query for file in playback.files for source, query in file.requests() if source == SOURCE}
     run_at = {query: answer.since for query in queries if (answer := playback.answer(SOURCE, query)) is not None}
     return tuple(sorted(run_at, key=run_at.__getitem__, reverse=True))
 
@@ -91,7 +91,7 @@ def _to_plain(series: QuerySeries, result: PromqlResult) -> dict[str, Any]:
 
 
 def _from_plain(data: dict[str, Any], times: npt.NDArray[np.float64]) -> QuerySeries:
-    """Raises ValueError unless there is one value for each time."""
+    """Reverse `_to_plain`. Raises ValueError unless there is one value for each time."""
     values = np.array(data["values"], dtype=np.float64).reshape(times.shape)
     labels = {str(name): str(value) for name, value in data["labels"].items()}
     last = int(np.flatnonzero(~np.isnan(values)).max(initial=0))

@@ -45,7 +45,7 @@ def components_query() -> Query[tuple[tuple[MonitoringComponent, ...], int]]:
 
 
 class AlertingFiles(NamedTuple):
-    """The central node's rules file with its modification time, and the names of the stored webhook URLs."""
+    """The alert rules file and the names of the files with webhook URLs, on the node with the central Prometheus."""
 
     rules_modified_at: int
     rules_text: str

@@ -21,7 +21,7 @@ _MAX_REASON_LENGTH = 300  # Characters of the checker's output
 def check_reboot(
     state: MonitoringState, _manager: object, cluster: Cluster, nodes: frozenset[str], job: Job
 ) -> Iterator[Effect]:
-    """Yield an effect for each component on these nodes that would not start again."""
+    """Yield a reason against the reboot (an `Effect`) for each component on these nodes that would not start again."""
     command = Command(("sh", "-c", resource_text("monitoring", "check_config.sh")), recorded=False, only_reads=True)
     for node_state in state.nodes:
         # The script finds the processes itself, because the state misses one that is starting or listens on another

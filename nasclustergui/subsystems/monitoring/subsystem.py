@@ -46,13 +46,13 @@ class Monitoring(Subsystem[MonitoringState, "MonitoringManager"]):
                 "monitoring.node",
                 "bell-off",
                 _("Silence…"),
-                lambda _state, _node: "",
+                unavailable_reason=lambda _state, _node: "",
                 group=NodeActionGroup.MAINTENANCE,
             ),
         )
 
     def status_json(self, state: MonitoringState | None) -> dict[str, Any]:
-        """Return the JSON status, with null if it could not be read. Scrape targets have their own command."""
+        """Return the JSON status, or null in it if there is no state. "top" is the node with the central Prometheus."""
         from nasclustergui.console.table import pick_fields
 
         if state is None:

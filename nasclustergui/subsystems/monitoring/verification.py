@@ -100,7 +100,7 @@ def _verify_receivers(node: SshNode, args: Mapping[str, str], job: Job) -> str:
     return text.format(node=node.name)
 
 
-# The functions that read back a step's effect, selected by `Postcondition.verifier`.
+# Selected by `Postcondition.verifier`. Each returns "" if the postcondition holds, and otherwise what is wrong.
 VERIFIERS: Mapping[str, Callable[[SshNode, Mapping[str, str], Job], str]] = {
     MonitoringVerifier.RULES: _verify_rules,
     MonitoringVerifier.TARGETS: _verify_targets,

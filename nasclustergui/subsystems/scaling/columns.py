@@ -14,7 +14,13 @@ from nasclustergui.ui.theme.states import DisplayState
 
 
 class PolicyRow(NamedTuple):
-    """A policy with its current status. `task_count` is 0 if the number is unknown."""
+    """A policy with its current status.
+
+    Attributes:
+        badge: The `DisplayState` and the text of its status.
+        task_count: The service's number of tasks; 0 if it is unknown.
+        text: The leading engine's explanation of why it does or does not scale the service.
+    """
 
     policy: ScalingPolicy
     badge: tuple[str, str]

@@ -18,7 +18,8 @@ INSTALL_DIR = f"/usr/local/lib/{UNIT}"
 UNIT_PATH = f"/etc/systemd/system/{UNIT}.service"
 _VERSION_PATTERN = re.compile(r"^# nascluster-scaling (\d+)$", re.MULTILINE)
 
-# The etcd login is the one that resources/scaling/nascluster-scaling.service refers to.
+# Prints "@TAG VALUE" lines for `parse_engine_status`. The engine logs in to etcd with the credentials of the node's
+# heartbeat service or with those of the local etcd member; see resources/scaling/nascluster-scaling.service.
 STATUS_SCRIPT = r"""folder=$1; unit=$2; name=$3; heartbeat=/etc/nascluster/heartbeat.env
 last_words() { journalctl -u "$name" _COMM=python3 -n 1 -o cat --no-pager -q 2>/dev/null; }
 if [ -e "$folder/engine.py" ]; then

@@ -10,7 +10,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.subsystem import Cluster
-from nasclustergui.subsystems.scaling.commands import shipped_version as version
+from nasclustergui.subsystems.scaling.commands import shipped_version
 from nasclustergui.subsystems.scaling.model import ScalingState
 from nasclustergui.subsystems.scaling.plans import plan_install_engine
 
@@ -20,8 +20,8 @@ def drifts(state: ScalingState, _manager: object, _cluster: Cluster, _job: Job) 
     reason = _("It may make different decisions from those described on the Scaling tab.")
     version_text = _("version {number}")
     for engine in state.engines:
-        if engine.version and not engine.up_to_date and engine.version <= version():
-            desired, installed = (version_text.format(number=n) for n in (version(), engine.version))
+        if engine.version and not engine.up_to_date and engine.version <= shipped_version():
+            desired, installed = (version_text.format(number=n) for n in (shipped_version(), engine.version))
             installed = installed if installed != desired else _("modified manually")
             running = "" if engine.running else _("Stopped")
             enforce = partial(plan_install_engine, state, (engine.node,))

@@ -194,7 +194,7 @@ def decision_event(decision: ScalingDecision) -> Event:
 def changes(before: ScalingState, after: ScalingState) -> Iterator[Event]:
     """Yield events for completed decisions and for pausing or resuming.
 
-    A change in progress is reported once it ends.
+    A change in progress (state "wanted") is reported once it ends.
     """
     known = {(decision.number, decision.state) for decision in before.decisions}
     last = max((decision.number for decision in before.decisions), default=0)

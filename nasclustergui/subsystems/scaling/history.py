@@ -71,7 +71,7 @@ def _recorded_usage(cluster: Cluster, service: str, since: float, job: Job) -> I
                     job.check()
                     if at < last + STEP_SECONDS or (record := file.answer("scaling", STATE, at)) is None:
                         continue
-                    for usage in json.loads(record.body).get("uses", ()):
+                    for usage in json.loads(record.body).get("uses", ()):  # The stored name of `ScalingState.usage`
                         if usage["service"] == service:
                             yield at, usage
                             last = at

@@ -23,7 +23,7 @@ from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import Reader
 from nasclustergui.recording.states import recorded
-from nasclustergui.session.shared_settings import read
+from nasclustergui.session.shared_settings import read as read_etcd_prefix
 from nasclustergui.subsystem import Cluster, Manager
 from nasclustergui.subsystems.scaling.commands import READ_STATUS, parse_engine_status, shipped_version
 from nasclustergui.subsystems.scaling.health import ClusterLoadTracker, decision_event
@@ -74,7 +74,7 @@ class ScalingManager(Manager[ScalingState]):
 
     def read_or_raise(self, job: Job) -> ScalingState:
         """Read the current state. Raises NasError if etcd is unavailable, or Cancelled."""
-        texts = read(self._cluster, KEY_PREFIX, job)
+        texts = read_etcd_prefix(self._cluster, KEY_PREFIX, job)
         if time.monotonic() >= self._next_node_read:
             results = gather({name: partial(self._read_engine, name) for name in self._cluster.nodes}, job).items()
             engines = (
@@ -89,9 +89,10 @@ class ScalingManager(Manager[ScalingState]):
         return replace(build_state(texts, self._engines), at_capacity_since=busy_since)
 
     def expire(self) -> None:
+        """Make the next `read` ask the nodes for their engine status again."""
         self._next_node_read = 0.0
 
-    allow_retry = expire
+    allow_retry = expire  # Called when the user asks for a refresh
 
     def apply_profile(self, profile: Profile) -> None:
         """Expire the cache, because the profile may have a new node."""
@@ -108,7 +109,7 @@ class ScalingManager(Manager[ScalingState]):
         return PolicyPreview(history[0][0], history[-1][0], simulate_policy(policy, history, tasks))
 
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
-        """Check whether the heartbeat role may write the engine's keys."""
+        """Check that the etcd role's access to the engine's keys was granted or revoked. Return "" or what is wrong."""
         from nasclustergui.remote.etcd.users import role_permissions
 
         permissions = role_permissions(self._cluster.etcd_client(), HEARTBEAT_ROLE, job)
@@ -121,6 +122,8 @@ class ScalingManager(Manager[ScalingState]):
         return parse_engine_status(name, self._cluster.nodes[name].run(READ_STATUS.as_read_only(), job))
 
     def plan_input_readers(self) -> Mapping[type, Reader]:
+        """Return how to read a fresh `ScalingState`, from which a confirmed plan is rebuilt before it runs."""
+
         def read_again(job: Job) -> ScalingState:
             self.expire()
             return self.read_or_raise(job)
@@ -171,7 +174,7 @@ def _with_report(engine: ScalingEngine, report: Mapping[str, Any]) -> ScalingEng
             manages = bool(report["manages"])
             engine = engine._replace(version=number, up_to_date=number == shipped_version(), running=True)
             engine = engine._replace(is_manager=manages, in_swarm=True)
-        engine = engine._replace(peak_usage=from_plain(PeakUsage, report["week"]))
+        engine = engine._replace(peak_usage=from_plain(PeakUsage, report["week"]))  # The peak of the past week
     return engine
 
 
@@ -198,7 +201,10 @@ def _json_value(texts: Mapping[str, str], name: str, kind: type[Any]) -> Any:
 
 
 def _policy_statuses(report: Mapping[str, Any]) -> Iterator[PolicyStatus]:
-    """Yield the status of each policy from the leader's report. Reasons that only a newer engine knows are skipped."""
+    """Yield the status of each policy from the leader's report. Reasons that only a newer engine knows are skipped.
+
+    By service, "faults" says why a policy cannot be applied, and "verdicts" holds the result of its latest evaluation.
+    """
     for name, text in report.get("faults", {}).items():
         yield PolicyStatus(name, text=error_text(text), fault=True)
     for name, item in report.get("verdicts", {}).items():

@@ -37,6 +37,7 @@ class ScalingPolicy:
         seconds: How long the value must stay beyond a threshold.
         step: Replicas added or removed at a time.
         cooldown: Minimum seconds between two changes.
+        hours: Other replica limits for certain days and times of day.
         observe_only: Record decisions without applying them.
     """
 
@@ -61,6 +62,7 @@ class ScalingDecision(NamedTuple):
     Attributes:
         number: Sequence number, starting at 1.
         state: "observed"; or "wanted" until Docker has responded, then "done" or "failed".
+        value: The value of the policy's metric.
         reason: A sentence that includes the measured values.
         by: The node whose engine decided.
     """
@@ -112,7 +114,8 @@ class ScalingEngine(NamedTuple):
         in_swarm: Whether the node is in a swarm.
         outside_swarm: Whether the node has Docker but is not in a swarm.
         missing_prerequisites: Missing prerequisites: "python3", "etcdctl" or an etcd "login".
-        uses_heartbeat_user: Whether its etcd login is a heartbeat user, which may write nothing else.
+        uses_heartbeat_user: Whether it logs in to etcd as the restricted user of the node's heartbeat service, whose
+            role must be granted access to the engine's keys.
         error: Why the engine is not running or not working, or why the node is unreachable.
     """
 

@@ -13,15 +13,15 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition, unit_is_active, unit_is_enabled
 from nasclustergui.core.recipe import plan_time, replannable
 from nasclustergui.machines.heartbeat.commands import write_step
-from nasclustergui.session.shared_settings import put
+from nasclustergui.session.shared_settings import put as etcd_write_step
 from nasclustergui.subsystem import LifecycleEvent, LifecycleSteps
 from nasclustergui.subsystems.scaling import commands
 from nasclustergui.subsystems.scaling.model import KEY_PREFIX, ScalingEngine, ScalingPolicy, ScalingState
 from nasclustergui.subsystems.scaling.rules import METRIC_NAMES, clamp_to_limits
 
 ICON = "trending-up"
-TOUCHES = ("scaling",)
-HEARTBEAT_ROLE = "heartbeat"  # The etcd role of the per-node heartbeat users
+TOUCHES = ("scaling",)  # The resources that these plans change; plans that share one run one after the other
+HEARTBEAT_ROLE = "heartbeat"  # The etcd role of the nodes' heartbeat services, whose logins the engines share
 ROLE_PERMISSION = "role-permission"  # Name of the verifier in `ScalingManager`
 INFO = Severity.INFO
 WARN = Severity.WARN
@@ -40,7 +40,10 @@ def plan_save_policy(state: ScalingState, policy: ScalingPolicy, cluster: str) -
     validate_policy(policy)
     title = _("Save the scaling policy of {service}").format(service=policy.service)
     return _single_step_plan(
-        title, cluster, put(title, _policy_key(policy.service), policy, before), *_policy_consequences(state, policy)
+        title,
+        cluster,
+        etcd_write_step(title, _policy_key(policy.service), policy, before),
+        *_policy_consequences(state, policy),
     )
 
 
@@ -79,7 +82,9 @@ def plan_delete_policy(state: ScalingState, service: str, cluster: str) -> Plan:
         raise NotFound(_("{service} has no scaling policy.").format(service=service), field="service")
     title = _("Delete the scaling policy of {service}").format(service=service)
     consequence = Consequence(INFO, _("The service keeps its current number of replicas"))
-    return _single_step_plan(title, cluster, put(title, _policy_key(service), value=None, before=before), consequence)
+    return _single_step_plan(
+        title, cluster, etcd_write_step(title, _policy_key(service), value=None, before=before), consequence
+    )
 
 
 def plan_pause_scaling(state: ScalingState, user: str, cluster: str) -> Plan:
@@ -95,7 +100,7 @@ def plan_pause_scaling(state: ScalingState, user: str, cluster: str) -> Plan:
         INFO, _("All services keep their current number of replicas"), _("The scaling engines continue to measure.")
     )
     plan = _single_step_plan(
-        title, cluster, put(title, f"{KEY_PREFIX}stopped", {"by": user, "at": plan_time()}), consequence
+        title, cluster, etcd_write_step(title, f"{KEY_PREFIX}stopped", {"by": user, "at": plan_time()}), consequence
     )
     return replace(plan, touches=(), takes_cluster_lock=False)
 
@@ -107,7 +112,9 @@ def plan_resume_scaling(state: ScalingState, cluster: str) -> Plan:
     title = _("Resume scaling")
     before = {"by": state.pause.paused_by, "at": state.pause.paused_at}
     consequence = Consequence(INFO, _("The scaling engine applies all policies again"))
-    return _single_step_plan(title, cluster, put(title, f"{KEY_PREFIX}stopped", value=None, before=before), consequence)
+    return _single_step_plan(
+        title, cluster, etcd_write_step(title, f"{KEY_PREFIX}stopped", value=None, before=before), consequence
+    )
 
 
 def validate_policy(policy: ScalingPolicy) -> None:

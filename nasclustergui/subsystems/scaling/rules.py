@@ -51,7 +51,7 @@ def _engine_rules() -> Mapping[str, Any]:
 
 
 def reason_text(record: Mapping[str, Any]) -> str:
-    """Explain a decision or verdict of the engine. Raises KeyError, TypeError or ValueError for an unknown format."""
+    """Explain why the engine did or did not scale. Raises KeyError, TypeError or ValueError for an unknown format."""
     metric = record["metric"]
     reason = record["why"]
     format_value: Callable[[float], str] = decimal if metric == "query" else percent

@@ -77,6 +77,7 @@ class Scaling(Subsystem[ScalingState, "ScalingManager"]):
     def node_components(self, state: ScalingState, profile: Profile) -> Iterator[NodeComponent]:
         for engine in state.engines:
             if engine.version:
+                # The severity, status text and remark of the engine's row below its node
                 row = (
                     ("ok", _("Leader") if engine.is_leader else _("Running"), "")
                     if engine.running

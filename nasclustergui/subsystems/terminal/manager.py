@@ -34,6 +34,7 @@ YIELD_SECONDS = 0.001
 PING_AFTER_SECONDS = 5.0
 PING_TIMEOUT = 3.0
 RECOVERY_TIMEOUT = 60.0  # seconds that an unresponsive shell gets to recover after the node's main connection is back
+# seconds between two reads of the shell's processes
 POLL_INTERVAL_AFTER_INPUT = 0.7
 POLL_INTERVAL_VISIBLE = 2.0
 POLL_INTERVAL_HIDDEN = 10.0
@@ -57,7 +58,9 @@ class TerminalSession:
         status: The connection status.
         processes: What is running in the shell, None while unknown.
         visible: Whether the terminal is on screen, in which case its processes are polled more often.
-        program: Replaces each new login shell. Set it before `start`.
+        program: The program to run in place of each new login shell, if any. Set it before `start`.
+        line_entered_at: The monotonic time at which the user last pressed Enter.
+        received_at: The monotonic time of the last output.
     """
 
     def __init__(

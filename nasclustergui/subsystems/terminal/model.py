@@ -45,7 +45,7 @@ class ShellProcesses:
     """The processes in a terminal, as last reported by the node.
 
     Attributes:
-        foreground: The name of the foreground process, "" if that is the shell itself.
+        foreground: The name of the foreground process, "" if that is the shell itself, "?" if it is unknown.
         background: The names of the background processes.
         directories: The working directories of the shell and its processes, where readable.
         read_at: The monotonic time of the reading.

@@ -120,10 +120,10 @@ class ChartCanvas:
                 self._draw_run(painter, index, times[run], values[run])
         painter.end()
 
-    def advance(self, span: TimeSpan, value_pairs: Sequence[TimeSpan], gap_after: float) -> None:
+    def advance(self, span: TimeSpan, value_pairs: Sequence[tuple[float, float]], gap_after: float) -> None:
         """Scroll to the end of `span` and draw only that span.
 
-        The second argument holds one (previous, current) pair of values per line, with NaN for a missing value.
+        `value_pairs` holds one (previous, current) pair of values per line, with NaN for a missing value.
         """
         t0, t1 = span
         moved = self._shift_for(t1) - self._shift

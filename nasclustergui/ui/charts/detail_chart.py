@@ -69,7 +69,7 @@ class DetailChart(QWidget):
         self.lines = strip.lines
         self.quantity = strip.quantity
         self._threshold = strip.threshold
-        self._gap_after = strip.gap_after
+        self._gap_after = strip.gap_after  # Samples more than this many seconds apart are not connected
         self.cursor_at: float | None = None
         self._range_seconds = _TIME_RANGES[1]
         self._following = True

@@ -17,6 +17,7 @@ from nasclustergui.ui.charts.canvas import TimeSpan, contiguous_runs, uncovered_
 from nasclustergui.ui.charts.strip_chart import ChartLine
 from nasclustergui.ui.theme import manager as theme
 
+# The possible distances between two time labels, in seconds
 _TICK_STEPS = (1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 14400, 43200, 86400)
 _TICK_WIDTH = 90  # Pixels per label of the time axis
 _MIN_RANGE = 10.0  # Seconds visible at the highest zoom
@@ -40,7 +41,7 @@ class DetailPlot:
         self.on_cursor: Callable[[float], None] = lambda timestamp: None
         self._lines = lines
         self._quantity = quantity
-        self._gap_after = gap_after
+        self._gap_after = gap_after  # Samples more than this many seconds apart are not connected
         self._axis: ValueAxis | None = None
         self._gaps: list[QGraphicsRectItem] = []
         self._plot = pg.PlotWidget(background=None)

@@ -62,7 +62,8 @@ class RenderedChart(NamedTuple):
         """Return the values of all series at that Unix time; NaN outside the chart."""
         request = self.request
         column = int((time - request.since) / (request.until - request.since) * request.width)
-        column -= time == request.until
+        if time == request.until:  # The right edge belongs to the last column
+            column -= 1
         return (
             self.column_maxima[:, column]
             if 0 <= column < request.width

@@ -52,6 +52,7 @@ class TimeRuler:
     _marks: tuple[EventMark, ...] = ()  # A cache; reset it when the attributes above or the size change
 
     def track(self) -> QRectF:
+        """Return the horizontal bar whose width stands for the time from `first` to `last`."""
         raise NotImplementedError
 
     def x_of(self, at: float) -> float:

@@ -21,7 +21,8 @@ from nasclustergui.ui.charts.canvas import CanvasScale, ChartCanvas, dash_patter
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.card import Panel
 
-SeriesVersions = tuple[tuple[int, int], ...]  # (total, generation) of each series
+# Of each series: the number of samples ever appended, and its generation, which changes when the clock is set back
+SeriesVersions = tuple[tuple[int, int], ...]
 
 _TIME_RANGES = (120.0, 300.0, 900.0)  # Seconds; the ranges that a group of charts can share
 _MAX_INCREMENTAL_SAMPLES = 8  # With more new samples than this, the chart is redrawn from scratch

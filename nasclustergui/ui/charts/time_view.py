@@ -31,7 +31,7 @@ class TimeView(QObject):
         since: The Unix time at the left edge.
         until: The Unix time at the right edge.
         follows_newest: Whether the range tracks the newest data.
-        fits_data: Whether the range is the span that has data. It is until the user chooses a range.
+        fits_data: Whether the range is the span that has data. True until the user chooses a range.
         max_seconds: The maximum range in seconds.
         cursor_time: The Unix time whose values are shown; None for the newest.
         events: The events marked in all charts, oldest first.
@@ -134,7 +134,10 @@ class TimeView(QObject):
             self.set_cursor(min(max(at, self.since), self.until))
         elif key in _NAVIGATION_KEYS:
             distance, factor = _NAVIGATION_KEYS[key]
-            self.pan(distance * self.seconds) if distance else self.zoom(factor)
+            if distance:
+                self.pan(distance * self.seconds)
+            else:
+                self.zoom(factor)
         elif key == Qt.Key.Key_End:
             if not self.fits_data:
                 self.show_newest(self.seconds)

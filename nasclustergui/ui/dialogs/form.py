@@ -17,8 +17,8 @@ from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.widgets.buttons import Button, button
 from nasclustergui.ui.widgets.parts import Field, Label, col, label, row
 
-S = TypeVar("S")
-H = TypeVar("H")
+S = TypeVar("S")  # The subsystem's state
+H = TypeVar("H")  # What background queries are called with, usually the subsystem's manager
 _CHANGE_SIGNALS = {
     QLineEdit: "textChanged",
     QPlainTextEdit: "textChanged",

@@ -46,6 +46,7 @@ class JobsDock(Background):
         self.error_button = button(_("Show error"), small=True, icon="info", on_click=self._on_show_error)
         self.output_button = button(_("Hide output"), "quiet", "terminal", small=True, on_click=self._on_toggle_output)
         headers = [(_("Job"), -1), (_("Step"), 184), (_("Progress"), 236), (_("Started"), 124), (_("User"), 80)]
+        # A width of -1 takes the remaining space. `hide_below` maps a column to the table width that it needs
         self.tree = Tree(headers, flat=True, hide_below={4: 860, 3: 780, 1: 620}, name=_("Jobs"), severity_first=False)
         self.console = OutputView(_("Output"), wrap=True)
         self._output_title = label("", "label", "text3")

@@ -110,6 +110,9 @@ class Jobs(QObject):
     sets a job's state, times, result and error before any callback runs. An exception in a callback goes to
     `sys.excepthook` and does not affect other jobs.
 
+    A job's `touches` are the resource paths that it changes, such as "gluster/data". Jobs with overlapping paths run
+    one after the other. A quiet job is one that is not listed for the user.
+
     Attributes:
         all: The listed (not quiet) jobs, newest first. Finished ones are dropped beyond `MAX_LISTED_JOBS`.
 
@@ -128,7 +131,7 @@ class Jobs(QObject):
         super().__init__(parent)
         self.all: list[Job] = []
         self._workers = WorkerPool()
-        self._queued: list[_Task] = []  # Unfinished tasks that touch resources, in submission order
+        self._queued: list[_Task] = []  # Unfinished tasks whose job has `touches`, in submission order
         self._tasks: dict[Job, _Task] = {}
         self._outcomes: deque[Job] = deque()
         self._signal_pending = threading.Event()  # Set while a `_job_ended` signal is pending

@@ -1,4 +1,4 @@
-"""A subsystem's page that is shown as a tab of another subsystem's page; see `registry.Entry.tab_of`."""
+"""A subsystem's page that is shown as a tab of another subsystem's page, its host; see `registry.Entry.tab_of`."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ class ObjectTab(TabContent):
 
 
 class EmbeddedPage(ServicePage, TabContent):
-    """The window updates it like any other page. Its host needs to know nothing about its subsystem."""
+    """A page within a host page. The window updates it directly, so the host needs to know nothing about it."""
 
     def set_host_objects(self, names: Sequence[str]) -> None:
         """Receive the names of the host's objects that this page can act on, such as services."""

@@ -20,7 +20,8 @@ class Flow(QObject):
         plan_ready: Carries a Plan to show.
         notice: Carries the state and text of a toast.
         next_step: Carries the text, button label and action ID of a suggested follow-up.
-        leftovers_changed: Carries a subsystem's ID and the nodes that have left it but still have leftovers of it.
+        leftovers_changed: Carries a subsystem's ID and the nodes that have left it but still hold its files or
+            configuration.
     """
 
     plan_ready = Signal(object)

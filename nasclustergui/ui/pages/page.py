@@ -140,7 +140,7 @@ class ServicePage(Page):
         """Receive the `NodesState`, the metrics sampled since the window opened, and the events."""
 
     def set_lock(self, view: LockStatus) -> None:
-        """Receive the state of the cluster lock."""
+        """Receive the state of the cluster lock, which lets only one administrator make a change at a time."""
 
     def reload_data(self) -> None:
         """Reload cached data, which may be out of date because a plan has finished."""

@@ -28,8 +28,8 @@ from nasclustergui.ui.widgets.content_stack import ContentStack
 
 T = TypeVar("T")
 DATED_AFTER = 60.0  # Seconds; during playback, an older result is labelled with its time
-# For reads that are slow or take locks. So long that they only run when the section is shown, after a change, and on
-# request
+# The polling interval for reads that are slow or take locks. It is one day, so in practice they run only when the
+# section is shown, after a change, and on request.
 ON_DEMAND_INTERVAL_MS = 86_400_000
 
 
@@ -120,6 +120,8 @@ class Section(TabContent):
         return query
 
     def read_button(self) -> Button:
+        """Build the Refresh button, which runs all queries of the section again."""
+
         def read() -> None:
             for query in self._queries:
                 query.refresh()
@@ -203,11 +205,11 @@ class PolledQuery(QObject, Generic[T]):
         self._stack = stack
         self._response_times: Sequence[float] = ()  # Times of the responses that came from a recording
 
-        def dated(handle: Any, job: Job) -> T:
+        def work_and_note_times(handle: Any, job: Job) -> T:
             with collect_response_times() as self._response_times:
                 return work(handle, job)
 
-        self._poller = reader.poller(self, dated, interval_ms, type(section).__name__, timeout_ms)
+        self._poller = reader.poller(self, work_and_note_times, interval_ms, type(section).__name__, timeout_ms)
         if stack is not None:
             stack.retry.connect(self.refresh)
         reader.changed.connect(self.refresh)

@@ -306,6 +306,7 @@ def decisive_step(plan: Plan) -> int | None:
     """Return the position of the last of the riskiest steps, which the others lead up to. None if all are safe."""
     if plan.risk is Risk.SAFE:
         return None
+    # A `closing` step only cleans up after an earlier, temporary step, so any other step is preferred
     riskiest = [position for position, step in enumerate(plan.steps) if step.risk is plan.risk]
     return max(riskiest, key=lambda position: (not plan.steps[position].closing, position))
 

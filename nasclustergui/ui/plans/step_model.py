@@ -1,4 +1,7 @@
-"""The rows of a plan's step list: steps whose commands unfold, and groups of bookkeeping steps."""
+"""The rows of a plan's step list: steps whose commands unfold, and groups of bookkeeping steps.
+
+A bookkeeping step only keeps the application's own records up to date, so it is of little interest in a review.
+"""
 
 from __future__ import annotations
 

@@ -104,7 +104,7 @@ class SearchPalette(QWidget):
             self._choose()
 
     def set_status(self, text: str) -> None:
-        """Show a note below the results, or the keys if it is empty."""
+        """Show a note below the results, or a hint on how to use them if `text` is empty."""
         self.status.set_text(text or _("Enter opens the result. An action shows its plan before anything changes."))
 
     def _on_text_changed(self) -> None:

@@ -60,7 +60,7 @@ class ActionTable(Section):
     Subclasses can override `row_arguments`, `check`, `status_text` and `empty_state`.
 
     Attributes:
-        state: The latest state; None before the first reading.
+        state: The subsystem's latest state; None before the first reading.
         row_actions: Maps each button to its action.
         default_action: The ID of the action for Enter and double click on a row without children.
 

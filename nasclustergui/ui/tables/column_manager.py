@@ -48,7 +48,7 @@ class _MeasuredWidths:
     Attributes:
         content: Whole cells.
         important: Cells of rows that are not folded; in the stretching column without their secondary text.
-        essential: What cannot be shortened.
+        essential: The parts of cells that cannot be shortened, such as numbers and status badges.
     """
 
     content: int = 0
@@ -78,7 +78,11 @@ class ColumnManager(QObject):
         right_aligned: Iterable[int] = (),
         hide_below: Mapping[int, int] | None = None,
     ) -> None:
-        """`sample` returns the rows to measure. See `Tree` for the other arguments."""
+        """Manage the columns in `headers`, given as (title, suggested width); a negative width stretches.
+
+        `sample` returns the rows to measure. `hide_below` maps each optional column to the view width that it is
+        meant for; the highest is hidden first.
+        """
         super().__init__(view)
         self._view = view
         self._header = header

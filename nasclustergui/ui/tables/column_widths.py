@@ -12,9 +12,9 @@ class ColumnDemand(NamedTuple):
     """The widths that one column asks for, in pixels.
 
     Attributes:
-        smallest: Below this, the column is of no use.
-        minimum: Optional columns are dropped to keep this much.
-        content: Nothing is cut off.
+        smallest: The hard limit. Below this width, the column is of no use.
+        minimum: The soft limit. Optional columns are dropped so that this column gets at least this width.
+        content: The width at which nothing is cut off.
         preferred: The width that its page suggests.
         drop_priority: Positive for an optional column; the highest is dropped first.
         required: Whether it is never dropped.

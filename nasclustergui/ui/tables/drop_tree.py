@@ -36,7 +36,8 @@ class DropTree(Tree):
     def accept_drops_of(self, mime_type: str, check: DropCheck) -> None:
         """Accept drops of this MIME type.
 
-        `check` receives the keys of the row and the item, and returns the state and text for `draw_drop_target`.
+        `check` receives the keys of the row and the item, and returns the `DisplayState` and the message to show on
+        the row. Only the states "info" and "warn" allow the drop.
         """
         self._mime_type = mime_type
         self._check = check

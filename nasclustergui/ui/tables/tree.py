@@ -432,4 +432,5 @@ def state_column_width(texts: Iterable[str], sub: str = "") -> int:
     """Return the width of a status column for the longest of these texts plus `sub`, at 100 % text size."""
     width = max(theme.text_width(text, "label") for text in texts)
     width += theme.text_width(sub, "caption") + 8 if sub else 0
+    # The badge's padding and icon, and the cell's margins
     return round(width / theme.text_scale_factor()) + 14 + 17 + 20

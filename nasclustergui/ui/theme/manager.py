@@ -157,7 +157,7 @@ def px(value: float) -> int:
 
 
 def size(token: str) -> int:
-    """Return a length from `tokens.SIZES`, scaled by the text size (except for the environment stripe)."""
+    """Return a length from `tokens.SIZES`, scaled by the text size (except "band", the environment stripe)."""
     value = tokens.SIZES[token]
     return value if token == "band" else px(value)
 

@@ -29,7 +29,7 @@ def is_inner_edit(widget: QWidget | None) -> bool:
 
 
 def draw_line_edit(option: QStyleOption, painter: QPainter, widget: QWidget | None) -> None:
-    """Draw a field's outline, 2 px wide while it has the focus or is invalid."""
+    """Draw a field's outline, 2 px wide while it has the focus or is invalid. The property "bare" turns it off."""
     if is_inner_edit(widget) or (widget is not None and widget.property("bare")):
         return
     draw_field(option, painter, widget)

@@ -39,6 +39,7 @@ def draw_header_section(option: QStyleOption, painter: QPainter, widget: QWidget
 
 def draw_header_label(option: QStyleOptionHeader, painter: QPainter, widget: QWidget | None) -> None:
     """Draw a column title, aligned like its values, with an arrow if the table is sorted by it."""
+    # The header's property "lead" is the space before its first title, in pixels
     indent = int(widget.property("lead") or 0) if option.section == 0 and widget is not None else 0
     rect = option.rect.adjusted(10 + indent, 0, -10, 0)
     align = option.textAlignment & _HORIZONTAL

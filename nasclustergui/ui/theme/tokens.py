@@ -71,6 +71,7 @@ FONT_STYLES = {
 }
 
 RADIUS = {"badge": 4, "control": 6, "card": 10}
+# In logical pixels: the heights of rows and controls, the sides of icons, and the widths of sidebar and indent
 SIZES = {
     "row": 30,
     "header": 30,
@@ -84,7 +85,7 @@ SIZES = {
     "sidebar": 240,
     "sidebar_narrow": 56,
     "status_bar": 28,
-    "band": 4,
+    "band": 4,  # Thickness of the coloured stripe that marks a production, test or lab cluster
     "indent": 20,
     "meter": 6,
     "hit": 24,  # Minimum size of a click target

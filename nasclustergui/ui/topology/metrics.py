@@ -1,4 +1,7 @@
-"""The sizes of the topology's rows and columns, chosen to fill the available space."""
+"""The sizes of the topology's rows and columns, chosen to fill the available space.
+
+The topology has one column per node. Its rows are grouped into layers, such as storage, each below a heading.
+"""
 
 from __future__ import annotations
 

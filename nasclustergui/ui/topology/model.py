@@ -1,4 +1,8 @@
-"""The topology as a table model. Each cell is a sentence, for screen readers and tooltips."""
+"""The topology as a table model. Each cell is a sentence, for screen readers and tooltips.
+
+The columns are nodes, and the rows are objects such as volumes. A member is an object's part on one node, such as a
+brick. A summary column stands for all nodes of a collapsed rack.
+"""
 
 from __future__ import annotations
 

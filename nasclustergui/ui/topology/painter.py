@@ -1,4 +1,8 @@
-"""Paint the parts of the topology: racks, node headers, row labels, lines and markers."""
+"""Paint the parts of the topology: racks, node headers, row labels, lines and markers.
+
+A marker shows a member: the part of a row's object on one node, such as a brick of a volume. `QUIET_STATES` are the
+states that need no attention and are drawn without a tint.
+"""
 
 from __future__ import annotations
 

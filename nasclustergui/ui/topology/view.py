@@ -1,4 +1,4 @@
-"""The topology view: a column for each node, and a row for each thing that spans nodes."""
+"""The topology view: a column for each node, and a row for each object that spans nodes, such as a volume."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ class TopologyView(QTableView):
     Signals:
         node_opened: Carries the key of a node that was clicked.
         row_opened: Carries the action ID of a row that was clicked.
-        picked: In picking mode, carries the keys of the node or of the rack's nodes that were clicked.
+        picked: Carries the keys of the clicked node or of the clicked rack's nodes, while `set_picking` is on.
         menu_requested: Carries a node's key and the global position for its context menu.
     """
 

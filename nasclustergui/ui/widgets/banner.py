@@ -90,7 +90,7 @@ class ProblemBanner(Banner):
         self.update_message()
 
     def update_message(self) -> None:
-        """Display the current problem. Subclasses may add details."""
+        """Display the current problem and its advice on what to do. Subclasses may add details."""
         if (problem := self.problem) is not None:
             self.set_message(problem.severity.name.lower(), problem.title, join_sentences(problem.text, *problem.todo))
 

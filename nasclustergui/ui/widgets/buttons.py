@@ -18,7 +18,7 @@ _GAP = 8  # Between buttons in a row
 class Button(QPushButton):
     """A button as wide as its text. `kind` is normal, primary, danger, caution, danger-quiet, quiet or link.
 
-    A button without text needs a `tip`, which also serves as its accessible name.
+    A button without text needs a `tip`, which also serves as its accessible name. `menu` adds a drop-down arrow.
     """
 
     def __init__(

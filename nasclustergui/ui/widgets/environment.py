@@ -39,7 +39,7 @@ def environment_tag(environment: Environment, colour: str = "") -> Tag:
 
 
 class EnvironmentStripe(QWidget):
-    """A stripe in the cluster's colour; empty without a cluster.
+    """A stripe in the cluster's colour; empty without a cluster. `colour` is the profile's own "#RRGGBB", if any.
 
     TEST and LAB are hatched so as not to rely on colour.
     """

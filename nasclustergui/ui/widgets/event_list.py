@@ -126,6 +126,7 @@ def _title_lines(title: str, width: int) -> tuple[str, ...]:
 
 def _date_text(at: float) -> str:
     """Format the date: empty for today, "21 Nov" for this year, otherwise "2025-11-21"."""
+    # `exact_time` omits the date if its second argument, by default now, is on the same day
     return exact_time(at).removesuffix(exact_time(at, at)).strip()
 
 

@@ -18,7 +18,7 @@ _ALIGN_TOP_LEFT = Qt.AlignmentFlag.AlignLeft | Qt.AlignmentFlag.AlignTop
 
 
 class Fact(NamedTuple):
-    """One name–value line. `state` is a key of the theme's states if the value needs attention, otherwise ""."""
+    """One name–value line. A `state` of "warn" or "critical" highlights the value; `tip` is its tooltip."""
 
     name: str
     value: str
@@ -54,6 +54,8 @@ class _FactRow:
 
 
 class FactGrid(QGridLayout):
+    """A layout with one line per fact: its name, an icon if it is highlighted, and its value."""
+
     def __init__(self) -> None:
         super().__init__()
         self.setHorizontalSpacing(8)
@@ -73,6 +75,7 @@ class FactGrid(QGridLayout):
             line.show(facts[index] if index < len(facts) else None, stale)
 
     def shown(self) -> dict[str, str]:
+        """Return the displayed values by name."""
         return {line.name.text(): line.value.text() for line in self._rows if not line.name.isHidden()}
 
 

@@ -26,6 +26,7 @@ def col(*items: LayoutItem, gap: int = 8, margins: Margins = (0, 0, 0, 0)) -> QV
 
 
 def box(layout: QLayout) -> QWidget:
+    """Wrap a layout in a plain widget."""
     widget = QWidget()
     widget.setLayout(layout)
     return widget

@@ -40,7 +40,7 @@ BATCH_PAUSE = 0.01  # Seconds to sleep after each batch, so that a noisy service
 
 
 class StreamedLine(Protocol):
-    """A log line. `at` is a Unix time, or 0 if unknown; `position` says where it came from."""
+    """A log line. `at` is a Unix time, or 0 if unknown; `position` names its source, such as a task or node."""
 
     @property
     def at(self) -> float: ...
@@ -53,6 +53,10 @@ class StreamedLine(Protocol):
 
 
 LineSink = Callable[[Sequence[StreamedLine]], None]
+
+
+def _ignore_result(_result: object) -> None:
+    pass
 
 
 class LogFollowPanel(Panel):
@@ -82,7 +86,7 @@ class LogFollowPanel(Panel):
         self._count_label = ElidedLabel("", "caption", "text3")
         self.console = OutputView(_("Logs"))
         self.filter = SearchField(_("Filter lines"), 200)
-        self.pause = tool_button(_("Pause"), "pause", bool)
+        self.pause = tool_button(_("Pause"), "pause", callback=lambda: None)  # Its `toggled` signal does the work
         self.stack = ContentStack(self.console, loading="")
         self.pause.setCheckable(True)
         self.copy = tool_button(
@@ -109,6 +113,7 @@ class LogFollowPanel(Panel):
         """Follow a new log in place of the current one.
 
         `read(handle, sink, job)` runs in a worker and passes batches of lines to `sink` until the log ends.
+        `handle` comes from the panel's reader and is usually a subsystem's manager.
         """
         self._job.cancel()
         self._clear()
@@ -129,7 +134,9 @@ class LogFollowPanel(Panel):
         self._timer.start()
         self.show()
         self.visibility_changed.emit()
-        self._job = self._reader.read(self, lambda handle, job: read(handle, sink, job), bool, self.stack.show_failed)
+        self._job = self._reader.read(
+            self, lambda handle, job: read(handle, sink, job), done=_ignore_result, failed=self.stack.show_failed
+        )
 
     def stop(self) -> None:
         """Stop following the log."""
@@ -170,4 +177,4 @@ class LogFollowPanel(Panel):
         text = self.console.toPlainText() + "\n"
         if name:
             write = lambda _handle, _job: self._write(Path(name), text)  # noqa: E731
-            self._reader.read(self, write, bool, lambda error: show_error(self, error))
+            self._reader.read(self, write, done=_ignore_result, failed=lambda error: show_error(self, error))

@@ -21,7 +21,7 @@ from nasclustergui.ui.widgets.layout import box, col, row
 SKELETON_DELAY_MS = 300
 WAITING_TEXT_DELAY_MS = 3000
 _ALIGN_HCENTER = Qt.AlignmentFlag.AlignHCenter
-_LINE_LENGTH = 52
+_LINE_LENGTH = 52  # Characters
 
 
 class MessagePlaceholder(QWidget):
@@ -82,7 +82,7 @@ class ErrorPlaceholder(MessagePlaceholder):
 class SkeletonRows(QWidget):
     """Grey bars that stand in for rows while loading."""
 
-    _ROWS = ((110, 150), (90, 180), (130, 120), (70, 160))
+    _ROWS = ((110, 150), (90, 180), (130, 120), (70, 160))  # The widths of the two bars in each row, in pixels
 
     def __init__(self) -> None:
         super().__init__()

@@ -1,4 +1,4 @@
-"""Finds the manual's topic for what is on screen. Topics are written as `core.manual.find_topic` takes them."""
+"""Finds the manual's topic for what is on screen. A topic is the name of a page, or "page#section"."""
 
 from __future__ import annotations
 

@@ -116,7 +116,7 @@ class ManualViewer(QWidget):
             theme.set_colors(tree, Base="canvas", Text="text")
 
     def show_topic(self, topic: str) -> None:
-        """Show a topic as `find_topic` takes it, or the first page if there is no such topic."""
+        """Show a topic, written as "page" or "page#section", or the first page if there is no such topic."""
         self.search_field.clear()
         self.navigate(find_topic(topic, language()) or ManualLocation(manual_pages(language())[0]))
         self.view.setFocus()

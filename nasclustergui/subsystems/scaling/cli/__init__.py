@@ -4,12 +4,15 @@ from __future__ import annotations
 
 import argparse
 
-from nasclustergui.console.commands import CommandGroup, add_common_options, entry_count, seconds
+from nasclustergui.console.commands import CommandGroup, add_common_options, seconds
+from nasclustergui.console.commands import entry_count as non_negative_integer
+from nasclustergui.console.commands import seconds as non_negative_number
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.scaling.schedule import SCHEDULE_EXAMPLE
 
 
 def add(parser: argparse.ArgumentParser) -> None:
+    """Add the commands. "run:NAME" names a handler in the `run` module; `change` marks those that run a plan."""
     commands = CommandGroup(
         parser.add_subparsers(dest="kind", required=True, metavar="COMMAND"), __name__, add_common_options
     )
@@ -26,7 +29,9 @@ def add(parser: argparse.ArgumentParser) -> None:
         service,
         aliases=("try",),
     )
-    preview.add_argument("--days", type=seconds, default=1.0, metavar="N", help=_("check the last N days (default: 1)"))
+    preview.add_argument(
+        "--days", type=non_negative_number, default=1.0, metavar="N", help=_("check the last N days (default: 1)")
+    )
     _add_policy_options(preview)
     commands.add_command(
         "delete", _("delete a policy; the service keeps its replicas"), "run:delete_policy", service, change=True
@@ -64,7 +69,7 @@ def _add_policy_options(parser: argparse.ArgumentParser) -> None:
         "maximum": _("maximum number of replicas"),
         "step": _("replicas to add or remove at a time"),
     }.items():
-        group.add_argument(f"--{name}", type=entry_count, metavar="N", help=text)
+        group.add_argument(f"--{name}", type=non_negative_integer, metavar="N", help=text)
     text = _("scheduled replica limits, such as “{example}”; can be repeated").format(example=SCHEDULE_EXAMPLE)
     group.add_argument("--hours", action="append", metavar="TEXT", help=text)
     group.add_argument("--mode", choices=("observe", "scale", "off"), help=_("the mode of the policy"))

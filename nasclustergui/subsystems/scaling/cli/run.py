@@ -40,6 +40,7 @@ def show_list(session: Session, options: Namespace) -> Exit:
     if options.kind == "engines":
         return print_result(options, to_plain(state.engines), build_text_rows(columns.engine_columns(), state.engines))
     rows = columns.policy_rows(state)
+    # The JSON key "said" holds the text of the Details column
     data = [{**to_plain(row.policy), "tasks": row.task_count or None, "said": row.text} for row in rows]
     if state.pause and not options.json:
         print_line(_("{person} paused all scaling.").format(person=state.pause.paused_by))

@@ -48,6 +48,7 @@ class PolicyDialog(PlanForm):
         self.service.setPlaceholderText(_("No service without a policy"))
         self.query = QLineEdit(current.query)
         self.service.setEnabled(not service)
+        # The data of each entry is (enabled, observe_only)
         modes = (_("Observe only"), (True, True)), (_("Scale"), (True, False)), (_("Off"), (False, True))
         self.mode = combo(modes)
         if current.enabled:

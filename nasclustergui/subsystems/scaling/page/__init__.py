@@ -79,7 +79,7 @@ class ScalingPage(EmbeddedPage):
         self.setLayout(col(self._banner_row, (self.policies, 1), gap=0))
         self.setFocusProxy(self.policies)
         self._banner_row.hide()
-        self._activity.setParent(self)  # Until the host places it
+        self._activity.setParent(self)  # Until the Docker Swarm page places it
         self._activity.hide()
 
     # ---- Called by the window and the host page
@@ -99,9 +99,11 @@ class ScalingPage(EmbeddedPage):
             self._show(state)
 
     def set_host_objects(self, names: Sequence[str]) -> None:
+        """Receive the names of the Swarm services that can be scaled."""
         self.policies.services = names
 
     def create_object_tab(self) -> ServiceScalingTab:
+        """Create the Scaling tab for the detail page of a Swarm service."""
         tab = ServiceScalingTab(self.policies)
         tab.show_state(self._state, self._error)
         self._service_tabs.append(tab)

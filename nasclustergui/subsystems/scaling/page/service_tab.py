@@ -23,7 +23,7 @@ from nasclustergui.ui.widgets.parts import ContentStack, Label, Panel, box, butt
 
 
 class ServiceScalingTab(ObjectTab):
-    """Updated through `show_state`. `policies` proposes its plans and opens its dialog."""
+    """Shows the policy of one service. Its buttons run their actions through `policies`, the table of all policies."""
 
     def __init__(self, policies: PoliciesTable) -> None:
         super().__init__()

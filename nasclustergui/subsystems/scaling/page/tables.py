@@ -57,7 +57,7 @@ class PoliciesTable(ActionTable):
         self.press("create")
 
     def start_action(self, make: Callable[..., Any], *arguments: object) -> None:
-        """Offer the services to the dialog for a new policy."""
+        """Open a dialog or propose a plan. The dialog for a new policy also gets the services to choose from."""
         if make is PolicyDialog and not arguments:
             arguments = ("", self.services)
         super().start_action(make, *arguments)
@@ -83,7 +83,7 @@ def engines_table(
     def engine_rows(state: ScalingState, _stale: bool) -> list[Row]:
         return build_rows(columns.engine_columns(), state.engines, lambda engine: engine.node, is_stale())
 
-    on_all_nodes = partial(_table_action, extra_args=((),))
+    on_all_nodes = partial(_table_action, extra_args=((),))  # The plans take an empty list of nodes to mean all
     return ActionTable(
         reader=reader,
         profile=profile,

@@ -80,7 +80,7 @@ class ScreenRow:
         self.cells: list[str] = [" "] * columns
         self.styles: list[CellStyle] = [style] * columns
         self.wrapped = False
-        self.frozen: TerminalLine | None = None
+        self.frozen: TerminalLine | None = None  # the cached result of `line`; reset it after every change
 
     def put(self, x: int, text: Sequence[str], style: CellStyle) -> None:
         """Write narrow characters from column `x`; they must fit. Partly overwritten wide characters become blanks."""
@@ -136,7 +136,8 @@ class ScreenRow:
 
     def add_combining(self, x: int, character: str) -> None:
         """Append a combining character to the cell at column `x`."""
-        x -= x > 0 and self.cells[x] == ""
+        if x > 0 and self.cells[x] == "":  # the second half of a wide character
+            x -= 1
         if len(self.cells[x]) < MAX_CELL_CHARACTERS:
             self.cells[x] += character
             self.frozen = None

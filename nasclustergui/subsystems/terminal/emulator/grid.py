@@ -14,7 +14,7 @@ from pyte import charsets, modes
 from nasclustergui.subsystems.terminal.emulator.cells import PLAIN, CellStyle, ScreenRow, TerminalLine, char_width
 from nasclustergui.subsystems.terminal.emulator.history import SCROLLBACK_LINES, Scrollback
 
-MAX_REPEAT = 1 << 16
+MAX_REPEAT = 1 << 16  # the most characters that one REP sequence draws
 
 
 class CellGrid(pyte.Screen):
@@ -28,6 +28,7 @@ class CellGrid(pyte.Screen):
         style: The style of the next characters drawn.
         alternate: Whether the alternate screen is shown, which has no history.
         bell_count: How often the bell has rung.
+        last_drawn: The character that REP repeats; "" for none.
     """
 
     def __init__(self, columns: int, lines: int, history: int = SCROLLBACK_LINES) -> None:

@@ -35,7 +35,8 @@ class Scrollback:
         return self.first + len(self._lines)
 
     def append(self, line: TerminalLine) -> None:
-        self.first += len(self._lines) == self.limit
+        if len(self._lines) == self.limit:  # the oldest line is dropped
+            self.first += 1
         self._lines.append(line)
 
     def extend(self, lines: list[TerminalLine]) -> None:

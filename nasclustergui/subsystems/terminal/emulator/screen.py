@@ -331,7 +331,7 @@ class TerminalScreen(CellGrid):
             self.rows, cursor = resize_screen(
                 self.history, self.rows, cursor, self.columns, lines=lines, columns=columns
             )
-        new_stops = range(self.columns + 7 & ~7, columns, 8)
+        new_stops = range(self.columns + 7 & ~7, columns, 8)  # every eighth of the added columns
         self.tabstops = {stop for stop in self.tabstops if stop < self.columns} | set(new_stops)
         self.lines = lines
         self.columns = columns

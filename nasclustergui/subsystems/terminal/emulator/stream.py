@@ -30,15 +30,15 @@ _ESCAPE_SEQUENCE = re.compile("\x1b([ -/]*)([0-~])")
 _ESC_START = re.compile("\x1b[ -/]*")
 _C1_CONTROL_CHARACTER = re.compile("[\x80-\x9f]")
 _STRING_END = re.compile("[\x07\x18\x1a\x1b]")
-_STRING_INTRODUCERS = "]P_^Xk"
+_STRING_INTRODUCERS = "]P_^Xk"  # after ESC: OSC, DCS, APC, PM, SOS and the title sequence of GNU screen
 _CANCEL_CHARACTERS = "\x18\x1a"
 
 # final byte → screen method: pyte's table plus the sequences that it lacks
-_CONTROL = pyte.Stream.csi | {
+_CSI_HANDLERS = pyte.Stream.csi | {
     "I": "tabs_forward", "S": "scroll_lines_up", "T": "scroll_lines_down", "Z": "tabs_back", "`": "cursor_to_column",
     "b": "repeat", "s": "save_cursor", "u": "restore_cursor",
 }  # fmt: skip
-# default: one parameter
+# final byte → number of parameters passed to the screen method; one if it is not listed
 _PARAMETER_COUNTS = {"H": 2, "f": 2, "r": 2, "h": MAX_PARAMETERS, "l": MAX_PARAMETERS, "s": 0, "u": 0}
 _PRIVATE_MODE_HANDLERS = {"h": "set_mode", "l": "reset_mode", "n": "report_device_status"}
 _ESCAPE_HANDLERS = pyte.Stream.escape | {"E": "next_line"}
@@ -55,7 +55,9 @@ class TerminalStream(pyte.ByteStream):
         super().__init__(screen, strict=False)
         self._basic = {key: getattr(screen, name) for key, name in pyte.Stream.basic.items()}
         self._escapes = {key: getattr(screen, name) for key, name in _ESCAPE_HANDLERS.items()}
-        self._control = {key: (getattr(screen, name), _PARAMETER_COUNTS.get(key, 1)) for key, name in _CONTROL.items()}
+        self._control = {
+            key: (getattr(screen, name), _PARAMETER_COUNTS.get(key, 1)) for key, name in _CSI_HANDLERS.items()
+        }
 
     def attach(self, screen: Any) -> None:
         """Attach the screen without creating pyte's parser, which is not used."""

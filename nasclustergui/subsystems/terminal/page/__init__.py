@@ -5,4 +5,4 @@ from __future__ import annotations
 from nasclustergui.subsystems.terminal.page.controller import TerminalController
 
 __all__ = ["FLOW"]
-FLOW = TerminalController
+FLOW = TerminalController  # The main window creates this class to handle the "terminal.…" actions

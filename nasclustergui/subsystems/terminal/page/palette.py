@@ -95,6 +95,7 @@ def color_to_int(color: str) -> int:
 
 
 def resolve_color(value: int, table: tuple[str, ...], default: str) -> str:
+    """Convert a cell's colour to "#RRGGBB". `table` has the 16 ANSI colours; then come xterm's cube and its greys."""
     if value == DEFAULT_COLOR:
         return default
     if value & RGB:

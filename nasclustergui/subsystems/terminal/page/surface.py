@@ -34,6 +34,7 @@ class TerminalSurface(QWidget):
     Attributes:
         frame: The frame being shown.
         selection: The text selection.
+        scroll_top: The number of the first visible line; None while the view follows the output.
         zoom_factor: One of `ZOOM_FACTORS`.
 
     Signals:
@@ -57,7 +58,7 @@ class TerminalSurface(QWidget):
         self._current_match: CellSpan | None = None
         self.preedit = ""
         self._bells = self.frame.bell_count
-        self._live = True
+        self._live = True  # whether a shell accepts input
         self._painter: LinePainter | None = None
         self.setAttribute(Qt.WidgetAttribute.WA_OpaquePaintEvent)
         self.setCursor(Qt.CursorShape.IBeamCursor)

@@ -89,7 +89,8 @@ class TerminalTab(QWidget):
         has_unseen_bell: Whether the bell rang while the terminal did not have the focus.
 
     Signals:
-        command: A command for the window: "new", "close", "leave", "tab-before" or "tab-after".
+        command: A command for the window: "new", "close", "leave" (focus the tab bar), "tab-before" or "tab-after"
+            (switch to the previous or next tab).
         changed: The name, status or title changed.
     """
 

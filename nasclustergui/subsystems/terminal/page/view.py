@@ -26,7 +26,7 @@ from nasclustergui.subsystems.terminal.page.painting import MARGIN
 from nasclustergui.subsystems.terminal.page.surface import TerminalSurface
 from nasclustergui.ui.timers import repeating_timer
 
-WHEEL_NOTCH = 120
+WHEEL_NOTCH = 120  # Qt's angle delta for one notch of the wheel
 LINES_PER_NOTCH = 3
 _BUTTONS = {
     Qt.MouseButton.LeftButton: keys.LEFT,
@@ -226,18 +226,18 @@ class TerminalView(TerminalSurface):
             self.zoom(1 if event.angleDelta().y() > 0 else -1)
             return
         self._wheel_delta += event.angleDelta().y()
-        notches = int(self._wheel_delta / (WHEEL_NOTCH / LINES_PER_NOTCH))
-        self._wheel_delta -= round(notches * WHEEL_NOTCH / LINES_PER_NOTCH)
-        if not notches:
+        line_steps = int(self._wheel_delta / (WHEEL_NOTCH / LINES_PER_NOTCH))
+        self._wheel_delta -= round(line_steps * WHEEL_NOTCH / LINES_PER_NOTCH)
+        if not line_steps:
             return
-        up = notches > 0
+        up = line_steps > 0
         modes = self.frame.modes
         if keys.wants_mouse(modes) and self.scroll_top is None:
             if not event.modifiers() & Qt.KeyboardModifier.ShiftModifier:
-                for _n in range(max(1, abs(notches) // LINES_PER_NOTCH)):
+                for _n in range(max(1, abs(line_steps) // LINES_PER_NOTCH)):
                     self._report_mouse("press", keys.WHEEL_UP if up else keys.WHEEL_DOWN, event)
                 return
         elif self.frame.alternate_screen and ALTERNATE_SCROLL in modes:
-            self._send(keys.encode_named_key("up" if up else "down", 0, modes) * abs(notches))
+            self._send(keys.encode_named_key("up" if up else "down", 0, modes) * abs(line_steps))
             return
-        self.scroll_by(-notches)
+        self.scroll_by(-line_steps)
