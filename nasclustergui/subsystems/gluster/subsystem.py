@@ -27,7 +27,6 @@ from nasclustergui.subsystems.gluster.node_components import (
     node_components,
     nodes_outside_pool,
 )
-from nasclustergui.subsystems.gluster.volumes.plans.create import created_volume
 
 if TYPE_CHECKING:
     from nasclustergui.subsystems.gluster.manager import GlusterManager
@@ -103,6 +102,8 @@ class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
         return events_between(before, state)
 
     def next_action(self, plan: Plan) -> tuple[str, Action] | None:
+        from nasclustergui.subsystems.gluster.volumes.plans.create import created_volume
+
         volume = created_volume(plan)
         if not volume:
             return None
