@@ -19,7 +19,6 @@ from tests.bench.watched_lab import (
     measure_cpu,
     status_seconds,
     typed_commands_seconds,
-    wait_until_healthy,
 )
 from tests.lab.cluster import Lab
 from tests.lab.requirements import unavailable_reason
@@ -51,7 +50,6 @@ def run() -> Iterator[Figure]:
         for size in SIZES:
             with lab_with_volumes(size) as lab:
                 time.sleep(SETTLE_SECONDS)
-                wait_until_healthy(lab)
                 yield from status_figures(lab, size, baseline)
                 yield from cpu_figures(lab, size, baseline)
 
@@ -60,7 +58,8 @@ def status_figures(lab: Lab, size: ClusterSize, baseline: Path | None) -> Iterat
     commands = [partial(status_seconds, lab, ROOT), partial(typed_commands_seconds, lab)]
     if baseline is not None:
         commands.append(partial(status_seconds, lab, baseline))
-        status_seconds(lab, baseline)  # The first run compiles the modules.
+    for command in commands:  # The first run compiles the modules.
+        command()
     runs = [[command() for command in commands] for _run in range(STATUS_RUNS)]
     ours, typed, *earlier = map(statistics.median, zip(*runs, strict=True))
     figure = multiple(f"{size}: status / typed commands", ours, typed, 0.5, f"{ours:.2f} s / {typed:.2f} s")

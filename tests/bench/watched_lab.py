@@ -11,7 +11,7 @@ import sys
 import tarfile
 import time
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from pathlib import Path
 from tempfile import TemporaryDirectory
 from typing import NamedTuple
@@ -23,7 +23,7 @@ from tests.tools.stale_labs import process_lab_name, take_down_stale
 
 ROOT = Path(__file__).resolve().parents[2]
 REPLICAS = 3
-HEALTHY_TIMEOUT = 90  # seconds
+HEALTHY_TIMEOUT = 180  # seconds
 TYPED_COMMANDS = (
     "gluster pool list; gluster volume info; gluster volume status all detail;"
     " for v in $(gluster volume list); do gluster volume heal $v info summary; done"
@@ -105,26 +105,21 @@ def application_process(
 
 
 def status_seconds(lab: Lab, source: Path) -> float:
-    """Return the duration of `status`. Raises RuntimeError unless it finds the cluster healthy."""
-    with application_process(lab, source, "status", "--json") as process:
-        started_at = time.monotonic()
-        output, _errors = process.communicate()
-        elapsed = time.monotonic() - started_at
-    status = json.loads(output)
-    if status["verdict"] != "Healthy":
-        raise RuntimeError(f"the cluster is not healthy: {status['verdict_text']}")
-    return elapsed
+    """Return the duration of a `status` that finds the cluster healthy.
 
-
-def wait_until_healthy(lab: Lab) -> None:
-    """Wait until `status` finds the new lab healthy. Raises RuntimeError if it does not in time."""
+    A new or overloaded lab may need several attempts. Raises RuntimeError if none succeeds in time.
+    """
     deadline = time.monotonic() + HEALTHY_TIMEOUT
-    while time.monotonic() < deadline:
-        with suppress(RuntimeError):
-            status_seconds(lab, ROOT)
-            return
-        time.sleep(1)
-    status_seconds(lab, ROOT)
+    while True:
+        with application_process(lab, source, "status", "--json") as process:
+            started_at = time.monotonic()
+            output, _errors = process.communicate()
+            elapsed = time.monotonic() - started_at
+        status = json.loads(output)
+        if status["verdict"] == "Healthy":
+            return elapsed
+        if time.monotonic() > deadline:
+            raise RuntimeError(f"the cluster is not healthy: {status['verdict_text']}")
 
 
 def typed_commands_seconds(lab: Lab) -> float:
