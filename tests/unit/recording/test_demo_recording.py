@@ -81,6 +81,7 @@ def test_docker_scenario(session: Session) -> None:
     playback = session.playback
     assert playback is not None
     times = playback.files[0].change_times("docker", "state")
+    times = [at for at in times if at > playback.clock.first]
     swarms = [state_at(session, at).of(DOCKER) for at in times[:: max(1, len(times) // 60)]]
     wiki = [swarm.services_by_name["intranet_wiki"] for swarm in swarms]
     assert {service.spec.replicas for service in wiki} == {2, 3}
