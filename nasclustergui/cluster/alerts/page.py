@@ -198,7 +198,8 @@ class AlertsPage(Page):
     def _on_monitoring_action(self, action_id: str) -> None:
         """Pass an acknowledge, silence or unsilence request on to the monitoring subsystem."""
         if (problem := self._selected_problem()) is not None:
-            self.command.emit(f"monitoring.{action_id}:{problem.key}\n{problem.subject}\n{problem.title}")
+            argument = "\n".join((problem.key, problem.subject, problem.severity.name, problem.title))
+            self.command.emit(f"monitoring.{action_id}:{argument}")
 
     def _on_logs(self) -> None:
         if (problem := self._selected_problem()) is not None:

@@ -69,13 +69,19 @@ def describe_check(check: str) -> str:
     return texts.get(code, check)
 
 
+def describe_failure(server: BackendServer) -> str:
+    """Return why HAProxy considers the server unavailable; "" if it does not say."""
+    return _("host name cannot be resolved") if server.is_unresolved else describe_check(server.check)
+
+
 def _balancer_problems(balancer: Balancer) -> Iterator[Problem]:
-    down_servers = [server for server in balancer.servers if is_down_anywhere(server)]
+    unresolved = {server.name for server in balancer.unresolved_servers}
+    down_servers = [server for server in balancer.servers if is_down_anywhere(server) or server.name in unresolved]
     is_down = balancer.is_down
     if not down_servers and not is_down:
         return
     names = ", ".join(server.name for server in down_servers)
-    reason = ", ".join(f"{server.name}: {describe_check(server.check)}" for server in down_servers if server.check)
+    reason = ", ".join(f"{server.name}: {failure}" for server in down_servers if (failure := describe_failure(server)))
     title = ngettext(
         "Load balancer {balancer}: server {names} is down",
         "Load balancer {balancer}: servers {names} are down",

@@ -93,6 +93,7 @@ class BackendServer(Traffic):
         resolved: The address that the running HAProxy connects to; "" if it does not report one.
         zero_weight_on: The HAProxy nodes that give it weight 0 while others do not.
         downtime: Seconds that it has been down since HAProxy started.
+        is_unresolved: Whether an HAProxy put it into MAINT because its host name cannot be resolved.
     """
 
     name: str
@@ -107,6 +108,7 @@ class BackendServer(Traffic):
     resolved: str = ""
     zero_weight_on: tuple[str, ...] = ()
     downtime: int = 0
+    is_unresolved: bool = False
 
     @property
     def is_serving(self) -> bool:
@@ -151,6 +153,12 @@ class Balancer(Traffic):
     def serving_servers(self) -> tuple[BackendServer, ...]:
         """The servers that get new clients."""
         return tuple(server for server in self.servers if server.is_serving)
+
+    @property
+    def unresolved_servers(self) -> tuple[BackendServer, ...]:
+        """The servers whose host name cannot be resolved, without the spare slots of a `server-template`."""
+        resolved_addresses = {server.address for server in self.servers if not server.is_unresolved}
+        return tuple(server for server in self.servers if server.address not in resolved_addresses)
 
     @property
     def is_loaded(self) -> bool:
@@ -220,7 +228,13 @@ class PendingConfig:
 
 @dataclass(frozen=True)
 class HaproxyLoad:
-    """The load of one HAProxy process. `maxconn` is its connection limit, `idle` its idle time in percent."""
+    """The load of one HAProxy process.
+
+    Attributes:
+        request_rate: New sessions per second, summed over its backends. The name is part of the JSON output.
+        maxconn: Its connection limit.
+        idle: Its idle time in percent.
+    """
 
     request_rate: int
     connections: int

@@ -164,6 +164,7 @@ def _parse_server_row(row: Sequence[str], columns: Mapping[str, int]) -> Backend
         redispatches=number("wredis"),
         limit=number("slim"),
         downtime=number("downtime"),
+        is_unresolved=text("status") == "MAINT (resolution)",
     )
 
 
@@ -181,7 +182,7 @@ def _parse_host(node: str, text: bytes, sections: Mapping[str, str], info: str, 
         return HaproxyNode(node, error=f"{error} {hint}", text=text)
     facts = dict(line.split(": ", 1) for line in info.splitlines() if ": " in line)
     version = re.search(r"\d+(\.\d+)+", facts.get("Version", sections.get("version", "")))
-    requests = sum(row.rate for (_section, name), row in stats.items() if name == "BACKEND")
+    session_rate = sum(row.rate for (_section, name), row in stats.items() if name == "BACKEND")
     load = (int(facts.get(name, 0)) for name in ("CurrConns", "Maxconn", "ConnRate", "Idle_pct"))
     return HaproxyNode(
         node,
@@ -192,7 +193,7 @@ def _parse_host(node: str, text: bytes, sections: Mapping[str, str], info: str, 
         stale=0 < float(facts.get("Start_time_sec", 0)) < float(sections.get("written", 0)),
         pending_config=_parse_pending(sections.get("trial", "")),
         rollback_message=_rollback_reason(*sections.get("reverted", "").strip().partition("\n")),
-        load=HaproxyLoad(requests, *load) if facts else None,
+        load=HaproxyLoad(session_rate, *load) if facts else None,
         files=tuple(sections.get("paths", "").splitlines()),
         variables=dict(line.split("=", 1) for line in sections.get("variables", "").splitlines() if "=" in line),
         read_only="readonly" in sections,
@@ -323,6 +324,7 @@ def _merge_server(server: BackendServer, section: str, stats: Mapping[str, Serve
         resolved=representative.address,
         backup=server.backup,
         differing_statuses=others,
+        is_unresolved=any(row.is_unresolved for row in rows.values()),
         zero_weight_on=zero_weight_nodes if len(zero_weight_nodes) < len(rows) else (),
         **Traffic.sum_counters(rows.values()),
     )

@@ -165,6 +165,7 @@ class Silence(NamedTuple):
         reason: Shown with `created_by` next to every silenced alert.
         external: Whether it exists only in Alertmanager.
         title: Title of the problem it was created for, if any.
+        severity: Severity of that problem at the time. The silence does not apply while the problem is more severe.
     """
 
     id: str
@@ -176,17 +177,22 @@ class Silence(NamedTuple):
     created_by: str = ""
     external: bool = False
     title: str = ""
+    severity: Severity | None = None
 
 
 @stored_as(acknowledged_by="by", acknowledged_at="at")
 class Acknowledgement(NamedTuple):
-    """Records that someone is handling a problem. `key` and `title` are those of the problem."""
+    """Records that someone is handling a problem.
+
+    `key`, `title` and `severity` are those of the problem. It does not apply while the problem is more severe.
+    """
 
     key: str
     acknowledged_by: str
     acknowledged_at: float
     note: str = ""
     title: str = ""
+    severity: Severity | None = None
 
 
 @stored_as(email_addresses="mail", smtp_server="server", smtp_user="user", webhooks="hooks")

@@ -6,7 +6,7 @@ from collections.abc import Callable, Container, Sequence
 
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import DASH, count, duration
-from nasclustergui.subsystems.balancer.health import describe_check
+from nasclustergui.subsystems.balancer.health import describe_failure
 from nasclustergui.subsystems.balancer.model import (
     SERVING_STATUSES,
     BackendServer,
@@ -49,8 +49,8 @@ def server_badge(server: BackendServer) -> StatusBadge:
     if server.differing_statuses:
         others = (f"{status_badge(other).label} · {host}" for host, other in server.differing_statuses.items())
         return StatusBadge("warn" if server.status in SERVING_STATUSES else state, text, ", ".join(others))
-    if server.status is ServerStatus.DOWN:
-        return StatusBadge(state, text, ", ".join(filter(None, (describe_check(server.check), since))))
+    if server.status is ServerStatus.DOWN or server.is_unresolved:
+        return StatusBadge(state, text, ", ".join(filter(None, (describe_failure(server), since))))
     if server.status is ServerStatus.DRAIN:
         sessions_left = ngettext("{n} session left", "{n} sessions left", server.sessions).format(
             n=count(server.sessions)
@@ -73,7 +73,7 @@ def balancer_badge(balancer: Balancer) -> StatusBadge:
     text = ngettext("{up} of {n} server", "{up} of {n} servers", n).format(up=serving, n=n)
     if not serving:
         return StatusBadge("critical", text)
-    if ServerStatus.DOWN in statuses or ServerStatus.NOT_LOADED in statuses:
+    if ServerStatus.DOWN in statuses or ServerStatus.NOT_LOADED in statuses or balancer.unresolved_servers:
         return StatusBadge("warn", text)
     if draining := n - serving - statuses.count(ServerStatus.MAINT):
         return StatusBadge(

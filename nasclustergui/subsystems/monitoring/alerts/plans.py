@@ -310,7 +310,12 @@ def plan_acknowledge(state: MonitoringState, problem: Problem, user: str, note: 
         )
     before = next((item for item in state.acknowledgements if item.key == problem.key), None)
     acknowledgement = Acknowledgement(
-        key=problem.key, acknowledged_by=user, acknowledged_at=plan_time(), note=note, title=problem.title
+        key=problem.key,
+        acknowledged_by=user,
+        acknowledged_at=plan_time(),
+        note=note,
+        title=problem.title,
+        severity=problem.severity,
     )
     step = _store_step(state, title, key=f"seen/{problem.key}", value=acknowledgement, cluster=cluster, before=before)
     return _build_alert_plan(

@@ -56,7 +56,21 @@ def find_suppression(state: MonitoringState, problem: Problem, at: float) -> Sil
 
 def _acknowledges(acknowledgement: Acknowledgement, problem: Problem) -> bool:
     """Return whether the acknowledgement matches. A key of rule and node covers all series of that node."""
+    if _has_escalated(acknowledgement, problem):
+        return False
     return acknowledgement.key == problem.key or problem.key.startswith(f"{acknowledgement.key}/{{")
+
+
+def _has_escalated(suppression: Silence | Acknowledgement, problem: Problem) -> bool:
+    """Return whether the problem is more severe than it was when it was silenced or acknowledged."""
+    return suppression.severity is not None and problem.severity > suppression.severity
+
+
+def _matches_key(silence: Silence, key: str) -> bool:
+    """Match a problem's key. A silence for the problem "balancer/web" does not match "balancer/web-ui"."""
+    if silence.title:
+        return any(f"{key}/".startswith(f"{prefix.removesuffix('/')}/") for prefix in silence.key_prefixes)
+    return key.startswith(silence.key_prefixes)
 
 
 def current_silences(state: MonitoringState, at: float) -> tuple[Silence, ...]:
@@ -72,6 +86,7 @@ def current_silences(state: MonitoringState, at: float) -> tuple[Silence, ...]:
             reason=entry.note or default_reason,
             created_by=entry.acknowledged_by,
             title=entry.title,
+            severity=entry.severity,
         )
         for entry in state.acknowledgements
     )
@@ -90,7 +105,7 @@ def is_acknowledgement_active(acknowledgement: Acknowledgement, at: float) -> bo
 
 def silence_covers(silence: Silence, problem: Problem) -> bool:
     """Return whether the silence covers the problem. Silencing a node includes everything on that node."""
-    if silence.key_prefixes and not problem.key.startswith(silence.key_prefixes):
+    if _has_escalated(silence, problem) or (silence.key_prefixes and not _matches_key(silence, problem.key)):
         return False
     if silence.nodes and not silence.key_prefixes and not {*problem.caused_by_nodes} <= {*silence.nodes}:
         return False  # a node that is not silenced has failed too

@@ -182,7 +182,7 @@ def acknowledge(session: Session, options: Namespace) -> Exit:
         raise InvalidInput(
             _("There is no problem with the key {name}.").format(name=options.problem), field="problem", hint=hint
         )
-    problem = Problem(options.problem, Severity.WARN, options.problem)
+    problem = Problem(options.problem, Severity.CRITICAL, options.problem)  # Acknowledge it at any severity
     return _plan_and_run(
         session, options, plans.plan_acknowledge, _read_state(session), problem, session.user, options.note
     )

@@ -72,6 +72,7 @@ class SilenceDialog(PlanForm):
             ends_at=until,
             reason=reason,
             created_by=self._user,
+            severity=problem.severity if problem else None,
         )
         return plan_silence(self._context.state, silence, self._cluster_name, problem.title if problem else "")
 

@@ -115,5 +115,5 @@ def _plan_unsilence(context: MonitoringDialogContext, problem: Problem) -> Plan:
 
 
 def _parse_problem(text: str) -> Problem:
-    key, subject, title = text.split("\n", 2)
-    return Problem(key, Severity.WARN, title, subject=subject)
+    key, subject, severity, title = text.split("\n", 3)
+    return Problem(key, Severity[severity], title, subject=subject)

@@ -277,6 +277,9 @@ def test_alerts_are_silenced_and_acknowledged_from_alerts_page(qtbot: QtBot) -> 
         "Acknowledge: node1: CPU is at 96 %",
         "Remove the acknowledgement by ben: node1: CPU is at 96 %",
     ]
+    flow.dialog.reason.setText("A backup is running")
+    for plan in (plans[0], flow.dialog.make_plan()):
+        assert f'"severity": {BUSY.severity.value}' in plan.steps[0].command.stdin.decode().replace("\\", "")
     assert flow.run_action("monitoring.rule:node_load1")
     assert flow.dialog.rule().query == "node_load1"
     assert flow.run_action("monitoring.node:node2")  # From the node's menu

@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import re
 import subprocess
+from dataclasses import replace
 
 import pytest
 
 from nasclustergui.core.command import Result
 from nasclustergui.core.errors import UnexpectedOutput, Unreachable
 from nasclustergui.core.resources import resource_text
-from nasclustergui.subsystems.balancer import commands
+from nasclustergui.subsystems.balancer import commands, health
 from nasclustergui.subsystems.balancer.model import HaproxyLoad, PendingConfig, ServerStatus
 from nasclustergui.subsystems.balancer.parse import HaproxyReading, build_state, parse_reading
 
@@ -40,6 +41,21 @@ def parsed_output(*rows: str, written: int = 900, more: bytes = b"") -> HaproxyR
         + output_part("said", output)
     )
     return parse_reading("node1", Result(0, parts.decode("utf-8", "surrogateescape")))
+
+
+def test_unresolved_server_is_a_problem_unless_it_is_a_spare_template_slot() -> None:
+    reading = parsed_output(
+        "web,one,0,0,0,UP,1,50,0,L4OK,,10.0.0.11:8080,1,",
+        "web,two,0,0,0,MAINT (resolution),5,9,0,,,,5,",
+        "web,new,0,0,0,MAINT,1,9,0,,,10.0.0.13:8080,1,",
+    )
+    state = build_state({"node1": reading}, {})
+    (problem,) = health.problems(state)
+    assert problem.title == "Load balancer web: server two is down"
+    assert "two: host name cannot be resolved" in problem.text
+    (web,) = state.balancers
+    slots = tuple(replace(server, address="web.example.org:8080") for server in web.servers)
+    assert not health.problems(replace(state, balancers=(replace(web, servers=slots),)))
 
 
 def test_server_status_is_majority_view() -> None:

@@ -211,6 +211,27 @@ def test_silences_and_acknowledgements_suppress_matching_problems() -> None:
     assert not suppression_reason(now, replace(copies, nodes=("node1", "node3")), 15)
 
 
+def test_silence_of_one_problem_does_not_cover_a_longer_name() -> None:
+    problem = Problem("balancer/web", Severity.WARN, "A server is down")
+    state = MonitoringState(silences=(Silence("1", (problem.key,), ends_at=20, title=problem.title),))
+    assert suppression_reason(state, problem, 15)
+    assert not suppression_reason(state, replace(problem, key="balancer/web-ui"), 15)
+
+
+@pytest.mark.parametrize(
+    "state",
+    [
+        MonitoringState(silences=(Silence("1", ("balancer/web",), ends_at=20, severity=Severity.WARN),)),
+        MonitoringState(acknowledgements=(Acknowledgement("balancer/web", "ben", 10, severity=Severity.WARN),)),
+    ],
+    ids=["silence", "acknowledgement"],
+)
+def test_suppressed_problem_returns_when_it_becomes_more_severe(state: MonitoringState) -> None:
+    problem = Problem("balancer/web", Severity.WARN, "A server is down")
+    assert suppression_reason(state, problem, 15)
+    assert not suppression_reason(state, replace(problem, severity=Severity.CRITICAL), 15)
+
+
 def test_silenced_problem_is_listed_but_not_counted() -> None:
     scene = cluster_scenes.healthy()
     now = MonitoringState(rules=BUILTIN_RULES, alerts=(Alert("cpu", "node1", 95, 0.0),))
