@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import re
-from difflib import unified_diff
 
 # An inline script as quoted by shlex, with its $0 argument.
 _SCRIPT_PATTERN = re.compile(r"""(?<= -[ce] )'(?:[^']|'"'"')*'(?: sh(?= |$))?""")
@@ -55,9 +54,3 @@ def decode_text(raw: bytes, fallback: str = "cp1252") -> str:
 def elide_scripts(command: str) -> str:
     """Replace each multi-line script in a command line with "…", keeping its arguments."""
     return _SCRIPT_PATTERN.sub(lambda match: "…" if "\n" in match[0] else match[0], command)
-
-
-def diff_lines(old: bytes, new: bytes, old_name: str, new_name: str) -> list[str]:
-    """Return a unified diff of two texts."""
-    before, after = (text.decode("utf-8", "replace").splitlines() for text in (old, new))
-    return [printable(line) for line in unified_diff(before, after, old_name, new_name, lineterm="")]

@@ -10,10 +10,9 @@ from collections.abc import Iterable, Iterator
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.masking import mask_text
 from nasclustergui.core.plan import Consequence
-from nasclustergui.core.text import diff_lines
 from nasclustergui.core.units import count
+from nasclustergui.subsystems.balancer.config_diff import diff_lines
 from nasclustergui.subsystems.balancer.document import HaproxyConfig
 from nasclustergui.subsystems.balancer.listeners import Listener, configured_listeners, first_overlap, foreign_listeners
 from nasclustergui.subsystems.balancer.model import BalancerState
@@ -81,7 +80,7 @@ def describe_changed_lines(old: bytes, new: bytes) -> Iterator[Consequence]:
     if not changed:
         return
     title = ngettext("{n} line of haproxy.cfg changes", "{n} lines of haproxy.cfg change", len(changed))
-    shown = [line[0] + mask_text(line[1:]) for line in changed[:MAX_SHOWN_LINES]]
+    shown = changed[:MAX_SHOWN_LINES]
     if hidden := len(changed) - len(shown):
         shown.append(ngettext("… and {n} more line", "… and {n} more lines", hidden).format(n=count(hidden)))
     yield Consequence(Severity.INFO, title.format(n=count(len(changed))), "\n".join(shown), quotes_diff=True)

@@ -13,10 +13,10 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
-from nasclustergui.core.text import diff_lines
 from nasclustergui.core.units import count
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.balancer import proxies
+from nasclustergui.subsystems.balancer.config_diff import diff_lines
 from nasclustergui.subsystems.balancer.model import BalancerState, ServerStatus
 from nasclustergui.subsystems.balancer.overridden_servers import overridden_servers, state_file_advice
 from nasclustergui.subsystems.balancer.plans import plan_change, plan_copy_config, plan_weight

@@ -14,14 +14,13 @@ from nasclustergui.console.table import pick_fields, print_result
 from nasclustergui.console.terminal import print_json, print_line, print_note
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _, join_sentences
-from nasclustergui.core.masking import mask_text
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.text import diff_lines
 from nasclustergui.core.units import DASH, duration, exact_time
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.balancer import plans, service_plans, status_text, vrrp_failover, vrrp_plans
 from nasclustergui.subsystems.balancer.certificates import expiry_warnings
+from nasclustergui.subsystems.balancer.config_diff import diff_lines
 from nasclustergui.subsystems.balancer.edits import read_spec
 from nasclustergui.subsystems.balancer.health import holders
 from nasclustergui.subsystems.balancer.model import BalancerState, Certificate
@@ -94,7 +93,7 @@ def drift(session: Session, options: Namespace) -> Exit:
         return code
     for host in state.differing_hosts:
         for line in diff_lines(state.usable_hosts[0].text, host.text, state.usable_hosts[0].node, host.node):
-            print_line(line[:1] + mask_text(line[1:]), exact=True)
+            print_line(line, exact=True)
     if data["stale"]:
         print_line(
             _("HAProxy on {nodes} has not loaded its current configuration file.").format(

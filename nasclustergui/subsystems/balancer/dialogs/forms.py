@@ -8,7 +8,7 @@ from PySide6.QtWidgets import QSpinBox, QWidget
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.text import diff_lines
+from nasclustergui.subsystems.balancer.config_diff import diff_lines
 from nasclustergui.subsystems.balancer.model import BalancerState, HaproxyNode
 from nasclustergui.subsystems.balancer.plans import MAX_WEIGHT, plan_copy_config, plan_weight, require_server
 from nasclustergui.ui.dialogs.form import FormDialog

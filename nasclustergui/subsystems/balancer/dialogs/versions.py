@@ -12,9 +12,9 @@ from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.text import diff_lines
 from nasclustergui.core.units import exact_time
 from nasclustergui.subsystems.balancer.commands import ConfigVersion
+from nasclustergui.subsystems.balancer.config_diff import diff_lines
 from nasclustergui.subsystems.balancer.manager import BalancerManager
 from nasclustergui.subsystems.balancer.model import BalancerState
 from nasclustergui.subsystems.balancer.plans import common_config, plan_config

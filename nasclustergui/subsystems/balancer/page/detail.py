@@ -8,6 +8,7 @@ from functools import partial
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.history import MetricHistory
 from nasclustergui.core.i18n import N_, _, summarize_names
+from nasclustergui.core.masking import mask_text
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import count, duration, percent, size
 from nasclustergui.subsystems.balancer import plans
@@ -153,8 +154,8 @@ def _host_fact(host: HaproxyNode) -> Fact:
     connections = _("{connections} of {maxconn} connections").format(
         connections=count(load.connections), maxconn=count(load.maxconn)
     )
-    rates = _("{connection_rate} connections/s, {request_rate} requests/s").format(
-        connection_rate=count(load.connection_rate), request_rate=count(load.request_rate)
+    rates = _("{connection_rate} connections/s, {session_rate} sessions/s").format(
+        connection_rate=count(load.connection_rate), session_rate=count(load.request_rate)
     )
     process = _("{version}, {idle} idle, uptime {time}").format(
         version=host.version, idle=percent(load.idle), time=duration(host.uptime)
@@ -163,7 +164,7 @@ def _host_fact(host: HaproxyNode) -> Fact:
 
 
 def _configuration_text(state: BalancerState, balancer: Balancer) -> str:
-    """Return the load balancer's sections of haproxy.cfg on the first usable node."""
+    """Return the load balancer's sections of haproxy.cfg on the first usable node, with secrets masked."""
     host = next(iter(state.usable_hosts), None)
     try:
         config = HaproxyConfig(host.text if host else b"")
@@ -174,4 +175,6 @@ def _configuration_text(state: BalancerState, balancer: Balancer) -> str:
         ]
     except NasError as error:
         return error.with_hint
-    return "\n\n".join(sections) or _("No configuration file that could be read contains this load balancer.")
+    return mask_text("\n\n".join(sections)) or _(
+        "No configuration file that could be read contains this load balancer."
+    )

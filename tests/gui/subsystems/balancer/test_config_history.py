@@ -15,7 +15,7 @@ from nasclustergui.subsystems.balancer.page.page import BalancerPage
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from tests.support import balancer_scenes as scenes
 
-OLD = scenes.FILE + b"# it ends so\n"
+OLD = scenes.FILE + b"    stats auth admin:hunter2\n# it ends so\n"
 
 
 class FakeHistoryReader(BackgroundReader):
@@ -58,6 +58,7 @@ def test_previous_configuration_can_be_restored(page: BalancerPage, output: Path
     assert page.run_action("balancer.versions")
     dialog = page.body.dialog
     assert "+# it ends so" in dialog.diff_view.toPlainText()
+    assert "+    stats auth admin:***\n" in dialog.diff_view.toPlainText()
     assert dialog.grab().save(str(output / "balancer-versions.png"))
     dialog.review_button.click()
     assert [plan.title for plan in plans] == ["Restore configuration 4f2a"]

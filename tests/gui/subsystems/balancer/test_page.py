@@ -238,6 +238,29 @@ def test_banner_reports_earlier_automatic_rollback(page: BalancerPage) -> None:
     assert page.banner._action_button.text() == "Configuration history…"
 
 
+def with_stats_passwords(*passwords: bytes) -> BalancerState:
+    """Return a state in which the nodes protect the statistics of smb with these passwords."""
+    state = scenes.busy()
+    texts = (scenes.FILE + b"\tstats\tauth admin:%s\n" % password for password in passwords)
+    hosts = tuple(replace(host, text=text) for host, text in zip(state.hosts, texts, strict=True))
+    return replace(state, hosts=hosts)
+
+
+def test_drift_dialog_shows_that_a_secret_differs_but_not_the_secret(page: BalancerPage) -> None:
+    page.set_state(with_stats_passwords(b"hunter2", b"hunter2", b"hunter3"))
+    page.banner._action_button.click()
+    lines = page.body.dialog.diff_view.toPlainText().splitlines()
+    assert lines[-2:] == [r"-\tstats\tauth admin:***", r"+\tstats\tauth admin:***"]
+
+
+def test_configuration_tab_masks_secrets(page: BalancerPage) -> None:
+    page.set_state(with_stats_passwords(b"hunter2", b"hunter2", b"hunter2"))
+    assert page.run_action("balancer.open:smb")
+    assert page.detail is not None
+    page.detail.tabs.show_tab("configuration")
+    assert page.detail.configuration.toPlainText().endswith("auth admin:***")
+
+
 def test_drift_dialog_shows_diff_and_copies_config(page: BalancerPage, proposed: list[Plan]) -> None:
     page.set_state(scenes.drifted())
     page.banner._action_button.click()

@@ -121,6 +121,6 @@ def test_detail_page_shows_load_of_each_haproxy_node(qtbot: QtBot) -> None:
     assert page.detail is not None
     assert page.detail.hosts_card.shown()["node2"].splitlines() == [
         "214 of 2,000 connections",
-        "12 connections/s, 38 requests/s",
+        "12 connections/s, 38 sessions/s",
         f"2.6.12, 97{NBSP}% idle, uptime 1{NBSP}h",
     ]
