@@ -9,7 +9,7 @@ from functools import cached_property, lru_cache
 from nasclustergui.cluster.alerts.event_nodes import EventNodes
 from nasclustergui.cluster.verdict import STANDALONE_NUMBER
 from nasclustergui.core.events import Event, Severity
-from nasclustergui.core.i18n import ngettext
+from nasclustergui.core.i18n import _, ngettext
 
 RELATED_SECONDS = 300.0  # events about the same node or object belong together if they are at most this far apart
 REPEAT_SECONDS = 1800.0  # a fault that returns within this time is flapping
@@ -66,7 +66,12 @@ def group_events(events: Sequence[Event], nodes: EventNodes) -> tuple[Incident, 
     """Group events, given newest first, into incidents, ordered by their headlines, newest first."""
     incidents: list[_GrowingIncident] = []
     latest_by_topic: dict[object, _GrowingIncident] = {}  # by node, subject and signature
+    unresolved: list[_GrowingIncident] = []  # those that have had a fault since the cluster was last healthy
+    all_resolved_title = _("All problems resolved")
     for event in reversed(events):
+        if event.title == all_resolved_title:
+            while unresolved:
+                unresolved.pop().unresolved_subjects.clear()
         signature = _signature(event)
         event_nodes = nodes.affected(event) if _is_fault(event) else nodes.mentioned(event)
         topics = (*sorted(event_nodes), event.subject, signature)
@@ -79,6 +84,7 @@ def group_events(events: Sequence[Event], nodes: EventNodes) -> tuple[Incident, 
             incident.nodes |= event_nodes
             incident.subjects.add(event.subject)
             incident.unresolved_subjects.add(event.subject)
+            unresolved.append(incident)
             latest_by_topic |= dict.fromkeys(topics, incident)
         elif event.severity is Severity.OK:
             incident.unresolved_subjects.discard(event.subject)
@@ -105,6 +111,8 @@ def _belongs_to(
     if signature in incident.signatures:
         return pause <= REPEAT_SECONDS
     if not event.subject:  # about the whole cluster, or the outcome of a plan, which must stay in sight
+        return False
+    if _is_fault(event) and not incident.unresolved_subjects:  # a new fault must not hide below one that is over
         return False
     if event_nodes and incident.nodes:
         is_related = not event_nodes.isdisjoint(incident.nodes)

@@ -296,6 +296,8 @@ def parse_mounted(text: str, mounts: str) -> tuple[MountedFileSystem, ...]:
         fields = line.split(None, 7)
         if len(fields) == 8:
             source, kind, *counts, mount = fields
+            if kind == "overlay" and mount != "/":  # The root of a container, which repeats the usage of its disk.
+                continue
             size, used, free, inodes, inodes_used = (as_count(value) for value in counts)
             read_only = "ro" in options[mount].split(",") if mount in options else None
             file_systems[mount] = MountedFileSystem(

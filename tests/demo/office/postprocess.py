@@ -12,6 +12,7 @@ from typing import Any
 
 from nasclustergui.recording.anonymize import replacer
 from nasclustergui.recording.audit_stream import AUDIT
+from nasclustergui.recording.event_stream import EVENT_STREAM
 from nasclustergui.recording.extract import ExtractSpec, write_extract
 from nasclustergui.recording.file import RecordedAnswer, RecordingFile, StreamEntry
 from nasclustergui.recording.recorder import FACTS, METRICS
@@ -22,7 +23,7 @@ from tests.demo.office.meter import METER, MetricsRewriter
 from tests.lab.paths import node_name
 
 FIRST_CHAPTER = "lost_brick"  # the recording starts shortly before this chapter
-LEAD_IN = 300.0  # seconds recorded before that chapter
+LEAD_IN = 100.0  # seconds recorded before that chapter
 OPEN_OFFSET = 45.0  # seconds into that chapter at which playback opens
 
 _LAB = re.compile(r"/var/tmp/nasclustergui-lab/[\w-]+(?:/n\d)?")
@@ -32,7 +33,8 @@ _AUTHORITY = re.compile(r"\bNAS lab [\w-]+ CA\b")
 class RewrittenSource:
     """A source for `write_extract` in which the lab's nodes look like separate machines."""
 
-    def __init__(self, source: RecordingFile) -> None:
+    def __init__(self, source: RecordingFile, start: float) -> None:
+        self._start = start
         self._source = source
         self.metadata = dict(source.metadata)
         self._disks = {node: self._disks_of(node) for node in self._nodes()}
@@ -78,6 +80,8 @@ class RewrittenSource:
         if name == AUDIT:  # The demo's audit log includes the setup, which precedes the recording.
             yield from (entry._replace(at=max(entry.at, since + 1)) for entry in self._source.stream(name, 0.0, until))
             return
+        if name == EVENT_STREAM:  # Earlier events only reflect the load of starting the lab.
+            since = max(since, self._start)
         kind, _blank, node = name.partition(" ")
         rewriter = MetricsRewriter(self._source, node) if kind == METRICS else None
         for entry in self._source.stream(name, since, until):
@@ -97,7 +101,7 @@ def postprocess(raw: Path, target: Path) -> None:
         kernel = {parse_facts(facts.body).kernel: names.KERNEL}
         write_extract(
             ExtractSpec(first, last, replacer(names.table() | kernel)),
-            [RewrittenSource(source)],
+            [RewrittenSource(source, first)],
             new,
             _demo_metadata(source.metadata),
         ).close()

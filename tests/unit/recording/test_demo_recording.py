@@ -10,10 +10,13 @@ from pathlib import Path
 
 import pytest
 
+from nasclustergui.cluster.drift.report import read_drift
 from nasclustergui.core import clock
 from nasclustergui.core.errors import NodeError
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import resource
+from nasclustergui.machines.details.smart import DiskHealth
+from nasclustergui.recording.audit_stream import AUDIT
 from nasclustergui.recording.file import RecordingFile
 from nasclustergui.recording.playback import Playback
 from nasclustergui.remote.etcd.rpc import grpc
@@ -26,6 +29,8 @@ from nasclustergui.subsystems.docker.subsystem import DOCKER
 from nasclustergui.subsystems.etcd.access.read import read_access, read_tls_state
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
+from nasclustergui.subsystems.monitoring.subsystem import MONITORING
+from nasclustergui.subsystems.scaling.subsystem import SCALING
 from tests.demo.office.scale_up import multiply
 from tests.unit.recording.test_secrets import all_contents
 
@@ -144,3 +149,19 @@ def test_can_be_multiplied_into_large_cluster(tmp_path: Path) -> None:
         }
         assert len({volume.uuid for volume in volumes}) == 15
     clock.set_playback_clock(None)
+
+
+def test_every_page_has_content_at_the_opening_moment(session: Session) -> None:
+    playback = session.playback
+    assert playback is not None
+    state = state_at(session, playback.files[0].metadata["opens_at"])
+    assert state.of(MONITORING).targets
+    assert state.of(MONITORING).rules
+    assert state.of(SCALING).decisions
+    query = session.of(MONITORING).recorded_queries()[0]
+    assert session.of(MONITORING).run_query(query, 900, Job("query")).series
+    assert {drift.setting for drift in read_drift(session, state, Job("compare")).drifts} == {"Time zone"}
+    assert list(playback.stream(AUDIT, 0.0, playback.clock.now()))
+    session.machines.details.read_all(["nas1"], Job("read"))
+    machine = session.machines.details.latest("nas1")
+    assert {disk.health for disk in machine.smart} == {DiskHealth.GOOD}

@@ -47,6 +47,16 @@ def test_other_faults_and_plan_results_stay_in_sight() -> None:
     assert titles == [plan.title, other_node.title, other_brick.title, "node3 became unreachable"]
 
 
+@pytest.mark.parametrize(
+    "recovery",
+    [Event(20, Severity.OK, "All problems resolved"), Event(20, Severity.OK, "HAProxy is back", subject="node3")],
+)
+def test_new_fault_is_not_folded_below_one_that_is_over(recovery: Event) -> None:
+    earlier = Event(10, Severity.CRITICAL, "HAProxy on node3 stopped", subject="node3")
+    later = Event(60, Severity.CRITICAL, "data: brick went offline", "node3:/bricks/d1", "data")
+    assert headlines(earlier, recovery, later)[0] == (later.title, "")
+
+
 def test_flapping_is_folded_until_it_pauses() -> None:
     def flap(at: float) -> tuple[Event, Event]:
         down = Event(at, Severity.WARN, "web: node2 went down", subject="node2")
