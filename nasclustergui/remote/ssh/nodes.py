@@ -75,6 +75,7 @@ class SshNodes:
 
     def _connector(self) -> Connector:
         # Imported here, in a worker thread, because paramiko takes 0.1 s to load.
+        from nasclustergui.remote.ssh import lean_paramiko  # noqa: F401  # first, because it loads paramiko faster
         from nasclustergui.remote.ssh.auth import Authenticator
         from nasclustergui.remote.ssh.connect import Connector
 
