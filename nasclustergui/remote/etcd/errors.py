@@ -126,7 +126,7 @@ def to_store_error(failures: Sequence[RpcFailed], context: CallContext, *, maybe
         message, hint = _refusal_texts(final, context)
     elif all(failure.is_connection_failure for failure in failures):
         message = _("No etcd endpoint is reachable.")
-        hint = _("Check that etcd is running on the manager nodes and that this workstation can reach its client port.")
+        hint = _("Check that the etcd members are running and that this workstation can reach their client port.")
     elif any(failure.mentions(_NO_LEADER_MESSAGES) for failure in failures):  # The members responded.
         message = _("etcd has no leader. Consistent reads and changes are not possible.")
         hint = _(
@@ -135,7 +135,7 @@ def to_store_error(failures: Sequence[RpcFailed], context: CallContext, *, maybe
         )
     else:
         message = _("etcd did not respond in time.")
-        hint = _("Check the disk load on the manager nodes and the network between them and this workstation.")
+        hint = _("Check the disk load on the etcd members and the network between them and this workstation.")
     if maybe_applied and context.write:
         message += " " + _("The change may or may not have been written.")
         hint = _("Check the key's current value before you repeat the change.") + " " + hint

@@ -48,7 +48,7 @@ def _quorum_problems(state: EtcdState, offline_nodes: Collection[str]) -> Iterat
             needed = ngettext("{n} is required.", "{n} are required.", state.quorum.majority)
             needed = needed.format(n=state.quorum.majority)
             text = f"{text} {online_count_text(state)}; {needed}"
-        network = _("Check the network between the manager nodes: the members are online but cannot reach each other.")
+        network = _("Check the network between the etcd members: they are online but cannot reach each other.")
         action = _open_members_action(next((member.label for member in state.members if member.healthy), ""))
         subject = offline[0].label if offline else "etcd"
         todo = start_advice or (network,)

@@ -299,7 +299,7 @@ def task_problem(volume: Volume, task: Task) -> Problem | None:
     )
     todo = (
         _("Bring all bricks of {volume} back online, then start the operation again.").format(volume=volume.name),
-        _("If GlusterFS reports that it is already running, stop the volume with “force” and start it again."),
+        _("If GlusterFS reports that it is already running, the volume's “Rebalance” tab offers a repair."),
     )
     action = Action("gluster.rebalancing", volume.name, _("Start again…"))
     title = failed if task.state is TaskState.FAILED else stalled

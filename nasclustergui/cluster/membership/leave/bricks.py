@@ -137,7 +137,7 @@ def _replica_problem(facts: NodeRemovalFacts, hosted: HostedBrick) -> PreflightF
     if split:
         text = ngettext("{n} file of {volume} is in split-brain.", "{n} files of {volume} are in split-brain.", split)
         text = text.format(n=count(split), volume=volume.name)
-        return critical_finding(text, _("Resolve the split-brain first, under GlusterFS, Split-brain."), name)
+        return critical_finding(text, _("Resolve the split-brain first, on the volume's Split-brain tab."), name)
     if hosted.only_copy is not None:
         return critical_finding(hosted.only_copy.reason, _only_copy_hint(facts, hosted), name)
     others = [brick for brick in brick_set if brick is not hosted.brick]

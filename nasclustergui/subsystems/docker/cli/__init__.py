@@ -39,7 +39,7 @@ def add(parser: argparse.ArgumentParser) -> None:
             name=action,
             text=text,
             handler="run:change",
-            positionals=_positional_help(*options),
+            positionals=_positional_help(*options, action=action),
             change=True,
             aliases=_ALIASES.get(f"{kind} {action}", ()),
             group_text=group_help,
@@ -68,8 +68,9 @@ def _add_list_commands(commands: CommandGroup) -> None:
         commands.add_nested_command(kind, "list", text, "run:list_objects", group_text=group_text)
 
 
-def _positional_help(*options: str) -> dict[str, str]:
-    name = _("the name, as shown by “list”")
+def _positional_help(*options: str, action: str = "") -> dict[str, str]:
+    """Return the help of each positional argument. The `action` "create" takes a name that does not exist yet."""
+    name = _("the name to give it") if action == "create" else _("the name, as shown by “list”")
     file = _("a file, or “-” for standard input")
     return {option: file if option == "file" else name for option in options}
 
@@ -114,7 +115,7 @@ def _add_commands_with_options(commands: CommandGroup) -> None:
                 name=action,
                 text=text,
                 handler="run:create_or_update_service",
-                positionals=_positional_help("service"),
+                positionals=_positional_help("service", action=action),
                 change=True,
                 aliases=_ALIASES.get(f"service {action}", ()),
             )
@@ -163,7 +164,7 @@ def _add_commands_with_options(commands: CommandGroup) -> None:
         name="init",
         text=_("create a swarm with this node as its manager"),
         handler="run:change",
-        positionals=_positional_help("node"),
+        positionals={"node": _("a node of the profile")},
         change=True,
     )
     init.add_argument("--address", metavar="ADDRESS", default="", help=_("the address to advertise to the other nodes"))

@@ -18,7 +18,7 @@ def add_commands(commands: CommandGroup) -> None:
         group="stack", name="remove", text=text, handler="stack:remove", positionals=name, change=True
     )
 
-    source = {"file": _("a file, or “-” for standard input"), **name}
+    source = {"file": _("a file, or “-” for standard input"), "stack": _("the name of a new or existing stack")}
     deploy = commands.add_nested_command(
         group="stack",
         name="deploy",

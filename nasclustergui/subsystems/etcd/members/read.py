@@ -63,7 +63,7 @@ def read_settings(store: Store, node: str, job: Job) -> EtcdNodeSettings:
         node, run_checked(store.nodes[node], Command(("sh", "-c", _READ_SETTINGS_SCRIPT, ENVIRONMENT_FILE)), job).stdout
     )
     if not settings.name or not settings.peer_urls:
-        hint = _("Set it up as a new manager, or perform the steps manually as described in the manual.")
+        hint = _("Remove the member and use “Promote to manager…” on the node, or follow the steps in the manual.")
         raise NasError(
             _("etcd on {node} is not configured in {file}.").format(node=node, file=ENVIRONMENT_FILE), hint=hint
         )

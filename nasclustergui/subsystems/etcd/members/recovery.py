@@ -52,7 +52,7 @@ def plan_free_space(state: EtcdState, cluster: str, quota: int | None = None, ke
         etcd_step(_("Remove the test key"), delete_test_key),
     )
     hint_title = _("If the database fills up again soon, the history is not the cause")
-    text = _("Delete unneeded keys, or raise ETCD_QUOTA_BACKEND_BYTES in {file} on each manager.")
+    text = _("Delete unneeded keys, or raise ETCD_QUOTA_BACKEND_BYTES in {file} on each member.")
     consequences = (
         *_usage_consequences(state, quota),
         *_free_space_consequences(keep),

@@ -171,7 +171,7 @@ def _wait_for_pool(
         pool_survey = survey_pool(pool, job)
         new_peer = _find_peer(pool_survey, joining) if joining else None
         if new_peer is not None and new_peer.state is PeerState.REJECTED:
-            hint = _("The diagnosis on the Peers page shows which volume's configuration differs.")
+            hint = _("The Peers tab of the GlusterFS page shows which volume's configuration differs.")
             raise NasError(_("{peer} was rejected by the pool.").format(peer=new_peer.hostnames[0]), hint=hint)
         outstanding = pending_nodes(pool_survey)
         settled_polls = 0 if outstanding or not pool_survey.peer_lists else settled_polls + 1

@@ -121,7 +121,7 @@ def plan_collect(state: LogCollectionState, node: str, address: str, days: int, 
     consequences[:0] = _unreachable_warnings(state)
     title = _("Collect all logs on {node}").format(node=node)
     return _collection_plan(
-        title, cluster, steps, consequences, undo=_("Use “Stop collecting logs” to remove everything.")
+        title, cluster, steps, consequences, undo=_("Stop the log collection, which removes everything.")
     )
 
 
@@ -173,7 +173,7 @@ def plan_promtail(state: LogCollectionState, node: str, address: str, cluster: s
     consequences[:0] = _unreachable_warnings(state)
     title = _("Send all logs to Loki on {node}").format(node=node)
     return _collection_plan(
-        title, cluster, steps, consequences, undo=_("Use “Stop collecting logs” to remove everything.")
+        title, cluster, steps, consequences, undo=_("Stop the log collection, which removes everything.")
     )
 
 
@@ -259,7 +259,7 @@ def _role_steps(
     missing = [name for name in setup.missing_packages if name != "logrotate" or days]
     if missing:
         title = _("Install {packages}").format(packages=", ".join(missing))
-        undo_text = _("“Stop collecting logs” removes them")
+        undo_text = _("Removed when the log collection is stopped")
         install = shell(APT_INSTALL_FUNCTION + _INSTALL_SCRIPT, *missing, timeout=900.0)
         yield _node_step(title, node, command=install, undo_text=undo_text, risk=Risk.CAUTION).verified_by(
             packages_are_installed(missing)

@@ -283,7 +283,7 @@ class AdminLoginDialog(DialogFrame):
         self.password = password_edit()
         self.banner = Banner(DisplayState.CRITICAL, title="")
         self.banner.hide()
-        hint = _("Kept in memory only, until you log out or leave the cluster.")
+        hint = _("Kept in memory only, until you log out or close the cluster.")
         user = Field(_("User"), self.user)
         password = Field(_("Password"), self.password, hint)
         self._note = ElidedLabel("", "body", "text2")
@@ -378,7 +378,7 @@ def login_text(access: AccessState) -> str:
     method = _("by certificate") if access.by_certificate else _("by password")
     if access.admin_user:
         text = _(
-            "Logged in as {admin} for administration, until you log out or leave the cluster. "
+            "Logged in as {admin} for administration, until you log out or close the cluster. "
             "Keys are accessed as {user} ({method})."
         )
         return text.format(admin=access.admin_user, user=own, method=method)

@@ -229,9 +229,7 @@ class CompareView(EtcdSection):
         self.stack.retry.connect(self.read)
         self.setLayout(col(self.action_bar, (self.stack, 1), gap=0))
         self.setFocusProxy(self.from_edit)
-        text = _(
-            "Enter the revision to compare with. You can find revisions in the live feed and in the history of a key."
-        )
+        text = _("Enter the revision to compare with. You can find revisions on the Changes and History tabs.")
         self.stack.show_empty("git-compare", _("Compare two revisions"), text)
         self._show_detail()
 

@@ -173,7 +173,7 @@ def _no_leader_banner(state: EtcdState, survivor: Member | None) -> ProblemBanne
     ).format(online=quorum.online_voters, voters=quorum.voters, majority=quorum.majority)
     offline = ", ".join(m.label for m in state.members if not m.healthy and not m.learner)
     if quorum.has_quorum:
-        text = _("Enough members are running, but they cannot reach each other. Check port 2380 between the managers.")
+        text = _("Enough members are running, but they cannot reach each other. Check port 2380 between them.")
         return ProblemBanner("critical", title, text)
     text = _("etcd rejects writes; files remain accessible. Start {members}.").format(members=offline)
     if survivor is not None:
