@@ -28,7 +28,7 @@ INFO = Severity.INFO
 def problems(state: BalancerState) -> tuple[Problem, ...]:
     """Return all problems, most severe first."""
     result = shared_problems(state)
-    result += [problem for balancer in state.balancers for problem in _balancer_problems(balancer)]
+    result += [problem for balancer in state.balancers for problem in _balancer_problems(state, balancer)]
     result += [problem for address in state.virtual_ips for problem in _holder_problems(state, address)]
     result += [problem for address in state.virtual_ips for problem in _failover_problems(state, address)]
     result += [
@@ -74,11 +74,12 @@ def describe_failure(server: BackendServer) -> str:
     return _("host name cannot be resolved") if server.is_unresolved else describe_check(server.check)
 
 
-def _balancer_problems(balancer: Balancer) -> Iterator[Problem]:
+def _balancer_problems(state: BalancerState, balancer: Balancer) -> Iterator[Problem]:
     unresolved = {server.name for server in balancer.unresolved_servers}
     down_servers = [server for server in balancer.servers if is_down_anywhere(server) or server.name in unresolved]
-    is_down = balancer.is_down
-    if not down_servers and not is_down:
+    is_down = state.fails_clients(balancer)
+    hosts_without_server = state.hosts_without_server(balancer)
+    if not (down_servers or is_down or hosts_without_server):
         return
     names = ", ".join(server.name for server in down_servers)
     reason = ", ".join(f"{server.name}: {failure}" for server in down_servers if (failure := describe_failure(server)))
@@ -88,13 +89,19 @@ def _balancer_problems(balancer: Balancer) -> Iterator[Problem]:
         len(down_servers),
     )
     text = _("The remaining servers are handling the clients.")
-    if is_down:
+    if balancer.is_down:
         title = _("Load balancer {balancer} has no available server")
         text = _("Its clients get an error.")
+    elif hosts_without_server:
+        title = _("Load balancer {balancer} has no available server on {nodes}")
+        if is_down:
+            text = _("Clients that connect there get an error.")
+        else:
+            text = _("Clients will get an error if a virtual IP moves there.")
     advice = (_("Check whether the service is running on the backend servers, and whether they are drained."),)
     show = Action("balancer.show", balancer.name, _("Open load balancer"))
     severity = CRITICAL if is_down else WARN
-    title = title.format(balancer=balancer.name, names=names)
+    title = title.format(balancer=balancer.name, names=names, nodes=", ".join(hosts_without_server))
     key = f"balancer/{balancer.name}"
     explained_by = down_servers[0].node if len(down_servers) == 1 and not is_down else ""
     text = join_sentences(text, reason)

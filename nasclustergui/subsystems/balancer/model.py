@@ -373,6 +373,23 @@ class BalancerState:
     def balancer(self, name: str) -> Balancer | None:
         return next((balancer for balancer in self.balancers if balancer.name == name), None)
 
+    def hosts_without_server(self, balancer: Balancer) -> tuple[str, ...]:
+        """Return the nodes whose HAProxy runs the load balancer, but has no server to send its clients to."""
+        return tuple(
+            host.node
+            for host in self.responding_hosts
+            if host.running
+            and not any(server.is_serving_on(host.node) for server in balancer.servers)
+            and any(server.status_on(host.node) is not ServerStatus.NOT_LOADED for server in balancer.servers)
+        )
+
+    def fails_clients(self, balancer: Balancer) -> bool:
+        """Return whether clients get an error for lack of a server. A node that only stands by has no clients."""
+        routers = [router for vip in self.virtual_ips for router in vip.routers]
+        holders = {router.node for router in routers if router.holds_address}
+        standby_nodes = {router.node for router in routers} - holders
+        return balancer.is_down or not standby_nodes.issuperset(self.hosts_without_server(balancer))
+
     def unassigned_ips(self, binds: Iterable[str]) -> tuple[str, ...]:
         """Return the bound IPv4 addresses that belong to no HAProxy node or virtual IP.
 

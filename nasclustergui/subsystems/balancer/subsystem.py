@@ -110,7 +110,10 @@ class BalancerSubsystem(Subsystem[BalancerState, "BalancerManager"]):
         tile = OverviewTile("scale", _("Load balancers"), DASH, stale=error is not None)
         if state is None:
             return (tile._replace(footer=_("no data yet"), state="unknown"),)
-        healthy = sum(balancer.serving_servers == balancer.servers for balancer in state.balancers)
+        healthy = sum(
+            balancer.serving_servers == balancer.servers and not state.hosts_without_server(balancer)
+            for balancer in state.balancers
+        )
         unit = _("of {total} healthy")
         worst = next(iter(health.problems(state)), None)
         footer, tone = (worst.title, worst.severity.name.lower()) if worst else (_idle_servers_text(state), "ok")

@@ -29,7 +29,7 @@ def topology_rows(state: BalancerState, scenario: FailureScenario) -> Iterator[T
         yield _haproxy_row(state, running=sum(state.runs_on(host.node) for host in remaining))
     is_haproxy_down = not any(host.running or host.error for host in remaining)
     for balancer in state.balancers:
-        row = _backend_row(balancer, scenario, is_haproxy_down=is_haproxy_down)
+        row = _backend_row(state, balancer, scenario, is_haproxy_down=is_haproxy_down)
         yield row if state.responding_hosts else row.as_stale()
 
 
@@ -113,13 +113,18 @@ def _host_member(host: HaproxyNode) -> TopologyMember:
     return TopologyMember(host.node) if host.running else TopologyMember(host.node, "critical", _("stopped"))
 
 
-def _backend_row(balancer: Balancer, scenario: FailureScenario, *, is_haproxy_down: bool) -> TopologyRow:
+def _backend_row(
+    state: BalancerState, balancer: Balancer, scenario: FailureScenario, *, is_haproxy_down: bool
+) -> TopologyRow:
     serving = sum(server.node not in scenario.offline_nodes for server in balancer.serving_servers)
     total = len(balancer.servers)
     if is_haproxy_down:
         row_state, status_text = "critical", _("HAProxy down")
     elif not balancer.is_loaded:
         row_state, status_text = "unknown", _("Not loaded") if total else _("No servers")
+    elif serving and (hosts := state.hosts_without_server(balancer)):
+        row_state = "critical" if state.fails_clients(balancer) else "warn"
+        status_text = _("No server on {nodes}").format(nodes=", ".join(hosts))
     elif serving < total:
         row_state = "warn" if serving else "critical"
         status_text = _("{serving} of {total} serving").format(serving=serving, total=total)
@@ -151,6 +156,8 @@ def _server_member(server: BackendServer) -> TopologyMember:
     }[server.status]
     if state == "ok" and server.weight == 0:
         state, label = "drain", _("weight 0")
+    elif state == "ok" and not all(map(server.is_serving_on, (*server.differing_statuses, *server.zero_weight_on))):
+        state, label = "warn", _("partly available")
     return TopologyMember(
         server.node or host_part(server.address) or server.name,
         state,

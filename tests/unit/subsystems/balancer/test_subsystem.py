@@ -10,8 +10,9 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.impact import FailureScenario
 from nasclustergui.subsystems.balancer import commands
 from nasclustergui.subsystems.balancer.health import problems
-from nasclustergui.subsystems.balancer.model import Balancer, BalancerState, ServerStatus, VrrpRouter
+from nasclustergui.subsystems.balancer.model import Balancer, BalancerState, ServerStatus, VirtualIp, VrrpRouter
 from nasclustergui.subsystems.balancer.subsystem import BALANCER
+from nasclustergui.subsystems.balancer.topology import topology_rows
 from tests.recorded.balancer_troubles import TROUBLES, healthy, with_host
 from tests.support.balancer_scenes import FILE, HOSTS, PROFILE, address, api, busy, drifted, smb, web
 
@@ -213,3 +214,26 @@ def test_advice_for_stopped_haproxy_names_nonlocal_bind_if_it_binds_a_virtual_ip
 
 def test_advice_for_a_virtual_ip_on_two_nodes_names_vrrp() -> None:
     assert "must allow VRRP (IP protocol 112)" in problems(TROUBLES["two have the address"])[0].todo[0]
+
+
+@pytest.mark.parametrize("status", [ServerStatus.MAINT, ServerStatus.DRAIN, ServerStatus.DOWN])
+@pytest.mark.parametrize(
+    ("node", "virtual_ips", "severity"),
+    [
+        ("node2", (address(),), Severity.CRITICAL),
+        ("node3", (address(),), Severity.WARN),
+        ("node3", (), Severity.CRITICAL),
+    ],
+    ids=["holder", "standby", "no virtual IP"],
+)
+def test_one_haproxy_without_a_server_is_not_outvoted(
+    status: ServerStatus, node: str, virtual_ips: tuple[VirtualIp, ...], severity: Severity
+) -> None:
+    servers = tuple(replace(server, differing_statuses={node: status}) for server in api().servers)
+    state = replace(busy(), balancers=(replace(api(), servers=servers),), virtual_ips=virtual_ips)
+    (problem,) = (problem for problem in problems(state) if problem.key == "balancer/api")
+    assert (problem.severity, problem.title) == (severity, f"Load balancer api has no available server on {node}")
+    *_others, row = topology_rows(state, FailureScenario())
+    assert (row.state, row.status_text) == (severity.name.lower(), f"No server on {node}")
+    assert {member.state for member in row.members} == {"warn"}
+    assert BALANCER.overview_tiles(state, None)[0].value == "0"
