@@ -73,7 +73,7 @@ class ProgressFollower:
         queries = QueryErrorLog(job)
         started_at = wall_time()
         changed_at = self._clock()
-        last_pending = -1
+        last_pending: int | None = None
         clean_readings = 0
         seen_at = 0.0
         while True:
@@ -84,14 +84,15 @@ class ProgressFollower:
             if state and current and state.status_at > max(started_at, seen_at) and not state.status_error:
                 seen_at = state.status_at
                 pending = current.heal_pending
-                _report_heal(current, meter.add(self._clock(), pending or 0), job)
+                estimate = ProgressEstimate() if pending is None else meter.add(self._clock(), pending)
+                _report_heal(current, estimate, job)
                 all_online = current.status is VolumeStatus.STARTED and all(brick.online for brick in current.bricks)
                 clean_readings = clean_readings + 1 if pending == 0 and all_online else 0
                 if clean_readings >= REQUIRED_CLEAN_READINGS and not (full and self._is_crawling(current, job)):
                     job.write("", _("No more heals are pending."))
                     return
-                if pending != last_pending:
-                    last_pending = pending if pending is not None else -1
+                if pending is not None and pending != last_pending:
+                    last_pending = pending
                     changed_at = self._clock()
                 _raise_if_heal_stalled(current, self._clock() - changed_at)
             job.sleep(HEAL_POLL_INTERVAL)
@@ -279,9 +280,11 @@ def _raise_if_heal_stalled(volume: Volume, seconds: float) -> None:
         )
         raise NasError(text, hint=hint)
     if seconds > HEAL_STALL_TIMEOUT:
-        text = _("The heal of {volume} has stalled: nothing has been healed for 15 minutes.").format(volume=volume.name)
+        text = _("The heal of {volume} has stalled: nothing has been healed for 15 minutes.")
+        if volume.heal_pending is None:
+            text = _("The heal backlog of {volume} is unknown, and no progress has been seen for 15 minutes.")
         hint = _("Check for offline bricks, and see /var/log/glusterfs/glustershd.log on their nodes.")
-        raise NasError(text, hint=hint)
+        raise NasError(text.format(volume=volume.name), hint=hint)
 
 
 def _as_sentence(error: NasError) -> str:

@@ -125,13 +125,14 @@ def _enable_step(node: str, *units: str) -> Step:
 
 def _canmount_step(node: str, mount: MountFacts) -> Step:
     dataset = mount.current_mount.source
+    previous = mount.zfs_properties.get("canmount", "noauto")
     return Step(
         title=_("Set canmount=on for {dataset}").format(dataset=dataset),
         node=node,
         command=Command(("zfs", "set", "canmount=on", dataset)),
         driver=DRIVER,
         undo_text=_("Reversible"),
-        undo=Command(("zfs", "set", "canmount=noauto", dataset)),
+        undo=Command(("zfs", "set", f"canmount={previous}", dataset)),
     )
 
 

@@ -7,6 +7,7 @@ from dataclasses import dataclass, replace
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.units import parse_size
 from nasclustergui.subsystems.gluster.estimate import ProgressEstimate, RateEstimator
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, NodeProgress, Task, TaskKind, TaskState, Volume
 from nasclustergui.subsystems.gluster.rebalance.meter import MAX_ESTIMATED_PROGRESS, files_for_inodes, node_key
@@ -105,19 +106,16 @@ def check_space(volume: Volume, numbers: Collection[int], state: GlusterState | 
 
 
 def _min_free(volume: Volume) -> float:
-    """Return cluster.min-free-disk: a fraction of the brick's size if below 1, otherwise bytes."""
+    """Return cluster.min-free-disk: a fraction of the brick's size if below 1, otherwise bytes.
+
+    GlusterFS takes any number below 100 as a percentage, even without a percent sign.
+    """
     setting = volume.options.get("cluster.min-free-disk", "").strip()
-    units = {"KB": 1 << 10, "MB": 1 << 20, "GB": 1 << 30, "TB": 1 << 40}
     try:
-        if setting.endswith("%"):
-            return min(float(setting[:-1]) / 100, 0.99)
-        return (
-            max(1.0, float(setting[:-2]) * units[setting[-2:].upper()])
-            if setting[-2:].upper() in units
-            else DEFAULT_MIN_FREE_FRACTION
-        )
+        number = parse_size(setting) if setting[-1:].isalpha() else float(setting.removesuffix("%"))
     except ValueError:
         return DEFAULT_MIN_FREE_FRACTION
+    return min(number / 100, 0.99) if number < 100 or setting.endswith("%") else number
 
 
 def estimate_files_on(volume: Volume, bricks: Collection[str]) -> float | None:

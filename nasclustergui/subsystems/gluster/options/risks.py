@@ -205,6 +205,14 @@ def _check_client_access(change: OptionChange) -> OptionWarning | None:
     return _warning(Severity.CRITICAL, title, text, Risk.CAUTION)
 
 
+def _check_certificate_names(change: OptionChange) -> OptionWarning | None:
+    """Check auth.ssl-allow, which lists the common names of the TLS clients that may connect."""
+    if change.new in ("*", ""):
+        return None
+    text = _("The names must match the common names (CN) of the clients' certificates, so a typo locks clients out.")
+    return _warning(Severity.CRITICAL, _("Clients with other certificate names lose access"), text, Risk.CAUTION)
+
+
 def _check_nfs(change: OptionChange) -> OptionWarning | None:
     title = _("Any host that can reach the nodes could mount the volume over NFS")
     text = _("Gluster's built-in NFS server is deprecated and often not installed. Use NFS-Ganesha instead.")
@@ -316,7 +324,7 @@ RULES: Mapping[str, Callable[[OptionChange], OptionWarning | None]] = {
     "storage.reserve": _check_reserve,
     "auth.allow": _check_client_access,
     "auth.reject": _check_client_access,
-    "auth.ssl-allow": _check_client_access,
+    "auth.ssl-allow": _check_certificate_names,
     "nfs.disable": _check_nfs,
     "cluster.enable-shared-storage": _check_shared_storage,
 }

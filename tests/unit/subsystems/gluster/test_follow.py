@@ -272,3 +272,12 @@ def test_failed_split_brain_check_stays_unknown() -> None:
     watch = SplitBrainWatch(GlusterClient(FakeNodes(lambda _n, _w: make_response("x", "oops").result)))
     watch.check_volume("sb")
     assert watch.counts == {}
+
+
+@pytest.mark.parametrize("pending", [(None,) * 8, (5, None) * 4])
+def test_heal_with_unknown_backlog_times_out(pending: tuple[int | None, ...]) -> None:
+    job = Job("Heal")
+    states = [*heal_states(*pending), state()]
+    with pytest.raises(NasError, match="15 minutes"):
+        follower(ok(), states=states, clock=SteppingClock(200)).wait_for_heal("data", False, job)
+    assert not job.progress

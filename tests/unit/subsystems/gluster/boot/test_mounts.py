@@ -122,3 +122,11 @@ def test_source_of_a_bind_mount_is_checked_too():
 @pytest.mark.parametrize("result", [Result(4, "", "findmnt is not installed"), Result(0, f"@\n{IN_FSTAB}")])
 def test_unreadable_mounts_are_unknown(result):
     assert [effect.harm for effect in reboot_effects(lambda _node, _words: result)] == [Harm.UNKNOWN]
+
+
+@pytest.mark.parametrize("previous", ["off", "noauto"])
+def test_undo_restores_the_previous_canmount(previous: str) -> None:
+    (obstacle,) = obstacles_in(f"{ZFS}zfs canmount={previous}\nzfs service=enabled\n")
+    (step,) = plan_mount_at_boot(obstacle, "node1", "lab").steps
+    assert step.undo is not None
+    assert step.undo.argv == ("zfs", "set", f"canmount={previous}", "tank")

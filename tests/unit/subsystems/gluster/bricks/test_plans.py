@@ -359,3 +359,11 @@ def test_invalid_replica_increase_is_refused(
 ) -> None:
     with pytest.raises(InvalidInput, match=said):
         plan_increase_replicas(found, wanted, bricks, state(found), "lab")
+
+
+@pytest.mark.parametrize(
+    ("setting", "free_gib"), [("20", 30), ("0", 50), ("25.0", 25), (str(20 * GIB), 30), ("1PB", 0)]
+)
+def test_min_free_disk_is_a_percentage_below_100_and_otherwise_a_size(setting: str, free_gib: int) -> None:
+    configured = replace(DISTRIBUTED, options={"cluster.min-free-disk": setting})
+    assert check_space(configured, [3]).free == 3 * free_gib * GIB

@@ -24,6 +24,7 @@ from nasclustergui.subsystems.gluster.options.plans import (
     plan_reset_all,
     reason_not_resettable,
 )
+from nasclustergui.subsystems.gluster.options.risks import OptionChange, option_warnings
 from nasclustergui.subsystems.gluster.options.value_types import ValueKind, infer_value_type, input_hint, value_warning
 from tests.recorded.fake_gluster import FakeNodes, make_response, ok, recorded, refused
 from tests.recorded.plan_text import to_json
@@ -453,3 +454,11 @@ def test_reported_success_without_effect_fails(manager: GlusterManager) -> None:
     good = {**step.args, "volume": "rep3", "option": "performance.cache-size"}
     good["new"] = manager.pool.read_info(Job("x")).volume("rep3").options["performance.cache-size"]  # type: ignore[union-attr]
     driver.follow_option_applied(manager.pool, replace(step, args=good), Job("follow"))
+
+
+@pytest.mark.parametrize(
+    ("value", "titles"), [("*", []), ("", []), ("web1", ["Clients with other certificate names lose access"])]
+)
+def test_ssl_allow_is_an_allow_list(value: str, titles: list[str]) -> None:
+    change = OptionChange("auth.ssl-allow", old="web2", new=value, volume=volume(), state=state())
+    assert [warning.consequence.title for warning in option_warnings(change)] == titles
