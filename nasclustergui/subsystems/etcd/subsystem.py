@@ -138,13 +138,13 @@ class Etcd(Subsystem[EtcdState, EtcdService]):
             return ""
         n = len(state.members)
         text = ngettext("{n} of {total} etcd member online", "{n} of {total} etcd members online", n)
-        return text.format(n=state.quorum.online_voters, total=n)
+        return text.format(n=_online_members(state), total=n)
 
     def sidebar_status(self, state: EtcdState, error: NasError | None) -> tuple[str, bool]:
         """Return the sidebar's text and whether etcd is healthy."""
         if state.members_hidden:
             return "", error is None
-        healthy = 0 if error is not None else state.quorum.online_voters
+        healthy = 0 if error is not None else _online_members(state)
         text = _("etcd {healthy} of {members}").format(healthy=healthy, members=len(state.members))
         return text, healthy == len(state.members)
 
@@ -200,6 +200,11 @@ def _drain_component(drain: Drain) -> NodeComponent:
     )
 
 
+def _online_members(state: EtcdState) -> int:
+    """Return the number of members that are online, including learners."""
+    return sum(member.healthy for member in state.members)
+
+
 def _online_count_text(n: int, total: int) -> str:
     return ngettext("{n} of {total} member online", "{n} of {total} members online", total).format(n=n, total=total)
 
@@ -209,8 +214,8 @@ def _leader_tile(state: EtcdState | None, *, stale: bool) -> OverviewTile:
     tile = OverviewTile("crown", _("etcd leader"), DASH)
     if state is None:
         return tile._replace(footer=_("no data yet"), state="unknown")
-    footer = _online_count_text(state.quorum.online_voters, len(state.members))
-    all_online = state.quorum.online_voters == len(state.members)
+    footer = _online_count_text(_online_members(state), len(state.members))
+    all_online = _online_members(state) == len(state.members)
     status = "ok" if all_online else "warn"
     if stale:
         footer = _("as of {time}").format(time=short_time(state.read_at))
