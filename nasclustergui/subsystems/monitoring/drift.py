@@ -160,4 +160,5 @@ def plan_sync_rules(state: MonitoringState, node: str, cluster: str) -> Plan:
         touches=TOUCHES,
         seconds=2.0,
         icon=ICON,
+        rollback=True,
     )

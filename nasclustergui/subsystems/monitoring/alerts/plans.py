@@ -37,6 +37,7 @@ from nasclustergui.subsystems.monitoring.alerts.delivery import (
 )
 from nasclustergui.subsystems.monitoring.alerts.matchers import alert_labels, is_about_one_disk, matcher_sets
 from nasclustergui.subsystems.monitoring.alerts.receivers import (
+    check_or_restore,
     delete_urls_steps,
     load_receivers_steps,
     restore_and_reload,
@@ -64,7 +65,7 @@ ICON = "bell"
 TOUCHES = ("monitoring",)  # The resource path that these plans lock, so that they run one after another
 INFO = Severity.INFO
 WARN = Severity.WARN
-_CHECK_RULES = Command(("promtool", "check", "rules", RULES_FILE), root=False)
+_CHECK_RULES = check_or_restore("promtool check rules", RULES_FILE)
 AMTOOL = ("amtool", "--alertmanager.url=http://localhost:9093", "silence")
 _EXPIRE_SCRIPT = f"""{" ".join(AMTOOL)} query | grep -F -- "$1" | cut -d' ' -f1 | xargs -r {" ".join(AMTOOL)} expire"""
 
@@ -461,7 +462,7 @@ def plan_test_notification(state: MonitoringState, cluster: str) -> Plan:
 
 
 def load_rules_steps(node: str, rules: Iterable[AlertRule]) -> tuple[Step, ...]:
-    """Build the steps that load the rules into a managed Prometheus. A file that promtool rejects is not loaded."""
+    """Build the steps that load the rules into a managed Prometheus. A file that promtool rejects is not kept."""
     rules = tuple(rules)
     name = RULES_FILE.rpartition("/")[2]
     write = write_step(node, _("Write {file}").format(file=name), RULES_FILE, rules_file(rules))

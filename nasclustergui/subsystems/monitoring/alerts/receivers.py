@@ -21,12 +21,22 @@ _STORE_SECRET = """install -d -m 755 "${1%/*}" && umask 077 &&
 tr -d '\\n' > "$1.new" && chown prometheus "$1.new" && mv -f "$1.new" "$1"
 """
 _RESTORE_AND_RELOAD = 'if [ -e "$1.old" ]; then mv -f "$1.old" "$1"; else rm -f "$1"; fi; systemctl reload "$2" || true'
+# Copies the previous file instead of moving it, because a rollback of the plan needs it again.
+_RESTORE_AND_FAIL = '{ if [ -e "$1.old" ]; then cp -p "$1.old" "$1"; else rm -f "$1"; fi; exit 1; }'
 _UNIT = "prometheus-alertmanager"
 
 
 def restore_and_reload(path: str, unit: str) -> Command:
     """Build the command that restores the previous file and reloads the unit, which may have loaded the new one."""
     return shell(_RESTORE_AND_RELOAD, path, unit)
+
+
+def check_or_restore(checker: str, path: str) -> Command:
+    """Build the command that runs `checker` on a file that was just written, and restores the previous one on failure.
+
+    A rejected file would prevent the next start of the service, and not every plan that writes one rolls back.
+    """
+    return shell(f'{checker} "$1" || {_RESTORE_AND_FAIL}', path)
 
 
 def store_password_step(node: str, password: Secret) -> Step:
@@ -54,7 +64,7 @@ def load_receivers_steps(node: str, receivers: Receivers, unavailable: Collectio
     check = Step(
         _("Check {file}").format(file="config.yml"),
         node,
-        Command(("amtool", "check-config", ALERTMANAGER_CONFIG_FILE)),
+        check_or_restore("amtool check-config", ALERTMANAGER_CONFIG_FILE),
         "nodes",
     )
     title = _("Reload {service}").format(service=_UNIT)
