@@ -5,6 +5,7 @@ from __future__ import annotations
 import argparse
 import math
 from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
 from typing import Any
 
 from nasclustergui.core.i18n import _, languages
@@ -49,28 +50,50 @@ def _add_change_options(parser: argparse.ArgumentParser) -> None:
     group.add_argument("--wait-lock", metavar="SECONDS", type=seconds, default=0.0, help=wait_help)
 
 
+class InvalidValue(argparse.ArgumentTypeError, ValueError):
+    """An argument that cannot be parsed. For a plain ValueError, argparse would print the parsing function's name."""
+
+
+def whole_number(text: str) -> int:
+    try:
+        return int(text)
+    except ValueError:
+        raise InvalidValue(_("“{text}” is not a whole number").format(text=text)) from None
+
+
+def decimal_number(text: str) -> float:
+    try:
+        return float(text)
+    except ValueError:
+        raise InvalidValue(_("“{text}” is not a number").format(text=text)) from None
+
+
+def non_negative_number(text: str) -> float:
+    number = decimal_number(text)
+    if not 0 <= number < math.inf:
+        raise InvalidValue(_("“{text}” is not a finite number of 0 or more").format(text=text))
+    return number
+
+
 def seconds(text: str) -> float:
-    """Parse a non-negative number of seconds. argparse turns the ValueError into its own message."""
-    seconds = float(text)
-    if not 0 <= seconds < math.inf:
-        raise ValueError(text)
-    return seconds
+    """Parse a non-negative number of seconds."""
+    return non_negative_number(text)
 
 
 def time_span(text: str) -> float:
     """Parse a positive duration such as "90", "90s", "15m", "2h", "3d" or "1w" into seconds."""
     unit = {"s": 1, "m": 60, "h": 3600, "d": 86400, "w": 604800}.get(text[-1:])
-    number = seconds(text[:-1] if unit else text) * (unit or 1)
-    if not number:
-        raise ValueError(text)
-    return number
+    with suppress(InvalidValue):
+        if number := seconds(text[:-1] if unit else text):
+            return number * (unit or 1)
+    raise InvalidValue(_("“{text}” is not a duration such as 90s, 15m, 2h or 3d").format(text=text))
 
 
 def entry_count(text: str) -> int:
-    """Parse a non-negative number of entries or lines."""
-    number = int(text)
+    """Parse a non-negative count, such as of entries, lines or replicas."""
+    number = whole_number(text)
     if number < 0:
-        raise argparse.ArgumentTypeError(_("must not be negative"))
+        raise InvalidValue(_("must not be negative"))
     return number
 
 

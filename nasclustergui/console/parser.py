@@ -11,7 +11,7 @@ from types import MappingProxyType
 from typing import Any, NoReturn
 
 from nasclustergui.console.argparse_i18n import install_translations
-from nasclustergui.console.commands import listed_commands
+from nasclustergui.console.commands import decimal_number, listed_commands, whole_number
 from nasclustergui.console.exit_codes import INVALID
 from nasclustergui.console.terminal import OutputError, handle_output_error, print_json, print_line
 from nasclustergui.core.i18n import _
@@ -41,6 +41,8 @@ class CommandParser(argparse.ArgumentParser):
     def __init__(self, **options: Any) -> None:
         """Disable abbreviations, so that `--y` is not taken for `--yes`."""
         super().__init__(**options, allow_abbrev=False)
+        self.register("type", int, whole_number)  # for error messages without Python's type names
+        self.register("type", float, decimal_number)
 
     def add_subparsers(self, **options: Any) -> Any:
         self.commands = super().add_subparsers(**options)

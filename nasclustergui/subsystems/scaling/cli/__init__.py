@@ -4,9 +4,7 @@ from __future__ import annotations
 
 import argparse
 
-from nasclustergui.console.commands import CommandGroup, add_common_options, seconds
-from nasclustergui.console.commands import entry_count as non_negative_integer
-from nasclustergui.console.commands import seconds as non_negative_number
+from nasclustergui.console.commands import CommandGroup, add_common_options, entry_count, non_negative_number, seconds
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.scaling.schedule import SCHEDULE_EXAMPLE
 
@@ -69,7 +67,7 @@ def _add_policy_options(parser: argparse.ArgumentParser) -> None:
         "maximum": _("maximum number of replicas"),
         "step": _("replicas to add or remove at a time"),
     }.items():
-        group.add_argument(f"--{name}", type=non_negative_integer, metavar="N", help=text)
+        group.add_argument(f"--{name}", type=entry_count, metavar="N", help=text)
     text = _("scheduled replica limits, such as “{example}”; can be repeated").format(example=SCHEDULE_EXAMPLE)
     group.add_argument("--hours", action="append", metavar="TEXT", help=text)
     group.add_argument("--mode", choices=("observe", "scale", "off"), help=_("the mode of the policy"))
