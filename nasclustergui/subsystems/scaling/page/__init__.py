@@ -152,5 +152,12 @@ class ScalingPage(EmbeddedPage):
             )
         n = len(state.policies)
         policy_count = ngettext("{n} policy", "{n} policies", n).format(n=n)
-        leader = _("leader: {node}").format(node=state.leader) if state.leader else _("no engine running")
-        self.set_subtitle(f"{policy_count} · {leader}")
+        self.set_subtitle(f"{policy_count} · {_leader_text(state)}")
+
+
+def _leader_text(state: ScalingState) -> str:
+    if state.leader:
+        return _("leader: {node}").format(node=state.leader)
+    if state.etcd_error:
+        return _("leader unknown")
+    return _("no leader") if any(engine.running for engine in state.engines) else _("no engine running")

@@ -129,3 +129,16 @@ def test_every_search_item_is_handled(page: ScalingPage) -> None:
         assert page.run_action(item.command), item
         if page.policies.dialog is not None:
             page.policies.dialog.reject()
+
+
+@pytest.mark.parametrize(
+    ("running", "etcd_error", "text"),
+    [(True, "", "no leader"), (False, "", "no engine running"), (True, "No endpoint answers.", "leader unknown")],
+)
+def test_subtitle_without_a_leader(
+    host: DockerPage, page: ScalingPage, running: bool, etcd_error: str, text: str
+) -> None:
+    state = active_scaling()
+    engines = tuple(engine._replace(is_leader=False, running=running) for engine in state.engines)
+    page.set_state(replace(state, engines=engines, etcd_error=etcd_error))
+    assert host.subtitle == f"3 policies · {text}"
