@@ -91,12 +91,17 @@ class FindBar(QWidget):
         self.matches = find_matches(first, lines, self.field.text())
 
     def _refresh(self) -> None:
-        """Search again after new output, keeping the current match."""
-        current = self.matches[self.index] if 0 <= self.index < len(self.matches) else None
+        """Search again after new output, keeping the current match and the scroll position."""
+        current = self._current_match()
         self._find_matches()
-        self.index = self.matches.index(current) if current in self.matches else min(self.index, len(self.matches) - 1)
-        self._surface.show_matches(self.matches, current=None)
-        self._show_count()
+        if current in self.matches:
+            self.index = self.matches.index(current)
+        else:
+            self.index = min(max(self.index, 0), len(self.matches) - 1)
+        self._show(scroll=False)
+
+    def _current_match(self) -> CellSpan | None:
+        return self.matches[self.index] if self.index >= 0 else None
 
     def _on_frame_changed(self) -> None:
         if self.isVisible() and self.field.text() and not self._refresh_timer.isActive():
@@ -110,8 +115,8 @@ class FindBar(QWidget):
             self.index = (self.index + step) % len(self.matches)
             self._show()
 
-    def _show(self) -> None:
-        self._surface.show_matches(self.matches, self.matches[self.index] if self.index >= 0 else None)
+    def _show(self, *, scroll: bool = True) -> None:
+        self._surface.show_matches(self.matches, self._current_match(), scroll=scroll)
         self._show_count()
 
     def _show_count(self) -> None:

@@ -174,12 +174,12 @@ class TerminalSurface(QWidget):
             self._live = live
             self.update()
 
-    def show_matches(self, matches: Sequence[CellSpan], current: CellSpan | None) -> None:
-        """Highlight the search matches and scroll to the current one."""
+    def show_matches(self, matches: Sequence[CellSpan], current: CellSpan | None, *, scroll: bool = True) -> None:
+        """Highlight the search matches. With `scroll`, bring the current one into view."""
         self._matches = matches
         self._current_match = current
         height = len(self.frame.lines)
-        if current is not None and not self.frame.top <= current.start.line < self.frame.top + height:
+        if scroll and current is not None and not self.frame.top <= current.start.line < self.frame.top + height:
             self.scroll_to(current.start.line - height // 2)
         self.update()
 

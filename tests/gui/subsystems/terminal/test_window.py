@@ -437,3 +437,16 @@ def test_only_changed_lines_are_repainted(scene: TerminalScene, monkeypatch: pyt
     repainted.clear()
     view._update_changed(old, new)
     assert set(repainted) <= {4, old.cursor[1] if old.cursor else 4}
+
+
+def test_current_match_stays_highlighted_without_scrolling_when_output_arrives(scene: TerminalScene) -> None:
+    scene.key(Key.Key_F, CONTROL_SHIFT)
+    bar = scene.tab.find_bar
+    bar.field.setText("needle")
+    scene.print("needle\r\n" + "line\r\n" * 100)
+    scene.until(lambda: bar.count_label.text().endswith("of 1"))
+    assert bar.count_label.text() == "1 of 1"
+    scene.print("needle\r\n")
+    scene.until(lambda: bar.count_label.text() == "1 of 2")
+    assert scene.tab.view._current_match == bar.matches[0]
+    assert scene.tab.view.frame.top > bar.matches[0].start.line
