@@ -38,7 +38,8 @@ class PollingRate(QObject):
         return wall_time() - read_at > self.interval_seconds + STALE_MARGIN
 
     def eventFilter(self, watched: QObject, event: QEvent) -> bool:
-        if watched is self._window and event.type() in _VISIBILITY_EVENTS:
+        # The garbage collector clears this object's attributes before the window sends its last events.
+        if watched is getattr(self, "_window", None) and event.type() in _VISIBILITY_EVENTS:
             hidden = event.type() == QEvent.Type.Hide or self._window.isMinimized()
             self._set_visible(not hidden)
         return False
