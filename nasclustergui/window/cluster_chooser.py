@@ -67,6 +67,7 @@ class ClusterChooser(DialogFrame):
         )
         self.setAttribute(Qt.WidgetAttribute.WA_DeleteOnClose)
         self._jobs = jobs
+        self._monitor = monitor
         self.remove_dialog: ConfirmationDialog | None = None
         self.cluster_list = ClusterList(jobs, current, monitor)
         self.new_button = button(_("New…"), icon="plus", on_click=self._on_new)
@@ -119,6 +120,8 @@ class ClusterChooser(DialogFrame):
         self.remove_dialog.open()
 
     def _remove(self, path: Path) -> None:
+        if self._monitor is not None:
+            self._monitor.forget(path)
         failed = partial(show_error, self)
         self._jobs.submit_quiet(
             owner=self,

@@ -59,6 +59,7 @@ class HealthMonitor(QObject):
         self._jobs = jobs
         self._observations: dict[Path, HealthObservation] = {}
         self._running: set[Path] = set()
+        self._outdated: set[Path] = set()  # running checks of profiles that have since been changed or removed
 
     def observation(self, path: Path) -> HealthObservation | None:
         return self._observations.get(path)
@@ -72,6 +73,8 @@ class HealthMonitor(QObject):
     def forget(self, path: Path) -> None:
         """Drop what is known about a profile that was changed or removed."""
         self._observations.pop(path, None)
+        if path in self._running:
+            self._outdated.add(path)
 
     def check_due(self, paths: Iterable[Path]) -> None:
         """Start the checks that are due, the oldest first and only a few at a time."""
@@ -103,7 +106,10 @@ class HealthMonitor(QObject):
 
     def _on_result(self, path: Path, health: ClusterHealth) -> None:
         self._running.discard(path)
-        self.record(path, health)
+        if path in self._outdated:
+            self._outdated.remove(path)
+        else:
+            self.record(path, health)
         self.changed.emit()
 
     def _on_failed(self, path: Path, error: Exception) -> None:

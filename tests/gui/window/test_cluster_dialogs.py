@@ -11,7 +11,9 @@ from PySide6.QtGui import QGuiApplication
 from PySide6.QtWidgets import QApplication, QWidget
 from pytestqt.qtbot import QtBot
 
+from nasclustergui.core.cluster_health import ClusterHealth
 from nasclustergui.core.errors import HostKeyChanged, HostKeyUnknown, LoginRefused, Unreachable
+from nasclustergui.core.events import Severity
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import Environment, EtcdProfile, NodeProfile, Profile
 from nasclustergui.core.settings import Settings
@@ -24,6 +26,7 @@ from nasclustergui.window import connection_test
 from nasclustergui.window.about_line import AboutLine
 from nasclustergui.window.cluster_chooser import ClusterChooser
 from nasclustergui.window.connection_test import ConnectionResult, ConnectionTestDialog, ResultCallback
+from nasclustergui.window.health_monitor import HealthMonitor
 from nasclustergui.window.settings_dialog import SettingsDialog
 
 NODES = tuple(NodeProfile(f"node{n}", f"10.0.0.{n}") for n in range(1, 6))
@@ -291,3 +294,32 @@ def test_screenshots(
     shots = {"clusters": clusters, "test": test, "settings": settings, "remove": clusters.remove_dialog}
     for what, dialog in shots.items():
         assert dialog.grab().save(str(output / f"dialog-{what}-{name}{size}.png"))
+
+
+def test_removing_a_profile_forgets_its_health(
+    qtbot: QtBot, jobs: Jobs, window: QWidget, stored: tuple[Path, ...]
+) -> None:
+    monitor = HealthMonitor(jobs, window)
+    monitor.is_enabled = False
+    monitor.record(stored[2], ClusterHealth(Severity.OK, "Healthy", ""))
+    dialog = ClusterChooser(jobs, stored[2], window, monitor)
+    with qtbot.waitSignal(dialog.cluster_list.loaded):
+        dialog.open()
+    dialog.remove_button.click()
+    assert dialog.remove_dialog is not None
+    dialog.remove_dialog.confirm_button.click()
+    qtbot.waitUntil(lambda: len(dialog.cluster_list.stored_profiles) == 3)
+    assert monitor.observation(stored[2]) is None
+
+
+def test_running_check_of_a_forgotten_profile_is_discarded(
+    qtbot: QtBot, jobs: Jobs, window: QWidget, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    healthy = ClusterHealth(Severity.OK, "Healthy", "")
+    monkeypatch.setattr("nasclustergui.window.health_monitor.check_health", lambda *_arguments: healthy)
+    monitor = HealthMonitor(jobs, window)
+    path = tmp_path / "lab.toml"
+    monitor.check_now(path)
+    monitor.forget(path)
+    qtbot.waitUntil(lambda: not monitor.is_checking(path))
+    assert monitor.observation(path) is None
