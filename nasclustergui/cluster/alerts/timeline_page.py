@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterator, Sequence
+from itertools import islice
 from typing import NamedTuple
 
 from PySide6.QtCore import QDateTime
@@ -38,6 +39,7 @@ _ALL_TIME = 0
 _CUSTOM_RANGE = -1
 _DEFAULT_RANGE = 7 * _DAY
 _TIME_FORMAT = "yyyy-MM-dd HH:mm"
+_PORTION = 500  # events listed at first, and added on request; thousands of rows would block the window
 
 
 class EventFilter(NamedTuple):
@@ -67,6 +69,7 @@ class TimelinePage(Page):
         self._unwatched: Sequence[UnwatchedPeriod] = ()
         self._profile: Profile | None = None
         self._shown_basis: tuple[object, ...] = ()  # what the rows were built from
+        self._limit = _PORTION
         self._rows: dict[Incident, Row] = {}
         self._rows_day = ""  # the times in rows depend on the current date
         columns = [
@@ -91,10 +94,11 @@ class TimelinePage(Page):
             filter_hint=N_("Search events"),
             action_bar=ActionBar([self.logs_button], menu=self._menu_groups),
             details=self._details,
-            body=box(col(self._create_custom_range(), (self._stack, 1), gap=0)),
+            body=box(col(self._create_custom_range(), (self._stack, 1), self._create_footer(), gap=0)),
             filter_controls=self._create_filter_controls(),
         )
         self.set_page_layout(PageLayout(_("Timeline"), [Tab("events", _("Events"), table)]))
+        self.page_layout.tabs.filter.textChanged.connect(lambda _text: self._update_rows())
         self.tree.set_menu(lambda _row: build_row_menu(self.tree, self._menu_groups()))
         self.tree.row_changed.connect(lambda _key: self._show_details())
         self.tree.row_activated.connect(lambda _key: self._show_logs())
@@ -133,6 +137,19 @@ class TimelinePage(Page):
         self._custom_range = box(row(None, *fields, gap=8, margins=(12, 8, 12, 8)))
         self._custom_range.hide()
         return self._custom_range
+
+    def _create_footer(self) -> QWidget:
+        self.older_button = button(
+            _("Show older events"), "quiet", "chevron-down", small=True, on_click=self._show_older
+        )
+        note = label(_("Only the newest matching events are listed."), "caption", "text2")
+        self._footer = box(row(None, note, self.older_button, None, gap=8, margins=(12, 6, 12, 0)))
+        self._footer.hide()
+        return self._footer
+
+    def _show_older(self) -> None:
+        self._limit += _PORTION
+        self._update_rows()
 
     def header_actions(self) -> list[QWidget]:
         return [self.export_button]
@@ -174,15 +191,25 @@ class TimelinePage(Page):
             return
         selection = self._filter()
         today = day(wall_time())
-        basis = (self._events, self._unwatched, selection, today)
+        # The table searches its own rows, which is enough if it can hold all events.
+        search = self.page_layout.tabs.filter.text().strip().casefold() if len(self._events) > self._limit else ""
+        basis = (self._events, self._unwatched, selection, search, self._limit, today)
         if basis == self._shown_basis:
             return
         self._shown_basis = basis
+        nodes = EventNodes(self._profile)
+        events = self._events
+        oldest = self._oldest_listed(selection, search, nodes)
+        self._footer.setVisible(oldest is not None)
+        if oldest is not None:
+            selection = selection._replace(since=events[oldest].at)
+            events = events[: oldest + _PORTION]  # the unlisted ones may have begun a listed incident
         known_rows = self._rows if today == self._rows_day else {}
         self._rows_day = today
         self._rows = {
             incident: known_rows.get(incident) or _incident_row(incident)
-            for incident in self._matching_incidents(selection, EventNodes(self._profile))
+            for incident in _matching_incidents(events, selection, nodes)
+            if any(_contains_text(event, search) for event in incident.events)
         }
         gaps = [
             _unwatched_row(period)
@@ -201,12 +228,15 @@ class TimelinePage(Page):
             self._stack.show_empty("history", _("No events yet"), _("Cluster events appear here as they happen."))
         self._show_details()
 
-    def _matching_incidents(self, selection: EventFilter, nodes: EventNodes) -> Iterator[Incident]:
-        # earlier events are needed too, since they may have begun an incident that reaches into the range
-        earliest = selection.since - RECOVERY_SECONDS
-        for incident in group_events([event for event in self._events if event.at >= earliest], nodes):
-            if events := tuple(event for event in incident.events if selection.matches(event, nodes)):
-                yield incident if len(events) == len(incident.events) else Incident(events)
+    def _oldest_listed(self, selection: EventFilter, search: str, nodes: EventNodes) -> int | None:
+        """Return the position of the last matching event within the limit, or None if all of them fit."""
+        matching = (
+            position
+            for position, event in enumerate(self._events)
+            if selection.matches(event, nodes) and _contains_text(event, search)
+        )
+        positions = list(islice(matching, self._limit + 1))
+        return positions[self._limit - 1] if len(positions) > self._limit else None
 
     def _selected_event(self) -> Event | None:
         selected = self.tree.current_row()
@@ -268,6 +298,22 @@ class TimelinePage(Page):
             MenuEntry("server", _("Show {name}").format(name=node), lambda: self.command.emit(f"node.open:{node}")),
             MenuEntry("list-filter", _("Show only events of {node}").format(node=node), show_only_node),
         ]
+
+
+def _matching_incidents(events: Sequence[Event], selection: EventFilter, nodes: EventNodes) -> Iterator[Incident]:
+    # earlier events are needed too, since they may have begun an incident that reaches into the range
+    earliest = selection.since - RECOVERY_SECONDS
+    for incident in group_events([event for event in events if event.at >= earliest], nodes):
+        if matching := tuple(event for event in incident.events if selection.matches(event, nodes)):
+            yield incident if len(matching) == len(incident.events) else Incident(matching)
+
+
+def _contains_text(event: Event, search: str) -> bool:
+    """Return whether a column of the event's row would contain the case-folded text."""
+    if not search:
+        return True
+    columns = (event.title, exact_time(event.at), _event_label(event), event.subject, event.text)
+    return search in "\n".join(columns).casefold()
 
 
 def _event_label(event: Event) -> str:

@@ -145,3 +145,17 @@ def test_failure_to_save_is_reported_and_made_up_for(qtbot: QtBot, jobs: Jobs) -
     history.writer.add()
     qtbot.waitUntil(lambda: "cannot be saved" not in history.coverage_text)
     assert any(EVENTS[0].title in path.read_text() for path in timeline_dir().glob("*/*.json"))
+
+
+def test_long_timeline_is_shown_in_portions_and_searched_whole(qtbot: QtBot) -> None:
+    events = [Event(NOW - 10 * n, Severity.INFO, f"Plan {n} finished") for n in range(5000)]
+    page = TimelinePage()
+    qtbot.addWidget(page)
+    page.show()
+    page.set_events(events, (), cluster_scenes.PROFILE)
+    assert page.tree.rows.rowCount() == 500
+    page.older_button.click()
+    assert top_titles(page.tree) == [event.title for event in events[:1000]]
+    page.page_layout.tabs.filter.setText("plan 4999")
+    qtbot.waitUntil(lambda: top_titles(page.tree) == ["Plan 4999 finished"])
+    assert not page.older_button.isVisible()
