@@ -130,7 +130,7 @@ def _add_drift_arguments(parser: argparse.ArgumentParser) -> None:
         "stop-ignoring": _("report an ignored drift again"),
     }
     for option, help_text in actions.items():
-        exclusive.add_argument(f"--{option}", metavar="KEY", default="", help=help_text)
+        exclusive.add_argument(f"--{option}", metavar="ID", default="", help=help_text)
     parser.add_argument("--reason", metavar="TEXT", default="", help=_("with --ignore: the reason"))
     parser.set_defaults(handler="nasclustergui.cluster.drift.cli:drift")
     add_common_options(parser, change=True)

@@ -241,7 +241,7 @@ def test_bad_certificates_are_rejected_before_any_change(app: App, cluster: Lab,
         assert "CRITICAL node4 has no file /etc/etcd/pki/node.crt." in findings_text(dialog)
         assert not dialog.review_button.isEnabled()
         for name, (certificate, key), said in (
-            ("other", other_name(cluster), "is not issued for 10.77.0.14"),
+            ("other", other_name(cluster), "is not valid for the host 10.77.0.14"),
             ("old", expired(cluster), "has expired"),
             ("foreign", foreign(), "is not signed by the CA that the members trust"),
         ):

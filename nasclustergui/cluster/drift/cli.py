@@ -65,6 +65,6 @@ def _print_report(report: DriftReport) -> None:
             if column.value(item) is not None:
                 print_line(f"  {column.title}: {column.text(item)}")
         print_line(f"  {drift_explanation(item)}")
-        print_line(f"  {item.key}")
+        print_line("  " + _("ID: {id}").format(id=item.key))
     if not report.drifts:
         print_line(_("No drift"))

@@ -45,10 +45,10 @@ class DriftReport(NamedTuple):
     ignores_in_etcd: bool = True
 
     def get(self, key: str) -> Drift:
-        """Return the drift with this key. Raises NotFound."""
+        """Return the drift with this `key`, which the command line shows as its ID. Raises NotFound."""
         if matches := [item for item in self.drifts if item.key == key]:
             return matches[0]
-        raise NotFound(_("There is no drift with the key “{key}”.").format(key=key), field="key")
+        raise NotFound(_("There is no drift with the ID “{key}”.").format(key=key), field="key")
 
     @property
     def unignored(self) -> tuple[Drift, ...]:

@@ -190,7 +190,7 @@ def parse_status(node: str, result: Result) -> HeartbeatStatus:
         enabled=first.get("enabled") == "enabled",
         since=float(first["since"]) if first.get("since", "").isdigit() else None,
         restarts=_parse_count(first.get("restarts", "")),
-        values=dict(_parse_setting(line) for line in tags.get("setting", ())),
+        settings=dict(_parse_setting(line) for line in tags.get("setting", ())),
         has_password="password" in tags,
         log_lines=tuple(tags.get("log", ())),
     )

@@ -44,7 +44,7 @@ class HeartbeatSettings:
     ttl: int = TTL
 
 
-@stored_as(files_up_to_date="current")
+@stored_as(files_up_to_date="current", settings="values")
 @dataclass(frozen=True)
 class HeartbeatStatus:
     """The status of the heartbeat service on a node.
@@ -56,7 +56,7 @@ class HeartbeatStatus:
         enabled: Whether it starts at boot.
         since: Unix time of its last start, or None if it is not running.
         restarts: How often systemd has restarted it.
-        values: Its settings by name, without the password.
+        settings: Its settings by name, without the password.
         has_password: Whether the settings include a password.
         log_lines: Its most recent log lines, oldest first.
     """
@@ -67,13 +67,13 @@ class HeartbeatStatus:
     enabled: bool = False
     since: float | None = None
     restarts: int = 0
-    values: Mapping[str, str] = field(default_factory=dict)
+    settings: Mapping[str, str] = field(default_factory=dict)
     has_password: bool = False
     log_lines: tuple[str, ...] = ()
 
     @property
     def installed(self) -> bool:
-        return self.version is not None and bool(self.values)
+        return self.version is not None and bool(self.settings)
 
     @property
     def running(self) -> bool:
@@ -92,10 +92,10 @@ class HeartbeatStatus:
 
     @property
     def endpoints(self) -> tuple[str, ...]:
-        return tuple(url for url in self.values.get("ETCDCTL_ENDPOINTS", "").split(",") if url)
+        return tuple(url for url in self.settings.get("ETCDCTL_ENDPOINTS", "").split(",") if url)
 
     @property
     def login(self) -> HeartbeatLogin:
         """Its etcd credentials. The password is not included and stays on the node."""
-        ca, cert, key, user = (self.values.get(f"ETCDCTL_{name}", "") for name in ("CACERT", "CERT", "KEY", "USER"))
+        ca, cert, key, user = (self.settings.get(f"ETCDCTL_{name}", "") for name in ("CACERT", "CERT", "KEY", "USER"))
         return HeartbeatLogin(ca, cert, key, user, keep_password=self.has_password)

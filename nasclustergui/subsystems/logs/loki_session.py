@@ -40,7 +40,7 @@ class LokiTail:
         self._logs = logs
         self._start = max(
             round(wall_time() * 1e9) - MAX_DELIVERY_DELAY,
-            page.older_position.offset if page.older_position is not None else 0,
+            page.older_position.loki_time_ns if page.older_position is not None else 0,
         )
         self._seen = frozenset[LogEntry]()
         self._remember(page.entries)
@@ -57,10 +57,10 @@ class LokiTail:
         return fresh, has_more
 
     def _remember(self, entries: tuple[LogEntry, ...] | list[LogEntry]) -> None:
-        known = (entry for entry in (*self._seen, *entries) if entry.position.offset >= self._start)
-        ordered = sorted(known, key=lambda entry: entry.position.offset)
+        known = (entry for entry in (*self._seen, *entries) if entry.position.loki_time_ns >= self._start)
+        ordered = sorted(known, key=lambda entry: entry.position.loki_time_ns)
         if len(ordered) > MAX_REMEMBERED_LINES:
-            self._start = ordered[-MAX_REMEMBERED_LINES - 1].position.offset + 1
+            self._start = ordered[-MAX_REMEMBERED_LINES - 1].position.loki_time_ns + 1
         self._seen = frozenset(ordered[-MAX_REMEMBERED_LINES:])
 
 
@@ -91,7 +91,7 @@ class LokiSession(LogSession):
                         has_more = self.live
                     else:
                         entries, has_more = tail.poll(self._job)
-                        self._on_new_entries(name, LogBatch(entries, poll_answered=True))
+                        self._on_new_entries(name, LogBatch(entries, is_keepalive=True))
                     self._count_lines()
                     if not self.live:
                         return

@@ -53,12 +53,17 @@ class LogPosition(NamedTuple):
     Attributes:
         cursor: The journal cursor.
         inode: The inode of a log file.
-        offset: The byte offset in that file.
+        offset: The byte offset in that file. For Loki, which has no files, see `loki_time_ns`.
     """
 
     cursor: str = ""
     inode: int = 0
     offset: int = 0
+
+    @property
+    def loki_time_ns(self) -> int:
+        """The timestamp of a Loki line in nanoseconds since the epoch, which is stored in `offset`."""
+        return self.offset
 
 
 @stored_as(position="place")

@@ -329,6 +329,6 @@ def _heartbeat_data(
         **data,
         "installed": heartbeat.version is not None,
         **pick_fields(heartbeat, "version current running since restarts endpoints"),
-        "user": heartbeat.values.get("ETCDCTL_USER") or None,
+        "user": heartbeat.settings.get("ETCDCTL_USER") or None,
         "error": None,
     }

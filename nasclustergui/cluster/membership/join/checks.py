@@ -429,7 +429,7 @@ def _check_old_heartbeat(facts: JoinFacts) -> Iterator[JoinFinding]:
     if heartbeat is None or not heartbeat.installed:
         return
     foreign_endpoints = set(heartbeat.endpoints) - set(facts.endpoints)
-    configured_name = heartbeat.values.get("NODE_NAME", "")
+    configured_name = heartbeat.settings.get("NODE_NAME", "")
     if configured_name != facts.name or (foreign_endpoints and len(foreign_endpoints) == len(heartbeat.endpoints)):
         text = _("A heartbeat service is already installed, for {name} at {endpoints}")
         text = text.format(name=configured_name or "—", endpoints=", ".join(heartbeat.endpoints) or "—")

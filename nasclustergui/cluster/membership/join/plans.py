@@ -277,7 +277,7 @@ def _is_heartbeat_active(facts: JoinFacts) -> bool:
 
 def has_same_settings(installed: HeartbeatStatus, desired: HeartbeatSettings) -> bool:
     """Return whether the node already has these settings. A newly supplied password counts as a change."""
-    return dict(installed.values) == heartbeat.settings_values(desired) and desired.login.password is None
+    return dict(installed.settings) == heartbeat.settings_values(desired) and desired.login.password is None
 
 
 def _peer_steps(facts: JoinFacts, cluster: str) -> tuple[Step, ...]:
@@ -391,7 +391,7 @@ def _heartbeat_consequences(facts: JoinFacts, installed: HeartbeatStatus) -> Ite
 
 def heartbeat_removal_steps(facts: JoinFacts) -> tuple[Step, ...]:
     """Return the steps that stop the heartbeat and delete its files and its dedicated etcd user."""
-    has_own_user = facts.heartbeat is not None and facts.heartbeat.values.get(
+    has_own_user = facts.heartbeat is not None and facts.heartbeat.settings.get(
         "ETCDCTL_USER"
     ) == etcd_registration.heartbeat_user(facts.name)
     # `etcd_users` is the pair (user names, role names)
@@ -405,7 +405,7 @@ def heartbeat_removal_steps(facts: JoinFacts) -> tuple[Step, ...]:
 def plan_remove_heartbeat(facts: JoinFacts, cluster: str) -> Plan:
     """Plan to stop the heartbeat and delete its files. Raises InvalidInput if it is not installed."""
     installed = facts.heartbeat or HeartbeatStatus()
-    if installed.version is None and not installed.values:
+    if installed.version is None and not installed.settings:
         raise AlreadyInEffect(_("{node} has no heartbeat service.").format(node=facts.name), field="node")
     text = _("Anything that reads etcd will consider the node offline. Volumes and clients are unaffected.")
     return Plan(
@@ -452,7 +452,7 @@ def plan_undo_join(facts: JoinFacts, cluster: str) -> Plan:
 
 
 def _undo_join_steps(facts: JoinFacts, cluster: str) -> Iterator[Step]:
-    if facts.heartbeat is not None and (facts.heartbeat.version is not None or facts.heartbeat.values):
+    if facts.heartbeat is not None and (facts.heartbeat.version is not None or facts.heartbeat.settings):
         yield from heartbeat_removal_steps(facts)
     if facts.peer is not None and facts.gluster is not None:
         yield from plan_detach(facts.peer, facts.gluster, cluster).steps

@@ -382,4 +382,4 @@ def edit_steps(edits: Sequence[model.KeyEdit], risk: Risk) -> Iterator[Step]:
         fields = {"first": count(first), "last": count(last), "n": count(len(edits)), "key": batch[0].name}
         title = title.format(size=size(sum(edit.request_size for edit in batch)), **fields)
         command = txn([edit.condition for edit in batch], [edit.operation for edit in batch])
-        yield etcd_step(title, command, _("See below"), risk=risk)
+        yield etcd_step(title, command, _("Undo: see the plan's undo note"), risk=risk)

@@ -241,21 +241,21 @@ def _certificate_faults(
     path = pair.certificate
     if (trusted := context.trusted_ca(pair)) and not is_signed_by(parsed.pem, trusted):
         details = _("It is signed by “{issuer}”, but the members trust “{name}”.")
-        text = _("The certificate for {path} is not signed by the CA that the members trust.").format(path=path)
+        text = _("The certificate {path} is not signed by the CA that the members trust.").format(path=path)
         yield text, details.format(issuer=parsed.issuer, name=read_certificate(trusted).subject)
     if parsed.not_after <= now:
-        text = _("The certificate for {path} has expired.").format(path=path)
+        text = _("The certificate {path} has expired.").format(path=path)
         yield text, _("It was valid until {time}.").format(time=format_time(parsed.not_after))
     if parsed.not_before > now + 1:
-        text = _("The certificate for {path} is not valid yet.").format(path=path)
+        text = _("The certificate {path} is not valid yet.").format(path=path)
         yield text, _("It is valid from {time}.").format(time=format_time(parsed.not_before))
     if not covers_host(parsed, context.host):
         names = ", ".join(parsed.names) or _("no names")
-        text = _("The certificate for {path} is not issued for {host}.").format(path=path, host=context.host)
+        text = _("The certificate {path} is not valid for the host {host}.").format(path=path, host=context.host)
         yield text, _("It is issued for {names}.").format(names=names)
     needed = ("serverAuth",) if pair.purpose == "server" else ("serverAuth", "clientAuth")
     if parsed.usages and not set(needed) <= set(parsed.usages):
-        text = _("The certificate for {path} lacks a key usage that members need.").format(path=path)
+        text = _("The certificate {path} lacks a key usage that members need.").format(path=path)
         details = _("It needs {needed} but has {given}.")
         yield text, details.format(needed=", ".join(needed), given=", ".join(parsed.usages))
     if actual_public_key is not None and actual_public_key != parsed.public_key:

@@ -313,7 +313,7 @@ def _dependent_nodes(store: Store, state: EtcdState, leaving: Member, job: Job) 
         for node, status in statuses.items()
         if isinstance(status, HeartbeatStatus) and status.version is not None
     }
-    endpoints = {node: heartbeat.values.get("ETCDCTL_ENDPOINTS", "") for node, heartbeat in heartbeats.items()}
+    endpoints = {node: heartbeat.settings.get("ETCDCTL_ENDPOINTS", "") for node, heartbeat in heartbeats.items()}
     return tuple(node for node, urls in endpoints.items() if urls and not remaining_urls & set(urls.split(",")))
 
 

@@ -69,7 +69,7 @@ class EntryDetail(Panel):
             ("unit", entry.unit),
             ("pid", entry.pid),
             ("MSGID", entry.message_id),
-            ("labels" if entry.source == LOKI else "at", entry.origin),
+            ("labels" if entry.source == LOKI else "location", entry.origin),
         )
         return tuple((name, value) for name, value in known if value)
 

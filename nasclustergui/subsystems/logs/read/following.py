@@ -28,12 +28,12 @@ class LogBatch:
     Attributes:
         entries: The entries, in the order in which each source wrote them.
         dropped: The number of entries skipped by the rate limit, by source ID.
-        poll_answered: Whether the follow script responded to a poll.
+        is_keepalive: Whether the source showed that it is alive, so that the batch is delivered even if it is empty.
     """
 
     entries: list[LogEntry] = field(default_factory=list)
     dropped: Counter[str] = field(default_factory=Counter)
-    poll_answered: bool = False
+    is_keepalive: bool = False
 
 
 class FileFollowState:
@@ -120,12 +120,12 @@ class LogFollower:
             self._handle_line(line, batch)
         for file in self.files:
             batch.entries += [entry for entry in file.assembler.take_entries() if self._query.matches(entry)]
-        if batch.entries or batch.dropped or batch.poll_answered:
+        if batch.entries or batch.dropped or batch.is_keepalive:
             self._sink(batch)
 
     def _handle_line(self, line: bytes, batch: LogBatch) -> None:
         if line == b"t":
-            self._poll_due = batch.poll_answered = True
+            self._poll_due = batch.is_keepalive = True
             return
         match = _PROTOCOL_LINE.fullmatch(line)
         if match is None:

@@ -62,7 +62,7 @@ class RecordedLogs(NodeLogs):
         assert self.playback is not None
         last = self.playback_time
         while True:
-            sink(LogBatch(poll_answered=True))
+            sink(LogBatch(is_keepalive=True))
             job.sleep(TICK_INTERVAL)
             now = self.playback.clock.now()
             if now > last:

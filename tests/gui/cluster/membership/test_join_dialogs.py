@@ -266,7 +266,7 @@ def test_login_form_is_hidden_without_etcd(qtbot: Any, jobs: Jobs) -> None:
     [
         (HeartbeatStatus(), False, "Not installed", "Install…"),
         (HeartbeatStatus(), True, "Registered by another service", "Install…"),
-        (HeartbeatStatus(1, True, "active", True, values={"NODE_NAME": "node5"}), True, "Running", "Update…"),
+        (HeartbeatStatus(1, True, "active", True, settings={"NODE_NAME": "node5"}), True, "Running", "Update…"),
         (HeartbeatStatus(0, False, "active", True), True, "Running, but outdated", "Update…"),
         (HeartbeatStatus(1, True, "active", True), False, "Running, but not registered", "Update…"),
         (HeartbeatStatus(1, True, "failed", True), False, "Not running", "Update…"),

@@ -366,7 +366,7 @@ def test_fully_joined_node_needs_no_plan() -> None:
         look,
         gluster=replace(look.gluster, peers=(*look.gluster.peers, peer("node5"))),  # type: ignore[type-var, union-attr]
         etcd=EtcdState((member("node1", True),), (Registration("node5"),)),
-        heartbeat=HeartbeatStatus(1, True, "active", True, values=settings_of(look)),
+        heartbeat=HeartbeatStatus(1, True, "active", True, settings=settings_of(look)),
     )
     assert missing_parts(whole) == ()
     with pytest.raises(InvalidInput, match="has already joined the cluster"):
@@ -412,7 +412,7 @@ def test_etcd_user_is_created_for_heartbeat_if_permitted() -> None:
         to_script(replace(plan, steps=tuple(made)), Profile("lab", (NodeProfile("node5", "h"),)))
     again = join(inspection(etcd_users=(frozenset({"heartbeat-node5"}), frozenset({"heartbeat"}))), login)
     assert titles(again)[1] == "Set a new password for etcd user heartbeat-node5"
-    beat = HeartbeatStatus(1, True, "active", True, values={"ETCDCTL_USER": "heartbeat-node5"})
+    beat = HeartbeatStatus(1, True, "active", True, settings={"ETCDCTL_USER": "heartbeat-node5"})
     out = plan_remove_heartbeat(
         inspection(heartbeat=beat, etcd_users=(frozenset({"heartbeat-node5"}), frozenset())), "lab"
     )
@@ -420,7 +420,7 @@ def test_etcd_user_is_created_for_heartbeat_if_permitted() -> None:
 
 
 def test_newer_heartbeat_is_not_replaced() -> None:
-    look = inspection(heartbeat=HeartbeatStatus(9, False, "active", True, values={"NODE_NAME": "node5"}))
+    look = inspection(heartbeat=HeartbeatStatus(9, False, "active", True, settings={"NODE_NAME": "node5"}))
     with pytest.raises(InvalidInput, match="is newer"):
         plan_heartbeat(look, LOGIN, "lab")
     assert "Install the heartbeat script" not in titles(join(look))

@@ -257,7 +257,7 @@ class HeartbeatDialog(JoinPlanningDialog):
     def _refresh(self) -> None:
         obstacle = self.validation_error()
         heartbeat = self.report.facts.heartbeat if self.report else None
-        is_installed = heartbeat is not None and (heartbeat.version is not None or bool(heartbeat.values))
+        is_installed = heartbeat is not None and (heartbeat.version is not None or bool(heartbeat.settings))
         busy = self.runner.running or self._preparing
         self._show_status("busy" if busy else "", obstacle)
         self.install_button.set_text(_("Update…") if is_installed else _("Install…"))

@@ -291,7 +291,7 @@ def _action_labels() -> Mapping[RebalanceAction, tuple[str, str, str]]:
     return {
         RebalanceAction.START: (_("Rebalance…"), "arrow-left-right", "normal"),
         RebalanceAction.WAIT: (_("Wait, then rebalance…"), "hourglass", "normal"),
-        RebalanceAction.TERMINATE: (_("Terminate and rebalance…"), "circle-stop", "caution"),
+        RebalanceAction.TERMINATE: (_("Terminate process and rebalance…"), "circle-stop", "caution"),
         RebalanceAction.RESTART_GLUSTERD: (_("Restart glusterd…"), "rotate-cw", "caution"),
         RebalanceAction.RESTART_VOLUME: (_("Stop and start volume…"), "rotate-cw", "caution"),
         RebalanceAction.SHOW_FILES: (_("Show first files"), "file-text", "normal"),
