@@ -321,7 +321,7 @@ def skip_slow_nodes(
             reported_offline = offline_nodes(job)
             nodes.stop_waiting_for(name for name in slow_nodes if name in reported_offline)
 
-    threading.Thread(target=skip_reported_nodes, name="missed", daemon=True).start()
+    threading.Thread(target=skip_reported_nodes, name="skip-offline-nodes", daemon=True).start()
     nodes.stop_waiting_for(nodes.wait_for_connections(LONG_GRACE, max_wait))
 
 

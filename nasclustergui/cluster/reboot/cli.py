@@ -22,7 +22,7 @@ from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 
 EXIT_STATUSES = {RebootAnswer.GO: Exit.OK, RebootAnswer.WAIT: Exit.WAIT, RebootAnswer.NO: Exit.FAILED}
-MAX_ATTEMPTS = 5  # attempts in which a WAIT may end or get a time estimate
+MAX_ATTEMPTS = 5  # for repeating a check that says WAIT without a time estimate, and for reserving a reboot
 RETRY_INTERVAL = 2.0  # seconds
 
 

@@ -23,7 +23,7 @@ SETTLE_SECONDS = 7  # a health check needs 6 s to fail three times, which is HAP
 def wait_until_serving(read: Callable[[Job], BalancerState], step: Step, job: Job) -> None:
     """Watch the node run the new configuration for a few seconds; it rolls back by itself if servers go down.
 
-    `read` returns a fresh state.
+    `read` returns a fresh state. A configuration that is no longer pending confirmation has been rolled back.
     """
     job.report(_("Checking that {node} still serves clients").format(node=step.node))
     for _second in range(SETTLE_SECONDS):

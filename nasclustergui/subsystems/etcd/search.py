@@ -21,6 +21,7 @@ _KEYS_PER_PAGE = 2000  # decoding a larger reply would hold the interpreter lock
 
 
 def search_items(state: EtcdState) -> Iterator[SearchItem]:
+    """Yield the tabs, members and actions. In their commands, "config" is the ID of the etcd page."""
     tabs = [(title, f"config.{tab_id}", tab_id) for tab_id, title in tab_titles().items()]
     tabs += [
         (_("Locks and elections"), "config.coordination:locks", "locks elections"),

@@ -189,6 +189,7 @@ class TimeChart(TimeRuler, QWidget):
         return QRectF(x0, y0, max(x1 - x0, 8.0), max(y1 - y0, 8.0))
 
     def track(self) -> QRectF:
+        """Return the line along which `TimeRuler` draws its ticks and event marks: the plot's bottom edge."""
         return self._track
 
     def _legend_columns(self) -> int:
@@ -449,13 +450,13 @@ class TimeChart(TimeRuler, QWidget):
     def _paint_value_axis(self, painter: QPainter, plot: QRectF, rendered: RenderedChart) -> None:
         height = theme.px(16)
         left = plot.right() + (16 if len(rendered.names) > MAX_LINE_SERIES else 6)
-        top = (
+        axis_height = (
             min(plot.height(), theme.px(_COLOR_SCALE_HEIGHT))
             if len(rendered.names) > MAX_LINE_SERIES
             else plot.height()
         )
         for index, text in enumerate(rendered.axis.labels):
-            y = plot.top() + top - top * index / 2
+            y = plot.top() + axis_height - axis_height * index / 2
             theme.draw_text(
                 painter,
                 rect=QRectF(left, y - height / 2, self.width(), height),

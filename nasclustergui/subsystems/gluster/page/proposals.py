@@ -272,7 +272,7 @@ class VolumeProposals(QObject):
 
     def _load_pending_heals(self, volume: Volume, dialog: RemoveBricksDialog) -> None:
         """Read the pending heals of all bricks, including offline ones, which the state does not cover."""
-        dialog.set_comparing(True)
+        dialog.set_comparing(True)  # No replica can be removed until the pending heals are known.
 
         def done(pending: PendingHeals | None) -> None:
             if self.remove_bricks_dialog is dialog:

@@ -73,7 +73,7 @@ class LokiLogs(NodeLogs):
     ) -> LogPage:
         """Read a page like `reader.read_page`, but raise NasError on failure."""
         until = round(wall_time() * 1e6) if query.until is None else query.until
-        end = before.offset if before is not None else (until + 1) * 1000
+        end = before.loki_time_ns if before is not None else (until + 1) * 1000
         since = (query.since or 0) * 1000
         start = max(end - MAX_QUERY_RANGE, since)
         if start >= end:
@@ -82,9 +82,10 @@ class LokiLogs(NodeLogs):
         entries = self.read_lines(start, end, job, limit, direction="backward")
         older = None
         if len(entries) >= limit:
-            older = entries[0].position.offset
-            if entries[-1].position.offset > older:  # its nanosecond may be incomplete, so defer all lines with it
-                entries = [entry for entry in entries if entry.position.offset > older]
+            older = entries[0].position.loki_time_ns
+            # its nanosecond may be incomplete, so defer all lines with it
+            if entries[-1].position.loki_time_ns > older:
+                entries = [entry for entry in entries if entry.position.loki_time_ns > older]
                 older = older + 1
         elif since and start > since:
             older = start
@@ -110,7 +111,7 @@ class LokiLogs(NodeLogs):
                 raise InvalidInput(text, field="query", hint=_("Use Grafana for metrics derived from logs."))
             order = -1 if direction == "backward" else 1
             raw_lines = ((item["stream"], *line[:2]) for item in data["result"] for line in item["values"][::order])
-            return sorted((self._to_entry(*line) for line in raw_lines), key=lambda entry: entry.position.offset)
+            return sorted((self._to_entry(*line) for line in raw_lines), key=lambda entry: entry.position.loki_time_ns)
 
         parameters = {"query": self.logql, "limit": limit, "direction": direction, "start": start, "end": end}
         return self._request("/query_range", job, read, parameters)
