@@ -9,26 +9,21 @@ import signal
 import sys
 import time
 from collections.abc import Callable
-from dataclasses import replace
 from pathlib import Path
 
 from PySide6.QtCore import QEventLoop, QTimer
-from PySide6.QtWidgets import QApplication
+from PySide6.QtWidgets import QApplication, QWidget
 
-from nasclustergui.core.clock import wall_time
 from nasclustergui.core.events import Severity
 from nasclustergui.core.settings import LaunchOptions, Settings
 from nasclustergui.recording import DEMO
-from nasclustergui.subsystems.monitoring.alerts.rules import default_rules, prometheus_only_rules
-from nasclustergui.subsystems.monitoring.model import Acknowledgement, Alert, Silence
 from nasclustergui.subsystems.monitoring.page import MonitoringPage
-from nasclustergui.subsystems.monitoring.page.charts import ChartsSection
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme import style
 from nasclustergui.window.cluster_opener import ClusterOpener
 from nasclustergui.window.compare_dialog import CompareDialog
 from nasclustergui.window.main_window import MainWindow
-from tests.support import monitoring_states
+from tests.tools.shrink_pictures import shrink
 
 ROOT = Path(__file__).resolve().parents[2]
 FOLDER = ROOT / "tests" / "output" / "demo-screenshots"
@@ -91,17 +86,17 @@ def _capture_for_docs(frame: MainWindow, opener: ClusterOpener) -> None:
     frame.show_page("nodes")
     player.seek(critical.at + 20)
     pause(3 * SETTLE_MS)
-    frame.grab().save(str(IMAGES / "recording.png"))
+    _save_for_docs(frame, "recording")
     player.compare()
     pause(3 * SETTLE_MS)
     dialog = next(widget for widget in QApplication.topLevelWidgets() if isinstance(widget, CompareDialog))
-    dialog.grab().save(str(IMAGES / "recording-compare.png"))
+    _save_for_docs(dialog, "recording-compare")
     dialog.close()
     assert opener.workspace is not None
     opener.workspace.nodes.select_node("nas1")
     opener.workspace.nodes.detail.reboot_check_bar.reasons_button.click()
     pause(SETTLE_MS)
-    frame.grab().save(str(IMAGES / "reboot.png"))
+    _save_for_docs(frame, "reboot")
     _capture_simulation(frame, opener)
 
 
@@ -114,7 +109,7 @@ def _capture_simulation(frame: MainWindow, opener: ClusterOpener) -> None:
     overview.simulation_card.select(["nas4"])
     wait(lambda: overview.tolerance_line.isVisible())
     pause(SETTLE_MS)
-    frame.grab().save(str(IMAGES / "what-if.png"))
+    _save_for_docs(frame, "what-if")
     overview.simulate_button.setChecked(False)
     _capture_charts(frame, opener)
 
@@ -124,48 +119,24 @@ def _capture_charts(frame: MainWindow, opener: ClusterOpener) -> None:
     assert opener.player is not None
     opener.player.seek(time.time())  # jump to the end
     frame.show_page("monitoring")
-    charts = frame.findChild(ChartsSection)
-    assert charts is not None
     pause(6 * SETTLE_MS)
-    frame.grab().save(str(IMAGES / "monitoring.png"))
+    _save_for_docs(frame, "monitoring")
     _capture_rules(frame, opener)
 
 
 def _capture_rules(frame: MainWindow, opener: ClusterOpener) -> None:
-    """Capture the alert rules as they look with Prometheus, which the recorded cluster does not have."""
     assert opener.workspace is not None
-    now = wall_time()
-    state = monitoring_states.healthy_monitoring()
-    alert = Alert("cpu", "nas2", 96.0, now - 900)
-    silence = Silence(
-        id="1",
-        key_prefixes=(),
-        nodes=("nas3",),
-        starts_at=now,
-        ends_at=now + 7200,
-        reason="New disks",
-        created_by="anna",
-    )
-    acknowledgement = Acknowledgement("gluster/media/set/1", "ben", now, "", "Volume media: 2 of 3 replicas online")
     page = opener.workspace.services["monitoring"]
     assert isinstance(page, MonitoringPage)
     page.tabs.show_tab("rules")
     pause(SETTLE_MS)
-    stations = tuple(replace(station, node=station.node.replace("node", "nas")) for station in state.nodes)
-    rules = tuple((default_rules() | prometheus_only_rules()).values())
-    page.set_state(
-        replace(
-            state,
-            nodes=stations,
-            rules=rules,
-            alerts=(alert,),
-            silences=(silence,),
-            acknowledgements=(acknowledgement,),
-            used_bytes=1 << 30,
-        )
-    )
-    QApplication.processEvents()
-    frame.grab().save(str(IMAGES / "alerts.png"))
+    _save_for_docs(frame, "alerts")
+
+
+def _save_for_docs(widget: QWidget, name: str) -> None:
+    path = IMAGES / f"{name}.png"
+    widget.grab().save(str(path))
+    shrink(path)
 
 
 if __name__ == "__main__":
