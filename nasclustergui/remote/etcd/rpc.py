@@ -14,8 +14,6 @@ def grpc() -> Any:
     os.environ.setdefault("GRPC_VERBOSITY", "NONE")
     import grpc as module
 
-    # Every thread that waits for a reply, such as an idle watch, would wake ten times a second to look for signals.
-    module._common.MAXIMUM_WAIT_TIMEOUT = 1.0
     return module
 
 
