@@ -76,14 +76,18 @@ class SwarmApp(App):
     def press(self, tab: str, key: str, action_id: str) -> None:
         """Select the row and press its button."""
         button = self.button(tab, key, action_id)
-        self.wait(button.isEnabled, f"{action_id} of {key}; {button.toolTip()}", 30)
+        self.wait(lambda: self._is_enabled(tab, button), f"{action_id} of {key}; {button.toolTip()}", 30)
         button.click()  # it may be in the overflow menu
 
     def disabled_reason(self, tab: str, key: str, verb: str) -> str:
         """Wait until the button is disabled, and return its tooltip."""
         button = self.button(tab, key, verb)
-        self.wait(lambda: not button.isEnabled(), f"{verb} of {key} to be refused", 30)
+        self.wait(lambda: not self._is_enabled(tab, button), f"{verb} of {key} to be refused", 30)
         return button.toolTip()
+
+    def _is_enabled(self, tab: str, button: Button) -> bool:
+        """Return whether the action would be enabled in a menu that is opened now."""
+        return button in self.docker.tables[tab].applicable_buttons() and button.isEnabled()
 
     def form(self, tab: str = SERVICES, key: str = "", verb: str = "", *, action: str = "") -> Any:
         """Return the dialog that a row's button or an action opens."""

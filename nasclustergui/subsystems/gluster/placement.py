@@ -21,10 +21,11 @@ def pool_host_name(state: GlusterState, node: str) -> str:
 
 def preferred_host_name(peer: Peer, state: GlusterState) -> str:
     """Return the name to use for a peer, preferring the one that its existing bricks use."""
-    bricks = [brick for volume in state.volumes for brick in volume.bricks]
-    used = {brick.host for brick in bricks if brick.host in peer.hostnames}
-    brick_hosts = (brick.host for brick in bricks if brick.host_uuid == peer.uuid)
-    return next((name for name in peer.hostnames if name in used), next(brick_hosts, peer.hostnames[0]))
+    for name in peer.hostnames:
+        if any(brick.host == name for volume in state.volumes for brick in volume.bricks):
+            return name
+    brick_hosts = (brick.host for volume in state.volumes for brick in volume.bricks if brick.host_uuid == peer.uuid)
+    return next(brick_hosts, peer.hostnames[0])
 
 
 def resolve_host(state: GlusterState, host: str) -> str:

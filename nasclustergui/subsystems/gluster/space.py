@@ -56,8 +56,12 @@ def combined_space(volumes: Iterable[Volume]) -> tuple[int, int] | None:
 
 def _total_and_free(volumes: tuple[Volume, ...]) -> tuple[int, int]:
     volume_counts = Counter(file_system for volume in volumes for file_system in volume.bricks_per_file_system)
-    total = sum(volume.shared_total("size", volume_counts) or 0 for volume in volumes)
-    free = sum(volume.shared_total("free", volume_counts) or 0 for volume in volumes)
+    total = 0
+    free = 0
+    for volume in volumes:
+        is_shared = any(volume_counts[file_system] > 1 for file_system in volume.bricks_per_file_system)
+        total += (volume.shared_total("size", volume_counts) if is_shared else volume.usable) or 0
+        free += (volume.shared_total("free", volume_counts) if is_shared else volume.available) or 0
     return total, free
 
 

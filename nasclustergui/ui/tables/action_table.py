@@ -7,6 +7,7 @@ from functools import partial
 from typing import Any, NamedTuple
 
 from PySide6.QtCore import Signal
+from PySide6.QtWidgets import QApplication
 
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import N_, _
@@ -63,6 +64,7 @@ class ActionTable(Section):
         state: The subsystem's latest state; None before the first reading.
         row_actions: Maps each button to its action.
         default_action: The ID of the action for Enter and double click on a row without children.
+        has_slow_plans: If True, actions without a button are checked when they are needed, and not after every poll.
 
     Signals:
         action_requested: Carries the ID of an action without `make`, and the current Row or None.
@@ -70,6 +72,7 @@ class ActionTable(Section):
 
     action_requested = Signal(str, object)
     default_action = "edit"
+    has_slow_plans = False
     filter_hint = N_("Filter")
 
     def __init__(
@@ -99,8 +102,12 @@ class ActionTable(Section):
             action_button.set_enabled(False, loading_text)
         self._applicable = list(self.row_actions)
         with_button = _actions_with_button(actions)
+        self._bar_buttons = [
+            action_button for action_button, action in self.row_actions.items() if action in with_button
+        ]
+        self._unchecked: list[Button] = []  # Those that are only in the menus, and whose state is out of date
         self._bar = ActionBar(
-            buttons=[action_button for action_button, action in self.row_actions.items() if action in with_button],
+            buttons=self._bar_buttons,
             menu=self.menu_groups if len(with_button) < len(actions) else None,
             leading=[Label(title, "heading")] if title else [],
         )
@@ -196,28 +203,44 @@ class ActionTable(Section):
 
     def applicable_buttons(self) -> list[Button]:
         """Return the buttons of the actions that apply to the selected row, also those that are only in the menus."""
+        self._check_menu_actions()
         return list(self._applicable)
 
     def menu_groups(self) -> MenuGroups:
         """Return the groups of the "Actions" menu and of the context menu."""
         groups: dict[str, list[Button]] = {}
-        for action_button in self._applicable:
+        for action_button in self.applicable_buttons():
             groups.setdefault(self.row_actions[action_button].group, []).append(action_button)
         return groups.values()
 
     def _update_buttons(self) -> None:
         selected = self.tree.current_row()
         self._bar.set_status(self.status_text())
-        self._applicable = []
-        for action_button, action in self.row_actions.items():
-            if action.table_wide or (selected is not None and action.applies_to(selected.data)):
-                self._applicable.append(action_button)
-                reason = self.disabled_reason(action.make, *self._arguments_for(action))
-            else:
-                reason = _("Select a row first.") if selected is None else _("Not available for the selected row.")
-            action_button.set_enabled(not reason, reason)
+        self._applicable = [
+            action_button
+            for action_button, action in self.row_actions.items()
+            if action.table_wide or (selected is not None and action.applies_to(selected.data))
+        ]
+        self._unchecked = [each for each in self.row_actions if each not in self._bar_buttons]
+        for action_button in self._bar_buttons:
+            self._update_button(action_button)
+        is_menu_open = QApplication.activePopupWidget() is not None
+        if is_menu_open or not self.has_slow_plans:
+            self._check_menu_actions()
         if self._bar.actions_button is not None:
             self._bar.actions_button.set_enabled(bool(self._applicable), _("Not available for the selected row."))
+
+    def _check_menu_actions(self) -> None:
+        while self._unchecked:
+            self._update_button(self._unchecked.pop())
+
+    def _update_button(self, action_button: Button) -> None:
+        action = self.row_actions[action_button]
+        if action_button in self._applicable:
+            reason = self.disabled_reason(action.make, *self._arguments_for(action))
+        else:
+            reason = _("Not available for the selected row.") if self.tree.current_key() else _("Select a row first.")
+        action_button.set_enabled(not reason, reason)
 
     def _arguments_for(self, action: RowAction) -> tuple[object, ...]:
         return (

@@ -103,7 +103,8 @@ def severity_rank(row: Row) -> int:
     """Return the rank of the worst state in the row's own cells. Rows without a state come last."""
     if row.rank is not None:
         return row.rank
-    return min((SEVERITY[cell.state] for cell in row.cells if cell.kind == CellKind.STATE and cell.state), default=99)
+    ranks = [SEVERITY[cell.state] for cell in row.cells if cell.state and cell.kind == CellKind.STATE]
+    return min(ranks) if ranks else 99
 
 
 def sort_key(row: Row, column: int) -> SortKey | None:

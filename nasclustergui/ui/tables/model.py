@@ -205,15 +205,15 @@ class TreeModel(QAbstractItemModel):
         return item.row.cells[column] if item is not None and column < len(item.row.cells) else EMPTY_CELL
 
     def index(self, row: int, column: int, parent: Index = _ROOT_INDEX) -> QModelIndex:
-        item = self._items.get(parent.internalId(), self._root) if parent.isValid() else self._root
+        item = self._items.get(parent.internalId(), self._root)  # An invalid index has the root's ID
         if 0 <= row < len(item.shown) and 0 <= column < len(self._titles):
             return self.createIndex(row, column, item.shown[row].id)
         return QModelIndex()
 
     def parent(self, index: Index = _ROOT_INDEX) -> QModelIndex:  # type: ignore[override]  # Differs from QObject.parent()
-        item = self._items.get(index.internalId()) if index.isValid() else None
+        item = self._items.get(index.internalId())
         if item is None or item.parent is None or item.parent is self._root:
-            return QModelIndex()
+            return _ROOT_INDEX
         return self.createIndex(item.parent.pos, 0, item.parent.id)
 
     def rowCount(self, parent: Index = _ROOT_INDEX) -> int:

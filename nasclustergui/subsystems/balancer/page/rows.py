@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Container, Sequence
+from operator import attrgetter
+from typing import NamedTuple
 
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import DASH, count, duration
@@ -26,6 +28,8 @@ _MAX_EXPANDED_SERVERS = 200
 _EXPANDED_STATES = ("critical", "warn", "drain", "maint")
 RecentRates = Callable[[str], tuple[float, ...]]  # row key → the values of its sparkline
 _UNKNOWN = Cell(DASH, CellKind.NUMBER, role="text3")
+# The names of a load balancer's servers and everything that its badge depends on
+_server_health = attrgetter("name", "status", "weight", "differing_statuses", "address", "is_unresolved")
 
 
 _BADGES = {
@@ -62,7 +66,10 @@ def server_badge(server: BackendServer) -> StatusBadge:
 
 
 def balancer_badge(balancer: Balancer) -> StatusBadge:
-    """Return a badge with the worst status of the servers, and how many of them are serving."""
+    """Return a badge with the worst status of the servers, and how many of them are serving.
+
+    The table reuses it until one of the fields in `_server_health` changes.
+    """
     n = len(balancer.servers)
     statuses = [server.status for server in balancer.servers]
     if not n:
@@ -134,11 +141,24 @@ def _server_row(key: str, server: BackendServer, stale: bool, rates: tuple[float
     )
 
 
+class _BalancerHealth(NamedTuple):
+    """What is derived from the `_server_health` of a load balancer's servers. Traffic does not change it."""
+
+    servers: Sequence[object]
+    badge: StatusBadge
+    is_loaded: bool
+
+
 def _balancer_row(
-    balancer: Balancer, servers: tuple[Row, ...], stale: bool, rates: tuple[float, ...], expand: bool
+    balancer: Balancer,
+    health: _BalancerHealth,
+    servers: tuple[Row, ...],
+    stale: bool,
+    rates: tuple[float, ...],
+    expand: bool,
 ) -> Row:
-    badge = balancer_badge(balancer)
-    is_loaded = balancer.is_loaded
+    badge = health.badge
+    is_loaded = health.is_loaded
     cells = _cells(
         name=Cell(balancer.name, CellKind.NAME, "scale", strong=True),
         item=balancer,
@@ -154,10 +174,15 @@ def _balancer_row(
 
 
 class BalancerRowBuilder:
-    """Builds the rows. The server rows of collapsed load balancers are not rebuilt; `outdated` holds their names."""
+    """Builds the rows.
+
+    Attributes:
+        outdated: The collapsed load balancers whose server rows were not rebuilt, because only their traffic changed.
+    """
 
     def __init__(self) -> None:
         self._server_rows: dict[str, tuple[Row, ...]] = {}
+        self._health: dict[str, _BalancerHealth] = {}
         self.outdated: set[str] = set()
 
     def rows(
@@ -176,11 +201,12 @@ class BalancerRowBuilder:
         expand = len(balancers) == 1 or sum(len(item.servers) for item in balancers) <= _MAX_EXPANDED_SERVERS
         result = []
         for balancer in {item.name: item for item in balancers}.values():
-            servers = {f"{balancer.name}/{server.name}": server for server in balancer.servers}
+            has_changed = self._update_health(balancer)
             children = self._server_rows.get(balancer.name, ())
-            if balancer.name in collapsed and [row.key for row in children] == list(servers):
+            if balancer.name in collapsed and not has_changed and len(children) == len(balancer.servers):
                 self.outdated.add(balancer.name)
             else:
+                servers = {f"{balancer.name}/{server.name}": server for server in balancer.servers}
                 matching = [
                     key for key, server in servers.items() if not only_state or server_badge(server).state == only_state
                 ]
@@ -188,8 +214,19 @@ class BalancerRowBuilder:
                     _server_row(key, servers[key], stale, recent_rates(key)) for key in matching
                 )
             if children or not only_state:
-                result.append(_balancer_row(balancer, children, stale, recent_rates(balancer.name), expand))
+                health = self._health[balancer.name]
+                rates = recent_rates(balancer.name)
+                result.append(_balancer_row(balancer, health, children, stale=stale, rates=rates, expand=expand))
         return result
+
+    def _update_health(self, balancer: Balancer) -> bool:
+        """Derive the load balancer's health again if that of its servers has changed, and return whether it has."""
+        servers = list(map(_server_health, balancer.servers))
+        known = self._health.get(balancer.name)
+        if known is not None and known.servers == servers:
+            return False
+        self._health[balancer.name] = _BalancerHealth(servers, balancer_badge(balancer), balancer.is_loaded)
+        return True
 
 
 def balancer_tree() -> DropTree:

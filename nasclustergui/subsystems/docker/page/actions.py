@@ -25,6 +25,7 @@ class DockerTable(ActionTable):
     """
 
     default_action = "logs"
+    has_slow_plans = True
     empty_button: Button
     empty_message = ("", "")
 

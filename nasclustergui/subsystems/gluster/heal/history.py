@@ -58,7 +58,9 @@ class HealHistory:
 
     def for_volume(self, volume: Volume) -> VolumeHealHistory:
         """Return the volume's history, which is empty before its first reading."""
-        return self._volumes.setdefault(volume.uuid, VolumeHealHistory())
+        if volume.uuid not in self._volumes:
+            self._volumes[volume.uuid] = VolumeHealHistory()
+        return self._volumes[volume.uuid]
 
     def record(self, state: GlusterState) -> None:
         """Record the backlogs of a newly read state.
@@ -90,10 +92,11 @@ class HealHistory:
 
 def _record_volume(history: VolumeHealHistory, volume: Volume, at: float) -> None:
     started = volume.status is VolumeStatus.STARTED
-    history.bricks = {brick.name: history.bricks.get(brick.name) or Series(CAPACITY) for brick in volume.bricks}
-    for brick in volume.bricks:
-        known = started and brick.heal_pending is not None
-        history.bricks[brick.name].append(at, float(brick.heal_pending or 0) if known else math.nan)
+    backlogs = {brick.name: brick.heal_pending for brick in volume.bricks}
+    if list(backlogs) != list(history.bricks):
+        history.bricks = {name: history.bricks.get(name) or Series(CAPACITY) for name in backlogs}
+    for name, backlog in backlogs.items():
+        history.bricks[name].append(at, backlog if started and backlog is not None else math.nan)
     pending = volume.heal_pending if started else None
     if pending is None:
         history.points.clear()

@@ -145,7 +145,8 @@ class StoragePage(ServicePage):
             self.context.task_history.record_gap(wall_time())
         if state is self._state and error is self._error:
             return  # this is called after every reading of any subsystem
-        can_wait = error is None and self._error is None and _only_usage_differs(self._state, state)
+        is_readable = error is None and self._error is None
+        can_wait = is_readable and not self.isVisible() and _only_usage_differs(self._state, state)
         self._error = error
         if state is not None and state is not self._state:
             self.row_cache.remember_sizes(self._state or GlusterState(), state)

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
+from functools import lru_cache
 from typing import NamedTuple
 
-from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.i18n import _, language, ngettext
 from nasclustergui.core.units import DASH, count, percent, short_time, size, size_parts
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Peer, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.page import labels
@@ -240,6 +241,11 @@ def _online_count_cell(bricks: tuple[Brick, ...], started: bool, stale: str) -> 
 
 def _space_cells(total: int | None, free: int | None, is_stale: bool) -> tuple[Cell, Cell, Cell]:
     """Return the cells of the usage bar, the used bytes and the free bytes."""
+    return _cached_space_cells(total, free, is_stale, language())
+
+
+@lru_cache(maxsize=256)  # the bricks of a replica set, and those on one file system, have the same figures
+def _cached_space_cells(total: int | None, free: int | None, is_stale: bool, _language: str) -> tuple[Cell, Cell, Cell]:
     used = _used_bytes(total, free)
     return _usage_cell(total, free, is_stale), _size_cell(used, is_stale), _size_cell(free, is_stale)
 

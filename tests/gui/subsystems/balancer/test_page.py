@@ -6,6 +6,7 @@ import re
 import time
 from collections.abc import Iterator
 from dataclasses import replace
+from typing import Any
 
 import pytest
 from PySide6.QtCore import Qt
@@ -17,7 +18,7 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import NBSP
 from nasclustergui.subsystems.balancer.model import BackendServer, Balancer, BalancerState, ServerStatus
 from nasclustergui.subsystems.balancer.page.page import BalancerPage
-from nasclustergui.subsystems.balancer.page.rows import balancer_badge, server_badge
+from nasclustergui.subsystems.balancer.page.rows import STATUS_COLUMN, balancer_badge, server_badge
 from nasclustergui.subsystems.balancer.profile_form import BalancerProfileForm
 from nasclustergui.subsystems.balancer.search import search_items
 from nasclustergui.ui.tables.tree import Tree
@@ -65,6 +66,28 @@ def test_collapsed_server_rows_update_when_expanded(page: BalancerPage) -> None:
     assert sessions(tree, "api/node1") == "41"
     assert page.select_row("api/node1")
     assert (tree.current_key(), sessions(tree, "api/node1")) == ("api/node1", "7")
+
+
+@pytest.mark.parametrize(
+    "change",
+    [
+        {"status": ServerStatus.DOWN},
+        {"weight": 0},
+        {"is_unresolved": True},
+        {"differing_statuses": {"node2": ServerStatus.DOWN}},
+    ],
+)
+def test_badge_of_collapsed_balancer_follows_its_servers(page: BalancerPage, change: dict[str, Any]) -> None:
+    tree = page.body.tree
+    tree.expand_key("api", False)
+    healthy = BackendServer("node1", "10.0.0.1:80", status=ServerStatus.UP, weight=1)
+    other = replace(healthy, name="node2", address="10.0.0.2:80")
+    states = []
+    for server in (healthy, replace(healthy, **change), healthy):
+        api = replace(scenes.api(), servers=(server, other))
+        page.set_state(replace(scenes.busy(), balancers=(scenes.web(), api)))
+        states.append(tree.rows.cell(tree.rows.find("api").siblingAtColumn(STATUS_COLUMN)).state)
+    assert [state == "ok" for state in states] == [True, False, True]
 
 
 def test_filter_searches_current_data(page: BalancerPage) -> None:
