@@ -1,19 +1,28 @@
-"""Alerts through the window: a power cut, the timeline after a restart, a planned reboot, and notifications."""
+"""Alerts through the window: a power cut, the timeline after a restart, a planned reboot, and notifications.
+
+The search (Ctrl+K) is tested on the same lab.
+"""
 
 from __future__ import annotations
 
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
+from PySide6.QtCore import Qt
+from PySide6.QtTest import QTest
 
 from nasclustergui.cluster.alerts.grouping import AlertGroup
 from nasclustergui.core.events import Severity
 from nasclustergui.core.job import JobState
+from nasclustergui.local import profiles
+from nasclustergui.remote.etcd.types import Put
 from nasclustergui.subsystems.monitoring.alerts.readiness import Requirement
 from nasclustergui.subsystems.monitoring.dialogs.notification_setup import NotificationSetupDialog
 from nasclustergui.subsystems.monitoring.dialogs.notifications import ReceiversDialog
 from nasclustergui.subsystems.monitoring.dialogs.setup import PrometheusSetupDialog
 from nasclustergui.ui.jobs.runner import is_finished
+from nasclustergui.window.search import SearchController
 from tests.lab.app import App
 from tests.lab.cluster import Lab
 from tests.lab.notification_servers import SMTP_SERVER, WEBHOOK_URL, start_notification_servers
@@ -21,6 +30,8 @@ from tests.lab.notification_servers import SMTP_SERVER, WEBHOOK_URL, start_notif
 pytestmark = pytest.mark.lab
 LAB = {"nodes": 3, "disks": 1, "disk_mb": 300}
 TEST_MESSAGE = "This is a test. No action is needed."
+SEARCHED_KEYS = 5000  # More than one page
+KEYS_PER_TRANSACTION = 100
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -142,3 +153,41 @@ def test_checklist_leads_from_nothing_to_a_delivered_email_and_webhook(app: App,
 
     cluster.exec(1, "systemctl", "stop", "prometheus-alertmanager")
     app.wait(lambda: "Not running on node1: Alertmanager" in banner.accessibleName(), "the notice to return")
+
+
+def test_search_finds_the_last_key_and_opens_plans_without_running_them(cluster: Lab, tmp_path: Path) -> None:
+    read_only = replace(profiles.load_profile(cluster.profile_path), read_only=True)
+    with App.on(cluster, profiles.save_profile(read_only, tmp_path / "read-only.toml")) as app:
+        app.wait_ready()
+        for first in range(0, SEARCHED_KEYS, KEYS_PER_TRANSACTION):
+            puts = [
+                Put(f"/search/{number:04}/owner".encode(), b"anna")
+                for number in range(first, first + KEYS_PER_TRANSACTION)
+            ]
+            app.session.etcd_client().txn([], puts)
+        search = SearchController(app.frame, list(app.menu_bar.command_actions), lambda: app.workspace, app.jobs)
+        palette = search.palette
+
+        def find(text: str) -> None:
+            search.toggle()
+            QTest.keyClicks(palette.field, text)
+            app.wait(lambda: search.is_idle, f"the results for {text}")
+
+        find("onwer 4999")
+        assert [item.title for item in palette.results.items] == ["/search/4999/owner"]
+        assert palette.status.text().startswith("Enter opens the result.")
+        QTest.keyClick(palette.field, Qt.Key.Key_Return)
+        assert app.frame.sidebar.current() == "config"
+
+        find("shell node2")
+        QTest.keyClick(palette.field, Qt.Key.Key_Return)
+        assert "read-only" in palette.status.text()
+        palette.dismiss()
+
+        find("reboot node3")
+        QTest.keyClick(palette.field, Qt.Key.Key_Return)
+        app.wait(lambda: app.workspace.plan_dialog is not None, "the plan of the reboot")
+        assert app.workspace.plan_dialog is not None
+        assert "node3" in app.workspace.plan_dialog.plan.title
+        assert not app.workspace.plan_dialog.run_button.isEnabled()
+        assert app.jobs.all == []
