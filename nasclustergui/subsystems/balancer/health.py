@@ -348,11 +348,15 @@ def _keepalived_problems(state: BalancerState) -> Iterator[Problem]:
         )
 
 
+def _unreadable_nodes(state: BalancerState) -> tuple[str, ...]:
+    """Return the nodes whose virtual IPs are unknown."""
+    return tuple(dict.fromkeys((*state.vrrp_errors, *(host.node for host in state.hosts if host.error))))
+
+
 def _missing_router_nodes(state: BalancerState, address: VirtualIp) -> tuple[str, ...]:
     """Return the nodes that may be configured for the virtual IP but neither hold it nor stand by."""
-    unreadable = [*state.vrrp_errors, *(host.node for host in state.hosts if host.error)]
     inactive = [router.node for router in address.routers if not router.holds_address and router.state != "backup"]
-    return tuple(dict.fromkeys((*unreadable, *inactive)))
+    return tuple(dict.fromkeys((*_unreadable_nodes(state), *inactive)))
 
 
 def _holder_problems(state: BalancerState, address: VirtualIp) -> Iterator[Problem]:
@@ -374,6 +378,10 @@ def _holder_problems(state: BalancerState, address: VirtualIp) -> Iterator[Probl
     elif holder_nodes:
         title = _("Virtual IP {ip} on {nodes} has no standby node")
         text = _("Clients get no response if this node fails.")
+    elif unreadable := _unreadable_nodes(state):
+        title = _("It is unknown whether a node holds virtual IP {ip}")
+        text = _("None of the nodes that could be read has it. Not read: {nodes}.").format(nodes=", ".join(unreadable))
+        advice = _("Check keepalived on {node}.").format(node=", ".join(unreadable))
     show = Action("balancer.address", address.name, _("Open virtual IP"))
     severity = WARN if len(holder_nodes) == 1 else CRITICAL
     title = title.format(ip=ip, nodes=", ".join(holder_nodes))

@@ -237,3 +237,12 @@ def test_one_haproxy_without_a_server_is_not_outvoted(
     assert (row.state, row.status_text) == (severity.name.lower(), f"No server on {node}")
     assert {member.state for member in row.members} == {"warn"}
     assert BALANCER.overview_tiles(state, None)[0].value == "0"
+
+
+def test_virtual_ip_is_not_called_lost_while_its_holder_cannot_be_read() -> None:
+    state = busy()
+    hosts = tuple(replace(host, error="No response") if host.node == "node2" else host for host in state.hosts)
+    backups = tuple(router for router in address().routers if router.node != "node2")
+    worst, *_others = problems(replace(state, hosts=hosts, virtual_ips=(replace(address(), routers=backups),)))
+    assert worst.title == "It is unknown whether a node holds virtual IP 10.20.0.100/24"
+    assert worst.severity is Severity.CRITICAL
