@@ -104,7 +104,7 @@ class StaleVolumesBanner(Banner):
             title = _("Cannot read the volumes")
             reason = str(error)
             hint = error.hint
-            read_at = state.read_at
+            read_at = state.status_at or state.read_at  # the brick status may be older than the volumes
         else:
             blocking_nodes = ", ".join(state.blocking_nodes)
             reason = state.status_error

@@ -15,6 +15,7 @@ from nasclustergui.core.errors import ServiceDown
 from nasclustergui.core.events import Problem, Severity
 from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.core.search import SearchKind
+from nasclustergui.core.units import short_time
 from nasclustergui.subsystems.gluster.actions import VolumeAction
 from nasclustergui.subsystems.gluster.health import find_problems
 from nasclustergui.subsystems.gluster.model import PeerState
@@ -328,6 +329,12 @@ def test_stale_values_remain_when_volumes_cannot_be_read(page: StoragePage) -> N
     assert cell(page, "archive", 2).startswith("Last seen ")
     assert not page.create_button.isEnabled()
     assert disabled_reason(page, VolumeAction.DELETE)
+
+
+def test_banner_gives_the_age_of_the_oldest_values(page: StoragePage) -> None:
+    status_at = scenes.AT - 3600
+    page.set_state(scenes.pool(status_at=status_at, status_error="node3 is not responding"), DOWN)
+    assert f"Values below are from {short_time(status_at)}." in page.banner.accessibleName()
 
 
 def test_failed_first_reading_is_not_shown_as_empty(qtbot: QtBot) -> None:
