@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from functools import cached_property, lru_cache
@@ -12,6 +13,7 @@ from nasclustergui.core.events import Event, Severity
 from nasclustergui.core.i18n import _, ngettext
 
 RELATED_SECONDS = 300.0  # events about the same node or object belong together if they are at most this far apart
+CASCADE_SECONDS = 15.0  # a critical fault that follows another one later than this is an incident of its own
 REPEAT_SECONDS = 1800.0  # a fault that returns within this time is flapping
 RECOVERY_SECONDS = 86400.0  # a recovery that comes later than this is not grouped with its fault
 
@@ -53,6 +55,7 @@ class _GrowingIncident:
     Attributes:
         nodes: The nodes that its faults affect.
         unresolved_subjects: The subjects of its faults for which no recovery has been seen.
+        critical_since: The Unix time of its first critical event; infinite if there is none.
     """
 
     events: list[Event] = field(default_factory=list)
@@ -60,6 +63,7 @@ class _GrowingIncident:
     subjects: set[str] = field(default_factory=set)
     unresolved_subjects: set[str] = field(default_factory=set)
     signatures: set[tuple[str, str]] = field(default_factory=set)
+    critical_since: float = math.inf
 
 
 def group_events(events: Sequence[Event], nodes: EventNodes) -> tuple[Incident, ...]:
@@ -91,6 +95,8 @@ def group_events(events: Sequence[Event], nodes: EventNodes) -> tuple[Incident, 
         if _is_fault(event) or not incident.events:
             incident.signatures.add(signature)
             latest_by_topic[signature] = incident
+        if event.severity is Severity.CRITICAL:
+            incident.critical_since = min(incident.critical_since, event.at)
         incident.events.append(event)
     result = [Incident(tuple(incident.events)) for incident in reversed(incidents)]
     return tuple(sorted(result, key=lambda incident: -incident.headline.at))
@@ -113,6 +119,8 @@ def _belongs_to(
     if not event.subject:  # about the whole cluster, or the outcome of a plan, which must stay in sight
         return False
     if _is_fault(event) and not incident.unresolved_subjects:  # a new fault must not hide below one that is over
+        return False
+    if event.severity is Severity.CRITICAL and event.at - incident.critical_since > CASCADE_SECONDS:
         return False
     if event_nodes and incident.nodes:
         is_related = not event_nodes.isdisjoint(incident.nodes)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import closing
 from functools import partial
 from pathlib import Path
@@ -23,6 +23,7 @@ from tests.demo.office.meter import METER, MetricsRewriter
 from tests.lab.paths import node_name
 
 FIRST_CHAPTER = "lost_brick"  # the recording starts shortly before this chapter
+LAST_VISIT_CHAPTER = "full_folder"  # from this chapter on, the scenario mainly visits pages
 LEAD_IN = 100.0  # seconds recorded before that chapter
 OPEN_OFFSET = 45.0  # seconds into that chapter at which playback opens
 
@@ -53,8 +54,18 @@ class RewrittenSource:
         return [name for name in self._source.streams() if not name.startswith(METER)]
 
     def answers_between(self, since: float, until: float) -> Iterator[RecordedAnswer]:
-        for answer in self._source.answers_between(since, until):
+        for answer in self._with_early_copies(self._source.answers_between(since, until)):
             yield answer._replace(body=transform_body(answer.body, partial(self._rewrite, answer.source)))
+
+    def _with_early_copies(self, answers: Iterable[RecordedAnswer]) -> Iterator[RecordedAnswer]:
+        """Make queries that only the last visit of the pages completed available from the start, so no tab is empty."""
+        last_visit = self._source.metadata.get("marks", {}).get(LAST_VISIT_CHAPTER, float("inf"))
+        seen: set[tuple[str, str]] = set()
+        for answer in answers:
+            if (answer.source, answer.request) not in seen and answer.since >= last_visit:
+                yield answer._replace(since=self._start, until=self._start)
+            seen.add((answer.source, answer.request))
+            yield answer
 
     def _rewrite(self, source: str, text: str) -> str:
         own_disks = self._disks.get(source, {})

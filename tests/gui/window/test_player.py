@@ -286,7 +286,7 @@ def test_ruler_shows_local_time(qtbot: QtBot, monkeypatch: pytest.MonkeyPatch) -
     try:
         slider = TimeSlider()
         qtbot.addWidget(slider)
-        slider.resize(1000, 40)
+        slider.resize(1150, 40)
         first = time.mktime((2026, 3, 25, 12, 0, 0, 0, 0, -1))
         slider.set_span(first, first + 14 * 86400)
         words = [text for _at, text in slider.ticks()]

@@ -67,7 +67,7 @@ def source(tmp_path: Path) -> Path:
 @pytest.fixture
 def audit(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     log = AuditLog(tmp_path / "audit.jsonl")
-    log._who = {"user": "tim", "host": "tims-laptop"}
+    log._author = {"user": "tim", "host": "tims-laptop"}
     for cluster in ("Meyer", "other"):
         log.write(AuditEntry("start", cluster, plan="p", title=f"Heal on fra-a of {cluster}"))
         log.write(AuditEntry("end", cluster, plan="p", title="Heal", outcome="done"))

@@ -9,6 +9,7 @@ import pytest
 
 from nasclustergui.cluster.impact.engine import SubsystemEffect
 from nasclustergui.cluster.reboot.checks import LiveChecks
+from nasclustergui.cluster.reboot.reader import LiveCheckReader
 from nasclustergui.cluster.reboot.view import RebootCheckBar
 from nasclustergui.core.cluster_lock import LockStatus
 from nasclustergui.core.errors import CommandTimeout
@@ -39,7 +40,7 @@ def test_decision_waits_for_the_live_checks(qtbot, monkeypatch, result, word, ha
     monkeypatch.setattr("nasclustergui.cluster.reboot.reader.run_live_checks", run_checks)
     line = RebootCheckBar()
     qtbot.addWidget(line)
-    line.use_session(SimpleNamespace(guard=SimpleNamespace(lock_status=LockStatus())), Jobs(line))
+    line.use_checks(LiveCheckReader(SimpleNamespace(), Jobs(line), line), LockStatus)
     line.show()
     state = cluster()
     line.show_node(state, state.nodes.node("node1"))

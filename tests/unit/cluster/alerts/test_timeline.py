@@ -57,6 +57,11 @@ def test_new_fault_is_not_folded_below_one_that_is_over(recovery: Event) -> None
     assert headlines(earlier, recovery, later)[0] == (later.title, "")
 
 
+def test_power_cut_is_not_folded_below_an_earlier_critical_fault() -> None:
+    earlier = Event(60, Severity.CRITICAL, "HAProxy on node3 has no server left", subject="node3")
+    assert [title for title, _summary in headlines(earlier, *POWER_CUT)] == ["node3 became unreachable", earlier.title]
+
+
 def test_flapping_is_folded_until_it_pauses() -> None:
     def flap(at: float) -> tuple[Event, Event]:
         down = Event(at, Severity.WARN, "web: node2 went down", subject="node2")

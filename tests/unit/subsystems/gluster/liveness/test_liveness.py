@@ -188,7 +188,7 @@ def test_findings_of_the_first_round_are_confirmed_too():
 def test_reboot_check_names_client_and_brick():
     bricks = FakeBricks(without_client={"node1"})
     (effect,) = bricks.check_reboot("node3")
-    assert effect.title == f"Client {CLIENT_ADDRESS} loses access to data"
+    assert effect.title == f"Client {CLIENT_ADDRESS} would lose access to data"
     assert FIRST in effect.text
     assert bricks.check_reboot("node1") == []
 
