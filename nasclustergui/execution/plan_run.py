@@ -64,7 +64,10 @@ class PlanRecord:
         return mask_text(text)
 
     def start(self, confirmed: str) -> None:
-        """Log the start of the plan with the job's notices so far. If AuditFailed is raised, nothing may run."""
+        """Log the start of the plan with the job's notices so far. If AuditFailed is raised, nothing may run.
+
+        `confirmed` is the name that the user typed to confirm a risky plan, or "".
+        """
         remarks = "\n".join(self.job.remarks)
         entry = replace(self._entry, kind=AuditKind.PLAN_START, step=1, confirmed=confirmed, output=remarks)
         # `touches` are the resource paths that the plan changes, and `back` is its undo plan.
@@ -72,6 +75,7 @@ class PlanRecord:
 
     def finish(self, outcome: str) -> None:
         """Log the end of the plan. Its steps are already logged, so a write error only appears in the output."""
+        # `finding` is the result of a plan that checks or measures something, as text.
         self._try_audit(replace(self._entry, kind=AuditKind.PLAN_END, outcome=outcome, output=self.job.finding))
 
     def begin_step(self, index: int, command: Command, *, undo: bool = False) -> None:
@@ -157,6 +161,7 @@ class PlanRun:
         self._effective: list[int] = []  # The steps whose command took effect, in order.
 
     def run(self, confirmed: str) -> tuple[StepOutcome, ...]:
+        """Run all steps. `confirmed` is the name that the user typed to confirm the plan, for the audit log."""
         self._record.start(confirmed)
         try:
             for index in range(len(self._plan.steps)):

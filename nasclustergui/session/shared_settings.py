@@ -109,6 +109,7 @@ def _command(key: str, value: object, local_cluster: str) -> Command:
 
 
 def _folder(cluster: str) -> Path:
+    """Return the local directory for the settings of a cluster without etcd."""
     return data_dir() / "chosen" / cluster_folder(cluster).name
 
 
@@ -144,6 +145,7 @@ class FilesDriver:
         """Do nothing: there is no background work to wait for."""
 
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
+        """Return "" if the key is in the expected state, otherwise what was found instead."""
         key = condition.args["path"]
         if step.driver == FILES:
             text = _read_file(Path(step.command.argv[-1]))

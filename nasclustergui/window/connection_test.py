@@ -325,6 +325,7 @@ class ConnectionTestDialog(InspectionDialog):
 
     def _unknown_keys_of_discovered_nodes(self) -> list[tuple[NodeProfile, HostKeyUnknown]]:
         machines = self.offer.result.machines if self.offer.result is not None else ()
+        # `found_as` is None for the nodes that are already in the profile.
         return unknown_host_keys(machine for machine in machines if machine.found_as is not None)
 
     def _update_status(self) -> None:

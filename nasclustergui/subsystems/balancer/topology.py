@@ -62,8 +62,10 @@ def _virtual_ip_status(
     if len(masters) > 1:
         return "critical", _("Several masters")
     if not masters:
-        unread = state.vrrp_errors or len(state.responding_hosts) < len(state.hosts)
-        return ("unknown", _("Master unknown")) if unread and not holders(address) else ("critical", _("No master"))
+        is_incomplete = state.vrrp_errors or len(state.responding_hosts) < len(state.hosts)
+        return (
+            ("unknown", _("Master unknown")) if is_incomplete and not holders(address) else ("critical", _("No master"))
+        )
     host = state.host(masters[0])
     if host is not None and not host.error and not host.running and is_balanced(state, address):
         return "critical", _("HAProxy down")

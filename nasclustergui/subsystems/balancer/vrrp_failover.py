@@ -58,7 +58,7 @@ def plan_failover_test(state: BalancerState, name: str, cluster: str) -> Plan:
     seconds = 2 + 4 * (1 + max((block.number("advert_int", 1) for block in blocks), default=1))
     address, port, path = _probe_target(state, require_vip(state, name))
     ips = [strip_prefix_length(ip) for vip in moving_vips for ip in vip.addresses]
-    links = [
+    address_specs = [
         f"{ip} dev {link}"
         for link, link_addresses in state.interface_addresses[node].items()
         for ip in link_addresses
@@ -79,7 +79,7 @@ def plan_failover_test(state: BalancerState, name: str, cluster: str) -> Plan:
     step = Step(
         title=_("Simulate a failure for {time}").format(time=duration(seconds)),
         node=node,
-        command=Command((*fail_argv, *links)),
+        command=Command((*fail_argv, *address_specs)),
         driver="balancer",
         risk=Risk.CAUTION,
         undo_text=_("Ends automatically"),

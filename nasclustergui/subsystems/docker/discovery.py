@@ -50,6 +50,7 @@ def find_gaps(state: DockerState | None, inventory: DaemonInventory) -> Iterator
             yield unchecked_service_gap(
                 DOCKER, node, reason, _("Add the swarm's managers to the profile."), profile_can_fix=True
             )
+    # An offline node of the profile may not be matched to its member, which would wrongly be reported as missing.
     if inventory.could_be_offline_nodes([member.node for member in state.members]):
         return
     for member in state.members:

@@ -63,6 +63,7 @@ def find_gaps(state: EtcdState | None, inventory: DaemonInventory) -> Iterator[G
             reason = _("An etcd process on this node is not a member of the profile's etcd cluster.")
             todo = _("Check that cluster's quorum with etcdctl before a reboot, or stop the process if it is unused.")
             yield unchecked_service_gap(ETCD, node, with_container_note(reason, daemons), todo)
+    # An offline node of the profile may not be matched to its member, which would wrongly be reported as missing.
     if inventory.could_be_offline_nodes(member_nodes):
         return
     for member, node in zip(state.members, member_nodes, strict=True):

@@ -40,6 +40,7 @@ def find_gaps(state: GlusterState | None, inventory: DaemonInventory) -> Iterato
                 _("Its bricks belong to a different trusted storage pool than the one shown."), bricks
             )
             yield unchecked_service_gap(GLUSTERFS, node, reason, _("Create a separate profile for each pool."))
+    # An offline node of the profile cannot be matched to its peer, so that peer would wrongly be reported as missing.
     if inventory.could_be_offline_nodes(peer_nodes):
         return
     for peer in state.peers:
@@ -55,6 +56,7 @@ def _missing_peer(state: GlusterState, peer: Peer) -> Gap:
     if not volumes:
         return missing_node_gap(GLUSTERFS, name, _("These peers of the trusted storage pool host no bricks."))
     reason = _("Their bricks, disks and services cannot be checked.")
+    # `blocks` are the nodes that the reboot check refuses as a result: those that share a volume with the peer.
     return missing_node_gap(GLUSTERFS, name, reason, blocks=partners or {state.queried_node})
 
 

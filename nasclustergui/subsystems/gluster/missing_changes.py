@@ -1,4 +1,14 @@
-"""Determine which bricks of a set are missing changes, from the extended attributes of entries pending heal."""
+"""Determine which bricks of a set are missing changes, from the extended attributes of entries pending heal.
+
+The "marks" of a brick's heal index summarize these attributes:
+
+- On a replica, they are the pending xattrs (trusted.afr.*). "client-2:data:names" means that the brick with the ID
+  client-2 lacks changes to contents or metadata ("data") and to directory entries ("names"). Either may be empty.
+- On a disperse brick, they are the fragment versions (trusted.ec.version), as "GFID=VERSION" in hexadecimal.
+
+`MissingChanges.ENTRY` (files were created, renamed or deleted) is the worst case. It therefore takes precedence over
+`DATA`, and is also used for outdated fragments and for a brick that may be behind if an index is too long to inspect.
+"""
 
 from __future__ import annotations
 

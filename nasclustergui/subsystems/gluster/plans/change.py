@@ -43,7 +43,9 @@ def plan_change(
         check: The names of the preconditions that are tested just before the command, separated by spaces.
         follow: The name of the function that waits for the work that the command starts.
         args: Arguments for `check` and `follow`, in addition to the volume's name and UUID.
-        undo_advice: A sentence that tells the user how to reverse the plan.
+        undo: The command that reverses the step if the job is cancelled during it.
+        undo_text: A short note beside the step on whether or how it can be undone, such as "Undo: stop the volume".
+        undo_advice: A sentence that tells the user how to reverse the whole plan.
         prompt: The CLI's confirmation prompt, which script mode answers with yes.
         seconds: The estimated duration.
         cancel: A sentence on what cancelling the plan leaves behind.

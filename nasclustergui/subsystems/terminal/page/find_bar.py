@@ -40,10 +40,12 @@ class FindBar(QWidget):
         self.field.addAction(theme.icon("search", "text3"), QLineEdit.ActionPosition.LeadingPosition)
         self.field.installEventFilter(self)
         self.count_label: Label = label("", "caption", "text3")
-        above = _("Previous match (Enter)")
-        below = _("Next match (Shift+Enter)")
-        self.previous_button = button("", "quiet", "arrow-up", small=True, tip=above, on_click=lambda: self.step(-1))
-        self.next_button = button("", "quiet", "arrow-down", small=True, tip=below, on_click=lambda: self.step(1))
+        previous_tip = _("Previous match (Enter)")
+        next_tip = _("Next match (Shift+Enter)")
+        self.previous_button = button(
+            "", "quiet", "arrow-up", small=True, tip=previous_tip, on_click=lambda: self.step(-1)
+        )
+        self.next_button = button("", "quiet", "arrow-down", small=True, tip=next_tip, on_click=lambda: self.step(1))
         close = button("", "quiet", "x", small=True, tip=_("Close search (Esc)"), on_click=self.closed.emit)
         tools = row(
             self.field,

@@ -23,7 +23,7 @@ _NAMES: dict[int, str] = {
     _K.Key_Backtab: "tab", _K.Key_Backspace: "backspace", _K.Key_Escape: "escape",
     **{getattr(_K, f"Key_F{n}"): f"f{n}" for n in range(1, 13)},
 }  # fmt: skip
-# (key, Shift held) together with the command modifier → window command
+# (key, Shift held) together with the command modifier → window command; "leave" moves the focus to the tab bar
 _COMMANDS: dict[tuple[int, bool], str] = {
     (_K.Key_C, True): "copy", (_K.Key_V, True): "paste", (_K.Key_F, True): "find", (_K.Key_T, True): "new",
     (_K.Key_W, True): "close", (_K.Key_A, True): "select-all", (_K.Key_Backtab, True): "leave",
