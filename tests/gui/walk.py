@@ -10,6 +10,7 @@ from PySide6.QtCore import Qt
 from PySide6.QtWidgets import QAbstractButton, QApplication, QDialog, QMenu, QTabBar, QWidget
 from shiboken6 import isValid
 
+from nasclustergui.ui.pages.tab_row import TabRow
 from nasclustergui.ui.pages.view_switcher import ViewSwitcher
 from nasclustergui.ui.search.palette import SearchPalette
 from nasclustergui.ui.widgets.parts import Tree
@@ -58,7 +59,7 @@ class Walk:
             for n in range(bar.count()):
                 if not bar.isVisible():
                     self.reopen()
-                if bar.isTabVisible(n) and bar.isTabEnabled(n):
+                if _is_offered(bar, n) and bar.isTabEnabled(n):
                     bar.setCurrentIndex(n)
                     self._visit(window, f"{path} › {bar.tabText(n)}")
         for switcher in [found for found in visible_widgets(window, ViewSwitcher) if found not in self._switchers]:
@@ -194,6 +195,12 @@ def visible_widgets(window: QWidget, kind: type[W]) -> Iterator[W]:
         # direct children only, because most descendants are on hidden pages
         inner = widget.findChildren(QWidget, options=_DIRECT)
         left += [child for child in reversed(inner) if child.isVisible() and not child.isWindow()]
+
+
+def _is_offered(bar: QTabBar, index: int) -> bool:
+    """Return whether a tab is in the row or in its "More" menu."""
+    parent = bar.parentWidget()
+    return bar.isTabVisible(index) or (isinstance(parent, TabRow) and index in parent.overflowed)
 
 
 def _rows(tree: Tree) -> list[str]:

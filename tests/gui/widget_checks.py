@@ -36,7 +36,7 @@ _WORD = re.compile(r"[^\W\d_]{3,}")
 _DATA = re.compile(  # Not translated: names in the cluster, products, units, dates, and anything with a digit or slash
     r"\d+ \w{3}\b|user@host:port|mount -t glusterfs|tcp|http|"
     r"\b(?:web|office|fra-storage|data|media|archive|scratch|vm-images|smb|nfs|api|grafana|"
-    r"Rack|root|sd[a-z]|Debian|GNU|Linux|bookworm|GlusterFS|HAProxy|etcd|min|xff|[KMGT]iB)\b|[\w.-]*[\d/][\w./-]*"
+    r"Rack|root|sd[a-z]|Debian|GNU|Linux|bookworm|GlusterFS|HAProxy|etcd|min|cpu|xff|[KMGT]iB)\b|[\w.-]*[\d/][\w./-]*"
 )
 _FACTS = re.compile(r"\d| · ")  # Summary lines may be elided, because their tooltip has the full text
 TOLERANCE = 1  # Pixels

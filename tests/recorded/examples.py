@@ -17,6 +17,7 @@ from unittest.mock import Mock
 
 from nasclustergui.core.command import Command, Secret
 from nasclustergui.core.plan import Plan, Step
+from nasclustergui.remote.etcd.leases import LeaseKeeper
 from nasclustergui.subsystems.gluster.model import GlusterState, TaskKind, TaskState, Volume, VolumeStatus, VolumeType
 from tests.recorded import pools
 
@@ -51,6 +52,7 @@ class Examples:
             Secret: lambda: Secret(NAME),
             Plan: lambda: Plan(NAME, NAME, (Step(NAME, "node1", Command((NAME,)), "nodes"),)),
             GlusterState: self._pool,
+            LeaseKeeper: lambda: Mock(id=7, lost=True),
         }
 
     def of(self, kind: Any) -> Any:

@@ -12,6 +12,7 @@ from PySide6.QtWidgets import QTabBar, QWidget
 from nasclustergui.core.i18n import _
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.details_splitter import DetailsSplitter
+from nasclustergui.ui.pages.tab_row import TabRow
 from nasclustergui.ui.tables.table_menu import TableMenu
 from nasclustergui.ui.tables.tree import Tree
 from nasclustergui.ui.widgets.buttons import Button
@@ -85,6 +86,7 @@ class TabView(QWidget):
 
     Attributes:
         bar: The row of tabs.
+        tab_row: Arranges the tabs and the filter in the available width.
         filter: The filter field. Each tab keeps its own text.
         table_button: Opens the menu of the current tab's table.
         created: The contents that exist so far, by tab ID.
@@ -110,11 +112,9 @@ class TabView(QWidget):
         self.table_button = Button("", "quiet", "table", small=True, tip=_("Columns and export"))
         self.table_button.clicked.connect(self._open_table_menu)
         self._stack = PageStack()
-        self._top_row = row(
-            self.bar, None, (self.filter, _FILTER_STRETCH), self.table_button, gap=8, margins=(8, 6, 12, 6)
-        )
-        self._top_row.addStrut(self.filter.height())  # The tabs stay in place if one of them has no filter
-        self._top = box(col(self._top_row, Separator(), gap=0))
+        self._tools = row(None, (self.filter, _FILTER_STRETCH), self.table_button, gap=8)
+        self.tab_row = TabRow(self.bar, self._tools, self._tools_width, height=self.filter.height())
+        self._top = box(col(self.tab_row, Separator(), gap=0))
         self.splitter = DetailsSplitter(Panel(col(self._top, (self._stack, 1), gap=0, margins=(1, 1, 1, 8))))
         self.setLayout(col(self.splitter))
         self._is_single = len(tabs) == 1
@@ -162,9 +162,7 @@ class TabView(QWidget):
             self.bar.setCurrentIndex(self.ids.index(tab_id))
 
     def set_tab_visible(self, tab_id: str, visible: bool) -> None:
-        index = self.ids.index(tab_id)
-        if visible != self.bar.isTabVisible(index):
-            self.bar.setTabVisible(index, visible)
+        self.tab_row.set_present(self.ids.index(tab_id), visible)
 
     def set_tab_title(self, tab_id: str, title: str) -> None:
         index = self.ids.index(tab_id)
@@ -213,11 +211,19 @@ class TabView(QWidget):
         if content.filter_controls:
             self._controls[tab_id] = box(row(*content.filter_controls))
             self._controls[tab_id].hide()
-            self._top_row.insertWidget(self._top_row.indexOf(self.filter), self._controls[tab_id])
+            self._tools.insertWidget(self._tools.indexOf(self.filter), self._controls[tab_id])
         if content.action_bar is not None and self._is_single:
             content.action_bar.remove_frame()
-            self._top_row.insertWidget(0, content.action_bar, 1)
-            self._top_row.setStretch(2, 0)  # The action bar takes the place of the empty space
+            self._tools.insertWidget(0, content.action_bar, 1)
+            self._tools.setStretch(1, 0)  # The action bar takes the place of the empty space
+
+    def _tools_width(self) -> int:
+        """Return the width in which the current tab's filter and other tools are legible."""
+        others = (*self._controls.values(), self.table_button)
+        widths = [tool.sizeHint().width() for tool in others if not tool.isHidden()]
+        if not self.filter.isHidden():
+            widths.append(max(self.filter.minimumWidth(), self.filter.hint_width()))
+        return sum(width + self._tools.spacing() for width in widths)
 
     def _on_tab_changed(self) -> None:
         self._show_current()

@@ -137,9 +137,12 @@ class SearchField(QLineEdit):
             self.setAccessibleName(hint)
             self.restyle()
 
+    def hint_width(self) -> int:
+        """Return the width at which the whole placeholder is visible."""
+        return theme.text_width(self.placeholderText()) + theme.px(16) + 28
+
     def restyle(self) -> None:
-        hint = theme.text_width(self.placeholderText()) + theme.px(16) + 28
-        self.setFixedSize(max(theme.px(self._width), hint), theme.size("input"))
+        self.setFixedSize(max(theme.px(self._width), self.hint_width()), theme.size("input"))
         if self._min_width is not None:
             self.setMinimumWidth(theme.px(self._min_width))
 

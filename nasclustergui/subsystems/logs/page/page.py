@@ -7,7 +7,7 @@ from collections.abc import Callable
 from functools import partial
 from pathlib import Path
 
-from PySide6.QtCore import QTimer
+from PySide6.QtCore import Qt, QTimer
 from PySide6.QtGui import QGuiApplication, QHideEvent, QShowEvent
 from PySide6.QtWidgets import QFileDialog, QWidget
 
@@ -39,6 +39,7 @@ from nasclustergui.ui.pages.layout import PageLayout
 from nasclustergui.ui.pages.page import ServicePage
 from nasclustergui.ui.pages.tabs import Tab, TabContent
 from nasclustergui.ui.tables.tree import no_match_text
+from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.timers import repeating_timer, single_shot_timer
 from nasclustergui.ui.widgets.parts import (
@@ -59,6 +60,7 @@ TICK_MS = 200  # how often new entries are fetched from the session
 HIDDEN_TICK_MS = 1000
 HISTOGRAM_INTERVAL_MS = 500  # counting 50,000 entries takes about 25 ms
 MAX_ENTRIES_PER_TICK = 1500  # a tick with this many takes about 40 ms
+OLDER_LABEL_MIN_WIDTH = 200  # a long status is elided before this label wraps into a narrow column
 MIN_OLDER_ROWS = 50  # a request for older entries continues until more rows than this have appeared
 MAX_OLDER_ROUNDS = 6  # pages read per request for older entries, if too few become visible
 
@@ -96,7 +98,9 @@ class LogsPage(ServicePage):
             _("Collect all logs on one node so that they stay available while a node is offline")
         )
         self.older_button = button(_("Load older entries"), "quiet", "arrow-up", small=True, on_click=self.read_older)
-        self.older_label = ElidedLabel("", "caption", "text3")
+        self.older_label = label("", "caption", "text3", wrap=True)
+        self.older_label.setAlignment(Qt.AlignmentFlag.AlignRight | Qt.AlignmentFlag.AlignVCenter)
+        self.older_label.setMinimumWidth(theme.px(OLDER_LABEL_MIN_WIDTH))
         self._icon = state_icon(DisplayState.BUSY)
         self.state = ElidedLabel("", "label", "text2")
         self.count: Label = label("", "caption", "text3")
@@ -119,8 +123,8 @@ class LogsPage(ServicePage):
     def _create_tab(self) -> TabContent:
         self._problem_box = box(col(self.problems, gap=0, margins=(14, 0, 14, 8)))
         self._problem_box.hide()
-        older = (self.older_label, self.older_button)
-        status = row(self._icon, self.state, 4, self.count, None, *older, gap=8, margins=(14, 3, 8, 3))
+        older = ((self.older_label, 1), self.older_button)
+        status = row(self._icon, self.state, 4, self.count, *older, gap=8, margins=(14, 3, 8, 3))
         tab = TabContent()
         tab.filter_hint = N_("Filter by text")
         tab.action_bar = ActionBar(leading=[self.filters.main_controls])
