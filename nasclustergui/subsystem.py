@@ -213,7 +213,7 @@ class Role(NamedTuple):
     """A node's role in the cluster.
 
     Attributes:
-        name: "manager", "worker" or "edge".
+        name: "worker" (storage and containers), "manager" (also an etcd member) or "edge" (containers only).
         stale: Whether the role comes from an earlier reading.
         is_leader: Whether the node is the leader.
     """

@@ -65,7 +65,8 @@ def build_parser(json: bool = False, argv: Container[str] | None = None) -> argp
     status.add_argument("--check", action="store_true", help=check_help)
     timeout_help = _("with --check: exit with 3 if the cluster cannot be read within this time (default: 30)")
     status.add_argument("--timeout", type=seconds, metavar="SECONDS", help=timeout_help)
-    status.add_argument("--health-probe", action="store_true", help=argparse.SUPPRESS)  # for the list of clusters
+    # Internal: the window runs this to show each cluster's health in its list of clusters.
+    status.add_argument("--health-probe", action="store_true", help=argparse.SUPPRESS)
     for entry in entries():
         if entry.commands:
             service = commands.add_parser(entry.subsystem_id, help=entry.commands)
@@ -210,6 +211,7 @@ def _add_profile_commands(parser: argparse.ArgumentParser) -> None:
     trust.add_argument("fingerprints", nargs="*", metavar="FINGERPRINT", help=fingerprint_help)
     endpoint = subcommands.add_parser("endpoint", help=_("add or remove an etcd endpoint"))
     add_positionals(endpoint, ("add|remove", _("the action")), ("URL", _("for example https://10.0.0.1:2379")))
+    # Not Swarm roles: a worker has storage and containers, a manager is also an etcd member, edge has containers only.
     role = subcommands.add_parser("role", help=_("set a node's role in the profile"))
     add_positionals(role, ("NODE", _("the node's name in the profile")), ("manager|worker|edge", _("the new role")))
     node = subcommands.add_parser("node", help=_("remove a node that has left the cluster from the profile"))

@@ -29,7 +29,7 @@ OUTCOME_STATES = {
     "failed": "critical",
     "unknown": "unknown",
     "cancelled": "stopped",
-    "not in effect": "critical",
+    "not in effect": "critical",  # the commands succeeded, but their expected effect was not observed
 }
 SHELL_SESSION_OUTCOMES = ("opened", "closed")  # terminal sessions have a title but no plan
 

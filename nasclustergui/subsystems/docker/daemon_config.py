@@ -77,6 +77,7 @@ def _moved_data_root(engine: DockerEngine, settings: Mapping[str, object]) -> It
     configured = settings.get("data-root") or settings.get("graph") or DEFAULT_DATA_ROOT
     data_root = posixpath.normpath(str(configured))
     # Docker reports the directory with symlinks resolved, and with the subdirectory of a user namespace.
+    # The two paths can therefore differ harmlessly, so only a move away from the default directory is reported.
     if data_root != DEFAULT_DATA_ROOT and engine.data_root == DEFAULT_DATA_ROOT:
         text = _("It is running with {running}, but is configured for {configured}.")
         yield Effect(

@@ -174,7 +174,7 @@ def parse_task(raw: ApiObject) -> SwarmTask:
         digest=digest,
         spec_hash=_template_hash(raw.get("Spec") or {}),
     )
-    # Docker keeps such a task for a minute, but no longer schedules it
+    # Docker keeps a task that was shut down while pending for a minute, but no longer schedules it
     is_abandoned = (task.desired_state, task.state) == ("shutdown", "pending")
     return replace(task, error="") if is_abandoned else task
 

@@ -51,7 +51,8 @@ class EtcdService(Manager[EtcdState]):
         self._has_password = self._login_refused = self._needs_reconnect = self._closed = False
         self._lock = threading.Lock()
         self._connection: tuple[EtcdClient, EtcdManager] | None = None
-        self._second_login: SecondaryLogin | None = None  # stays logged in when the client is recreated
+        # An optional login as another etcd user, for operations that require root. It outlives a recreated client.
+        self._second_login: SecondaryLogin | None = None
 
     def read(self, job: Job) -> EtcdState:
         """Read the state of etcd. Raises StoreError, or InvalidInput for an invalid endpoint or file."""
@@ -147,7 +148,7 @@ class EtcdService(Manager[EtcdState]):
         return prompt(profile.etcd.user, profile.name) if profile.etcd.user and prompt else None
 
     def _on_change(self) -> None:
-        """Request a refresh after registrations or members changed."""
+        """Request a refresh after the nodes' registration keys or etcd's members changed."""
         self._cluster.changed("etcd")
 
     def allow_retry(self) -> None:
@@ -237,6 +238,7 @@ class EtcdGuard:
         self._manager = manager
         self._administrator = f"{user}@{platform.node().partition('.')[0]}"
         self.on_change: Callable[[], None] = lambda: None
+        # The ID of the UI action that shows the cluster lock. "config" is the etcd page, "operation" means the lock.
         self.show_lock_action = "config.coordination:operation"
 
     @cached_property

@@ -1,4 +1,8 @@
-"""Data types for scaling policies and their results, as stored in etcd under `KEY_PREFIX`."""
+"""Data types for scaling policies and their results, as stored in etcd under `KEY_PREFIX`.
+
+The engine is the autoscaler for Swarm services, a systemd service on the nodes. `@stored_as(field="name")` gives the
+name under which a field is serialized.
+"""
 
 from __future__ import annotations
 

@@ -34,9 +34,9 @@ class RowAction(NamedTuple):
             `action_requested` instead.
         applies_to: Returns whether the action applies to the row's data.
         extra_args: Further arguments for `make`.
-        kind: The button's kind.
+        kind: The button's style, such as "normal", "primary" or "danger".
         table_wide: Whether the action needs no selected row.
-        group: Actions with the same group stand together in the menus.
+        group: Actions with the same group are listed together in the menus.
         button: Whether it has a button besides its menu entry. By default, the first actions do.
     """
 
@@ -133,7 +133,7 @@ class ActionTable(Section):
         return (key,)
 
     def check(self) -> None:
-        """Raise NasError if no dialog could produce a plan right now."""
+        """Raise NasError to disable all actions that open a dialog; the error is shown as the reason."""
 
     def status_text(self) -> str:
         """Return the text beside the buttons; by default the explanation of the selected row's status."""
@@ -265,7 +265,11 @@ class ActionTable(Section):
 
 
 def _actions_with_button(actions: Sequence[RowAction]) -> list[RowAction]:
-    """Return the actions that get a button: those that ask for one, all of a few, or else the first harmless ones."""
+    """Return the actions that get a button.
+
+    If any has `button=True`, only those do. Otherwise all with `button=None` do, or, if there are too many actions, the
+    first of them that are not styled as dangerous.
+    """
     if any(action.button for action in actions):
         return [action for action in actions if action.button]
     candidates = [action for action in actions if action.button is None]

@@ -146,6 +146,7 @@ def read_prefix_stats(store: Store, prefix: str | bytes, job: Job) -> PrefixStat
 def prefix_stats(prefix: bytes, items: tuple[KeyValue, ...], revision: int) -> PrefixStats:
     """Compute the statistics that are shown before a prefix is deleted."""
     inside = prefix if not prefix or prefix.endswith(b"/") else prefix + b"/"
+    # A key that matches the prefix but is outside its folder, such as "/smbd" for the prefix "/smb"
     sibling_key = next((kv.name for kv in items if kv.key != prefix and not kv.key.startswith(inside)), "")
     leased = [kv for kv in items if kv.lease]
     total_bytes = sum(len(kv.key) + len(kv.value) for kv in items)

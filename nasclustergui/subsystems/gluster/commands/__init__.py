@@ -41,7 +41,7 @@ def version() -> Command:
 
 
 def pool_list() -> Command:
-    """List all peers, with the queried node as "localhost". Takes no lock. Parsed by `peers.parse_peers`."""
+    """List all peers, with the queried node as "localhost". Takes no glusterd lock. Parsed by `peers.parse_peers`."""
     return gluster("pool", "list")
 
 
@@ -61,7 +61,7 @@ def peer_detach(host: str, force: bool = False) -> Command:
 
 
 def volume_info(volume: str = "all", xml: bool = True) -> Command:
-    """Query volume definitions. Takes no lock. Parsed by `volumes.parse_volumes` or `parse_volumes_plain`."""
+    """Query volume definitions. Takes no glusterd lock. Parsed by `volumes.parse_volumes` or `parse_volumes_plain`."""
     return gluster("volume", "info", volume, xml=xml)
 
 

@@ -155,7 +155,7 @@ def _parse_crawl(brick: str, block: str) -> CrawlStatistics:
 
 
 def read_entries(pool: Pool, volume: Volume, job: Job) -> HealEntryList:
-    """Read all entries pending heal. Takes no lock, but is slow, as GlusterFS examines each one on every brick.
+    """Read all entries pending heal. Takes no glusterd lock, but is slow: each one is examined on every brick.
 
     Raises NasError or Cancelled.
     """

@@ -1,4 +1,7 @@
-"""Query the nodes about their peers, and check a host that is to be added. Takes no lock; call from worker threads."""
+"""Query the nodes about their peers, and check a host that is to be added.
+
+Nothing here takes glusterd's lock. Call from worker threads.
+"""
 
 from __future__ import annotations
 

@@ -2,6 +2,9 @@
 
 A step's `check` names the preconditions that are tested just before it runs. `touches` lists the resource paths that a
 plan locks against other plans. A `@replannable` plan can be rebuilt from fresh state.
+
+The check `snapshot_running` requires all bricks of the snapshot to be running, and `snapshot_room` requires the volume
+to be below its snapshot limit.
 """
 
 from __future__ import annotations

@@ -99,7 +99,7 @@ def _text_unless_na(brick: Element, name: str) -> str:
 
 
 def read_inventory(pool: Pool, job: Job) -> SnapshotInventory:
-    """Read all snapshots and the limits. Takes no lock. Raises the same errors as `Pool.query`."""
+    """Read all snapshots and the limits. Takes no glusterd lock. Raises the same errors as `Pool.query`."""
     snapshots = pool.query(gluster("snapshot", "info"), parse_info, job)
     return SnapshotInventory(snapshots, pool.query(gluster("snapshot", "config"), parse_config, job))
 

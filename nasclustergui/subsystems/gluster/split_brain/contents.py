@@ -22,6 +22,7 @@ AUTO_CHECKSUM_LIMIT = 64 << 20  # files up to this size are checksummed automati
 PREVIEW_BYTES = 256 << 10  # number of bytes that are compared and shown
 MAX_DIFF_LINES = 400
 
+# Sets $target to the file on the brick. The shell function `handle` sets $handle to a GFID's path under .glusterfs.
 _FIND_FILE = f"""brick=$1 item=$2
 {PATH_FUNCTIONS}
 case $item in
