@@ -211,9 +211,9 @@ def _add_profile_commands(parser: argparse.ArgumentParser) -> None:
     trust.add_argument("fingerprints", nargs="*", metavar="FINGERPRINT", help=fingerprint_help)
     endpoint = subcommands.add_parser("endpoint", help=_("add or remove an etcd endpoint"))
     add_positionals(endpoint, ("add|remove", _("the action")), ("URL", _("for example https://10.0.0.1:2379")))
-    # Not Swarm roles: a worker has storage and containers, a manager is also an etcd member, edge has containers only.
     role = subcommands.add_parser("role", help=_("set a node's role in the profile"))
-    add_positionals(role, ("NODE", _("the node's name in the profile")), ("manager|worker|edge", _("the new role")))
+    roles_help = _("worker: storage and containers; manager: also an etcd member; edge: containers only")
+    add_positionals(role, ("NODE", _("the node's name in the profile")), ("manager|worker|edge", roles_help))
     node = subcommands.add_parser("node", help=_("remove a node that has left the cluster from the profile"))
     add_positionals(node, ("remove", _("the action")), ("NODE", _("the node's name in the profile")))
     for action in (

@@ -20,7 +20,6 @@ from tests.lab.netns import enter_hub
 from tests.lab.paths import LabError
 from tests.lab.requirements import unavailable_reason
 from tests.tools.screen import NoScreen, virtual_screen
-from tests.tools.shrink_pictures import shrink
 
 FOLDER = ROOT / "tests" / "output" / "tour"
 IMAGES = ROOT / "docs" / "images"
@@ -112,6 +111,8 @@ def _run_stations(name: str, profile: Path) -> int:
 
 def _update_images() -> None:
     """Copy the documented stations to docs/images, without their number prefixes."""
+    from tests.tools.shrink_pictures import shrink  # Its imports start a thread; see `_run_stations`.
+
     IMAGES.mkdir(parents=True, exist_ok=True)
     for path in sorted(FOLDER.glob("*.png")):
         name = path.stem.partition("-")[2]

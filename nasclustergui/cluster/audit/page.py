@@ -226,8 +226,11 @@ class ChangeDetailPanel(Panel):
         """Show what the table already knows while the details are being read."""
         self._change = change
         self.details = None
-        state = "" if change.outcome in SHELL_SESSION_OUTCOMES else OUTCOME_STATES.get(change.outcome, "unknown")
-        self.title.set_title(change.title, state=state, status=outcome_label(change.outcome))
+        if change.outcome in SHELL_SESSION_OUTCOMES:
+            self.title.set_title(change.title)
+        else:
+            state = OUTCOME_STATES.get(change.outcome, "unknown")
+            self.title.set_title(change.title, state=state, status=outcome_label(change.outcome))
         self.facts.set_text("")
         self._show_text("", no_undo_reason="")
 

@@ -139,6 +139,7 @@ def outcome_label(outcome: str) -> str:
         "unknown": _("Unknown"),
         "cancelled": _("Cancelled"),
         "not in effect": _("Not in effect"),
+        "left running": _("Left running"),
     }
     return labels.get(outcome, _("No result recorded"))
 

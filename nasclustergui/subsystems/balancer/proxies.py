@@ -220,7 +220,7 @@ def read_spec(raw: bytes, name: str) -> BalancerSpec:
     route = next((route for route in routes(document) if route.backend == name and not frontends), None)
     own_lines = [line for section in dict.fromkeys((*frontends, backend)) for line in section.body]
     balance = last_value(own_lines, "balance")
-    cookie = last_value(own_lines, "cookie")
+    sticky_by_cookie = "cookie" if last_value(own_lines, "cookie") else ""
     sticky_by_source = balance == "source" and last_value(own_lines, "hash-type") == "consistent"
     return BalancerSpec(
         name=name,
@@ -240,7 +240,7 @@ def read_spec(raw: bytes, name: str) -> BalancerSpec:
         ),
         redirect=any(line.starts_with(*REDIRECTS) for line in own_lines),
         redispatch=bool(backend.own_directives("option redispatch")),
-        sticky="source" if sticky_by_source else "cookie" if cookie else "",
+        sticky="source" if sticky_by_source else sticky_by_cookie,
         timeouts=tuple(
             (line.words[1], line.words[2]) for line in own_lines if line.starts_with("timeout") and line.words[2:]
         ),

@@ -91,11 +91,14 @@ def _router_member(state: BalancerState, router: VrrpRouter, successor: str) -> 
 
 def _haproxy_row(state: BalancerState, running: int) -> TopologyRow:
     if not state.responding_hosts:
-        row_state, status_text = "unknown", _("Unknown")
+        row_state = "unknown"
+        status_text = _("Unknown")
     elif running < len(state.hosts):
-        row_state, status_text = "warn" if running else "critical", online_count_text(running, len(state.hosts))
+        row_state = "warn" if running else "critical"
+        status_text = online_count_text(running, len(state.hosts))
     else:
-        row_state, status_text = "ok", ""
+        row_state = "ok"
+        status_text = ""
     return TopologyRow(
         key="balancer/hosts",
         layer=Layer.CLIENT_ACCESS,
@@ -121,9 +124,11 @@ def _backend_row(
     serving = sum(server.node not in scenario.offline_nodes for server in balancer.serving_servers)
     total = len(balancer.servers)
     if is_haproxy_down:
-        row_state, status_text = "critical", _("HAProxy down")
+        row_state = "critical"
+        status_text = _("HAProxy down")
     elif not balancer.is_loaded:
-        row_state, status_text = "unknown", _("Not loaded") if total else _("No servers")
+        row_state = "unknown"
+        status_text = _("Not loaded") if total else _("No servers")
     elif serving and (hosts := state.hosts_without_server(balancer)):
         row_state = "critical" if state.fails_clients(balancer) else "warn"
         status_text = _("No server on {nodes}").format(nodes=", ".join(hosts))
@@ -131,7 +136,8 @@ def _backend_row(
         row_state = "warn" if serving else "critical"
         status_text = _("{serving} of {total} serving").format(serving=serving, total=total)
     else:
-        row_state, status_text = "ok", ""
+        row_state = "ok"
+        status_text = ""
     ports = ", ".join(dict.fromkeys(":" + bind.rpartition(":")[2] for bind in balancer.binds if ":" in bind))
     return TopologyRow(
         key=f"balancer/backend/{balancer.name}",
@@ -157,9 +163,11 @@ def _server_member(server: BackendServer) -> TopologyMember:
         ServerStatus.NOT_LOADED: ("unknown", _("not loaded")),
     }[server.status]
     if state == "ok" and server.weight == 0:
-        state, label = "drain", _("weight 0")
+        state = "drain"
+        label = _("weight 0")
     elif state == "ok" and not all(map(server.is_serving_on, (*server.differing_statuses, *server.zero_weight_on))):
-        state, label = "warn", _("partly available")
+        state = "warn"
+        label = _("partly available")
     return TopologyMember(
         server.node or host_part(server.address) or server.name,
         state,

@@ -57,10 +57,12 @@ def _volume_rows(volume: Volume, impact: VolumeImpact | None, scenario: FailureS
         if volume.thin_arbiter:
             members.append(_thin_arbiter_member(volume))
         if volume.status is not VolumeStatus.STARTED:
-            row_state, status_text = "stopped", _("Stopped")
+            row_state = "stopped"
+            status_text = _("Stopped")
         elif impact is not None and is_distributed and impact.availability is not Availability.FULL:
             is_partial = impact.availability is Availability.PARTIAL
-            row_state, status_text = "critical", _("Partly inaccessible") if is_partial else _("Inaccessible")
+            row_state = "critical"
+            status_text = _("Partly inaccessible") if is_partial else _("Inaccessible")
         else:
             row_state, status_text = _set_status(volume, bricks, impact.sets[index] if impact else None)
         yield TopologyRow(
