@@ -8,7 +8,7 @@ from dataclasses import dataclass, replace
 from typing import Generic, TypeVar
 
 from nasclustergui.core.command import Command, Result
-from nasclustergui.core.errors import NodeError, SudoRefused
+from nasclustergui.core.errors import CommandTimeout, NodeError, SudoRefused
 from nasclustergui.core.job import Job
 from nasclustergui.remote.node import Node
 
@@ -57,9 +57,12 @@ class ConditionalReading(Generic[T]):
 
     Args:
         checksum_command: Prints text that changes whenever the value does, and fails if it cannot tell.
+        on_timeout: Receives the name of a node that did not respond to that command, so that the full reading can start
+            on another node instead of waiting for this one again.
     """
 
-    def __init__(self, checksum_command: Command) -> None:
+    def __init__(self, checksum_command: Command, on_timeout: Callable[[str], None] = lambda _node: None) -> None:
+        self._on_timeout = on_timeout
         self._checksum_command = replace(checksum_command, recorded=False, only_reads=True)
         self._cached: _CachedReading[T] | None = None
         self._refusing_nodes: set[str] = set()
@@ -93,6 +96,9 @@ class ConditionalReading(Generic[T]):
             result = node.run(self._checksum_command, job)
         except SudoRefused:
             self._refusing_nodes.add(node.name)  # every further attempt would be logged on the node
+            return None
+        except CommandTimeout:
+            self._on_timeout(node.name)
             return None
         except NodeError:
             return None

@@ -72,6 +72,10 @@ class GlusterClient:
     def prefer(self, name: str) -> None:
         self._last_good = name
 
+    def prefer_other_than(self, name: str) -> None:
+        """Start the following queries on the next best node, if there is one."""
+        self.prefer(next((other for other in self.candidates() if other != name), name))
+
     def query(
         self, command: Command, parse: Callable[[GlusterResponse], T], job: Job, *, preferred_node: str = ""
     ) -> tuple[T, str]:

@@ -85,7 +85,9 @@ class GlusterManager(Manager[GlusterState]):
         )
         self._client = GlusterClient(nodes)
         self._is_polled = is_polled
-        self._definitions = ConditionalReading[Definitions](commands.definitions_checksum())
+        self._definitions = ConditionalReading[Definitions](
+            commands.definitions_checksum(), on_timeout=self._client.prefer_other_than
+        )
         self._resolve_brick_nodes = reuse_last_result(assemble.resolve_brick_nodes)
         self._merge_status = reuse_last_result(assemble.merge_status)
         self._peer_resolver = PeerResolver(self._client, nodes, self._node_by_host)

@@ -75,6 +75,19 @@ def test_next_poll_reads_fully(source: Source, event: Callable[[Source], None]) 
     assert source.poll() == "second"
 
 
+def test_timeout_is_reported_before_the_full_reading() -> None:
+    source = Source()
+    timeouts: list[tuple[str, int]] = []
+    source.reading = ConditionalReading[str](
+        Command(("checksum",)), on_timeout=lambda node: timeouts.append((node, source.full_readings))
+    )
+    source.checksum = CommandTimeout("node1", "no response")
+    source.poll()
+    source.checksum = Result(1, "")
+    source.poll()
+    assert timeouts == [("node1", 0)]
+
+
 def test_old_value_is_read_again(source: Source, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(conditional_reading, "MAX_AGE", 0.0)
     source.value = "second"
