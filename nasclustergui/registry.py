@@ -251,6 +251,7 @@ def profile_parts() -> list[type]:
 
 
 def configured_subsystems(profile: Profile) -> tuple[Subsystem[Any, Any], ...]:
+    """Return the subsystems that a cluster with this profile has."""
     return tuple(subsystem for subsystem in subsystems() if subsystem.absence_error(profile) is None)
 
 

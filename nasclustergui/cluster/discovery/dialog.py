@@ -1,4 +1,7 @@
-"""The dialog for dismissing unchecked services and restoring their warnings."""
+"""The dialog for dismissing unchecked services and restoring their warnings.
+
+An unchecked service, or "gap", is a cluster daemon that runs on a node but whose health the application cannot check.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Handle the actions for unchecked services, on whichever page they are triggered."""
+"""Handle the actions for unchecked services, on whichever page they are triggered.
+
+An unchecked service is a cluster daemon that runs on a node but whose health the application cannot check, for example
+because the profile does not list it.
+"""
 
 from __future__ import annotations
 
@@ -48,7 +52,7 @@ class DiscoveryFlow(Flow):
         return True
 
     def _extend_profile(self) -> None:
-        if self._session.file is None:
+        if self._session.file is None:  # For example while a recording is played back; the notice then says so.
             self.notice.emit(
                 DisplayState.INFO, self._session.profile.recording_notice or _("This cluster has no profile file.")
             )

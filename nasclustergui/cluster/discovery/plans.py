@@ -1,6 +1,7 @@
 """Plans that dismiss an unchecked service or restore its warning.
 
-Such a service, or a member of a service that is missing from the profile, is called a "gap".
+An unchecked service runs on a node, but the application cannot check its health. Such a service, or a member of a
+service that is missing from the profile, is called a "gap".
 """
 
 from __future__ import annotations

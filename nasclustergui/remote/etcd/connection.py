@@ -244,9 +244,9 @@ def _start_call(method: Callable[..., Any], request: Any, **options: Any) -> Any
 
 
 class PendingQuery:
-    """A query that older etcd versions answer without a login or a leader.
+    """A query that is sent at once, without logging in first, and whose reply is collected later.
 
-    Newer versions (3.4.42, 3.5.28, 3.6.9) require a login.
+    Older etcd versions answer it without a login or a leader. Newer versions (3.4.42, 3.5.28, 3.6.9) require a login.
 
     Logging in needs a leader, but an existing token does not, so this logs in only if the member refuses. To query
     several members in parallel, create all queries first and then collect the results.

@@ -1,8 +1,9 @@
 """An interactive login shell on a node, with a pseudo-terminal and its own connection.
 
 The node's shared connection is dropped after a few seconds of silence to keep the cluster's state fresh, which would
-kill every program in a terminal. This connection is only given up when TCP gives up, or when the node is back but the
-shell is not. A terminal also holds its session for hours, and sshd allows only ten per connection.
+kill every program in a terminal. This connection is only given up when TCP gives up, or when it stays silent long after
+the shared connection has recovered. A terminal also holds its session for hours, and sshd allows only ten per
+connection.
 """
 
 from __future__ import annotations
@@ -120,6 +121,7 @@ class LoginShell:
 REQUEST = b"?\n"
 END = b"\n@end\n"
 
+# - `look` reads a process's name and groups, `kids` lists its children, and `below` prints all its descendants.
 # - `read` gets a process's children without starting a process, so each reply starts only one readlink.
 # - At most 40 processes are inspected, which includes the top of even a large build.
 # - It is one line without single quotes, exclamation marks or double backslashes, so that any login shell passes it on

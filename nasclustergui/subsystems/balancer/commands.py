@@ -208,6 +208,7 @@ def rejection_error(node: str, command: Command, result: Result) -> CommandFaile
             _("Someone else changed haproxy.cfg while it was pending confirmation."),
             _("Confirm it, or restore an earlier version."),
         ),
+        # The files that HAProxy loads ({reason}) are not those that the new configuration names in its ".file" lines.
         13: (
             _("HAProxy loads different files on this node: {reason}"),
             _("The “.file” lines must name every file except the first."),

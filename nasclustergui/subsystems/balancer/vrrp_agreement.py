@@ -18,7 +18,7 @@ _PASSWORD_LENGTH = 8  # keepalived ignores the rest
 
 def disagreements(state: BalancerState, address: VirtualIp, node: str, text: bytes) -> Iterator[tuple[str, list[str]]]:
     """Yield each other running router whose file disagrees with `text`, with the differing keywords but never their
-    values.
+    values. `text` is the keepalived.conf of `node`.
     """
     own_settings = _shared_settings(text, address)
     for router in address.routers:

@@ -295,7 +295,7 @@ def _write_step(node: str, new: bytes, old: bytes, mode: WriteMode, address: str
     }[mode].format(node=node, address=strip_prefix_length(address))
     command = vrrp_nodes.write_config(new, old, mode, address, seconds=WAIT_SECONDS.get(mode, 2))
     undo = vrrp_nodes.write_config(old, new, mode=WriteMode.UPDATE)
-    shown = {} if b"auth_pass" in new else SHOW_STDIN
+    shown = {} if b"auth_pass" in new else SHOW_STDIN  # The plan shows the file unless it contains a password.
     step = Step(
         title=title,
         node=node,

@@ -230,6 +230,7 @@ def _setup_steps(
 ) -> Iterator[Step]:
     """Yield the steps for whatever is missing on the node."""
     node = node_state.node
+    # "on": Prometheus was already running before the first setup, so it keeps its data directory.
     keep_data = commands.original_state(node_state.component(PROMETHEUS_SERVER)) == "on"
     settings = {
         PROMETHEUS_SERVER: commands.prometheus_settings(
@@ -245,6 +246,7 @@ def _setup_steps(
     components = [component for name in settings if not _is_unmanaged(component := node_state.component(name))]
     if missing := [component.name for component in components if not component.version]:
         yield _install_step(node, missing)
+    # The setup marker contains a hash of the settings that the component was last configured with.
     outdated = [
         candidate
         for candidate in components
@@ -282,7 +284,8 @@ def _catch_up_steps(
 ) -> list[Step]:
     """Resend rules and silences that the central node lacks, and move webhook URLs out of etcd.
 
-    Anything that the `earlier` steps already cover is skipped.
+    Anything that the `earlier` steps already cover is skipped. A webhook is "pending" until its secret URL is stored on
+    the central node.
     """
     verifiers = {item.verifier for step in earlier if step.node == node_state.node for item in step.postconditions}
     steps: list[Step] = []
@@ -421,6 +424,7 @@ def _setup_consequences(
         yield Consequence(
             INFO, _("Unmanaged components are left unchanged: {programs}").format(programs=", ".join(unmanaged)), text
         )
+    # The brick metrics come from a script that is installed together with a managed node exporter.
     if without_brick_check := [other.node for other in state.nodes if _is_unmanaged(other.component(NODE_EXPORTER))]:
         title = _("Email and webhook alerts do not cover the bricks on {nodes}").format(
             nodes=", ".join(without_brick_check)

@@ -35,6 +35,7 @@ def add(parser: argparse.ArgumentParser) -> None:
 
 def _add_common_options(parser: argparse.ArgumentParser, change: bool) -> None:
     add_common_options(parser, change)
+    # `adapt` names a function that modifies the profile and the credentials before the session connects.
     parser.set_defaults(adapt=f"{__name__}.login:apply_as_option")
     group = parser.add_argument_group(_("login as another etcd user"))
     group.add_argument(
@@ -69,6 +70,7 @@ def _add_key_commands(commands: CommandGroup) -> None:
 
 
 def _add_change_commands(commands: CommandGroup) -> None:
+    """Add the commands for the history of keys and for whole prefixes."""
     key = {"key": _("full key name")}
     prefix = {"prefix": _("key prefix")}
     watch = commands.add_command("watch", _("show changes under a prefix as they happen"), "changes.cli:watch")

@@ -82,7 +82,7 @@ def stage_of(member: Member | None) -> PromotionStage:
     if member is None:
         return PromotionStage.OUTSIDE
     if not member.name:
-        return PromotionStage.ANNOUNCED
+        return PromotionStage.ANNOUNCED  # added to the member list, but never started
     return PromotionStage.LEARNER if member.learner else PromotionStage.VOTER
 
 

@@ -20,7 +20,7 @@ def clients_tree() -> Tree:
 
 
 def client_rows(listing: ClientList, daemons: bool) -> list[Row]:
-    """Return one row per host, real clients first. With `daemons`, include the pool's own daemons."""
+    """Return one row per host; hosts with only daemons sort last. With `daemons`, include the pool's own daemons."""
     shown = [client for client in listing.clients if daemons or client.kind is not ClientKind.DAEMON]
     hosts = sorted({client.host for client in shown}, key=natural_sort_key)
     return [_host_row(host, [c for c in shown if c.host == host], listing) for host in hosts]
@@ -45,7 +45,7 @@ def kind_label(client: VolumeClient) -> str:
         ClientKind.MOUNT: _("Mount"),
         ClientKind.PROGRAM: _("Program {name}").format(name=client.name),
         ClientKind.DAEMON: client.name,
-        ClientKind.OUTSIDE: many.format(n=client.processes),
+        ClientKind.OUTSIDE: many.format(n=client.processes),  # on a machine outside the pool and the profile
         ClientKind.UNKNOWN: _("Client or daemon (unknown)"),
     }
     return labels[client.kind]
