@@ -82,7 +82,7 @@ def test_dashboard_queries_are_valid_and_return_data(manager: MonitoringManager)
         for chart in board.panels:
             found = manager.query_instant(chart.query.replace(RATE_INTERVAL, "1m").replace("$node", "node1|node3"), JOB)
             assert found or board.requirement or "temp" in chart.query, chart.title
-            assert not board.nodes or {curve.labels["node"] for curve in found} <= {"node1"}, chart.title
+            assert not board.has_node_selector or {curve.labels["node"] for curve in found} <= {"node1"}, chart.title
 
 
 def test_stopped_exporter_is_a_failing_target(manager: MonitoringManager, cluster: Lab) -> None:
@@ -90,6 +90,8 @@ def test_stopped_exporter_is_a_failing_target(manager: MonitoringManager, cluste
     assert wait_until(
         lambda: [(one.rule, one.subject) for one in read(manager).alerts] == [("TargetDown", "node2")], 60
     )
+    # A scrape that was in progress reports a reset connection first.
+    assert wait_until(lambda: "connection refused" in read(manager).targets[0].error, 60)
     down = read(manager).targets[0]
     assert (down.node, down.up) == ("node2", False)
     assert "connection refused" in down.error

@@ -168,7 +168,8 @@ def test_force_release_requires_typing_the_name(app: App, cluster: Lab, output: 
         app.wait(lambda: waiting.waits_for, "our job to wait")
         choose(app, section.queues, f"queue:{LOCK}")
         assert section.release_button.text() == "Force release…"
-        app.click(section.release_button)
+        assert section.release_button.isEnabled()
+        section.release_button.click()  # equivalent to its entry in the Actions menu
         plan = app.plan()
         assert plan.plan.confirmation_name == LOCK
         app.shot(output, "lab-coordination-take-away", plan)

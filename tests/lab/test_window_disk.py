@@ -8,6 +8,7 @@ from pathlib import Path
 import pytest
 from PySide6.QtCore import Qt
 from PySide6.QtTest import QTest
+from PySide6.QtWidgets import QMenu
 
 from nasclustergui.core.job import Job, JobState
 from nasclustergui.core.plan import Risk
@@ -95,7 +96,8 @@ def open_wizard(app: App, name: str, action: VolumeAction, brick: str = "") -> D
         assert menu is not None
         words = {VolumeAction.FAILED_DISK: "Replace failed disk…", VolumeAction.REPLACE_BRICK: "Replace brick…"}
         text = words.get(action, "Reset brick…")
-        next(entry for entry in menu.actions() if entry.text() == text).trigger()
+        entries = [entry for submenu in (menu, *menu.findChildren(QMenu)) for entry in submenu.actions()]
+        next(entry for entry in entries if entry.text() == text).trigger()
     else:
         app.trigger(action)
     dialog = app.workspace.services["gluster"].proposals.disk_wizard

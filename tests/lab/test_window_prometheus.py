@@ -395,7 +395,7 @@ def check_notifications(window: FullWindow, cluster: Lab, output: Path) -> None:
     window.click(silence.review_button)
     run_shown_plan(window)
     window.wait(lambda: alerts.unsilence_button.isVisible(), "it to be quiet")
-    page_of(window).tabs.setCurrentIndex(3)
+    page_of(window).tabs.show_tab("silences")
     window.shot(output, "prometheus-silenced")
     window.frame.show_page("alerts")
     there = (*AMTOOL, "alert", "query", "-o", "json")
