@@ -169,7 +169,11 @@ def test_force_release_requires_typing_the_name(app: App, cluster: Lab, output: 
         choose(app, section.queues, f"queue:{LOCK}")
         assert section.release_button.text() == "Force release…"
         assert section.release_button.isEnabled()
-        section.release_button.click()  # equivalent to its entry in the Actions menu
+        assert (
+            section.release_button.isVisible()
+            or section.release_button in section._switcher.action_bar.buttons.overflowed
+        )
+        section.release_button.click()  # equivalent to its entry in the "More" menu
         plan = app.plan()
         assert plan.plan.confirmation_name == LOCK
         app.shot(output, "lab-coordination-take-away", plan)
