@@ -103,7 +103,7 @@ class MetricsFeed:
         self.next_open_at = 0.0  # The earliest monotonic time to open the session.
         self.pending_request = b""  # The request that is awaiting its reply.
         self.missed_replies = 0  # Consecutive replies that did not arrive in time.
-        self.rounds_waited = 0  # For the pending request. Unlike `missed_replies`, it starts anew with each session.
+        self.rounds_waited = 0  # For the pending request. Unlike `missed_replies`, it is reset with each session.
         self.needs_facts = True
         self.next_df_at = 0.0
         self.data = bytearray()

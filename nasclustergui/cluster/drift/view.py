@@ -93,7 +93,12 @@ class DriftSection(ActionTable):
         )
         tree = build_table(_("Drift"), drift_columns(), flat=True)
         super().__init__(
-            BackgroundReader(jobs, lambda: session), session.profile, _("Comparing…"), tree, _rows, actions
+            reader=BackgroundReader(jobs, lambda: session),
+            profile=session.profile,
+            loading_text=_("Comparing…"),
+            tree=tree,
+            rows=_rows,
+            actions=actions,
         )
         self.report_query = self.add_query(
             lambda opened, job: read_drift(opened, self._cluster_state, job),

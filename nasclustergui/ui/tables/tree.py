@@ -372,7 +372,7 @@ class Tree(QTreeView):
         self.header().length()  # Forces the header to lay out its columns
         if is_starting:
             self._rects_before_reorder = self._visible_rows()
-        # The header hides its hidden columns anew and reports that as resizing, which would repaint the view later
+        # The header hides its hidden columns again and reports that as resizing, which would repaint the view later
         self.header().blockSignals(is_starting)
         for part in (self.viewport(), self.header().viewport()):
             # setUpdatesEnabled() would repaint everything

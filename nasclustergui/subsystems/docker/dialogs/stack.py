@@ -249,7 +249,7 @@ def _consequence_row(index: int, line: Consequence) -> Row:
 
 
 class StackSourceFlow(Flow):
-    """Is told when any plan ends. After a deployment, it saves which files and variables the stack came from."""
+    """Saves which files and variables a stack came from, once its deployment plan has ended."""
 
     def __init__(self, session: Session, jobs: Jobs, window: QWidget) -> None:
         super().__init__(window)
