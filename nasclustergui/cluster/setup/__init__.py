@@ -1,0 +1,1 @@
+"""Creates a cluster from freshly installed machines."""

@@ -1,0 +1,105 @@
+"""The description of a cluster to be set up, as entered in the wizard or written in a TOML file."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass, field
+
+from nasclustergui.core.profile import Environment, NodeProfile, NodeRole, Profile, SshDefaults
+
+
+@dataclass(frozen=True)
+class MachineDescription:
+    """One machine of the cluster.
+
+    Attributes:
+        name: The node name, which also becomes the machine's host name. Lower case.
+        host: How this workstation reaches it: an address, a host name or an alias from ~/.ssh/config.
+        disks: The blank disks that become bricks, each as a device path or a serial number.
+        address: The IP address at which the other nodes reach it. If empty, the one that the SSH connection arrives at.
+        fingerprint: The expected SSH host key, as "SHA256:…". If empty, the user confirms an unknown key.
+        user: Overrides the cluster's SSH user, as `port` does the port.
+        jump: A ProxyJump chain.
+    """
+
+    name: str
+    host: str
+    role: NodeRole = NodeRole.WORKER
+    rack: str = ""
+    disks: tuple[str, ...] = ()
+    address: str = ""
+    fingerprint: str = ""
+    user: str = ""
+    port: int = 0
+    jump: str = ""
+
+    @property
+    def node_profile(self) -> NodeProfile:
+        return NodeProfile(
+            self.name, self.host, user=self.user, port=self.port, rack=self.rack, role=self.role.value, jump=self.jump
+        )
+
+
+@dataclass(frozen=True)
+class StorageDescription:
+    """How GlusterFS is set up.
+
+    Attributes:
+        network: A separate network for GlusterFS, such as "10.1.0.0/24", in which all machines have an address.
+        thin_lvm: Put the bricks on thin LVM volumes, which snapshots need.
+    """
+
+    network: str = ""
+    thin_lvm: bool = False
+
+
+@dataclass(frozen=True)
+class ServicesDescription:
+    """The optional services.
+
+    Attributes:
+        volume: The name of a first replica 3 volume, or "" for none.
+        virtual_ip: The address of the web UI and API load balancers, such as "10.0.0.100/24", or "" for none.
+    """
+
+    volume: str = ""
+    virtual_ip: str = ""
+    swarm: bool = False
+    prometheus: bool = False
+    logs: bool = False
+
+
+@dataclass(frozen=True)
+class ClusterDescription:
+    """Everything that the setup needs to know. It contains no secrets.
+
+    Attributes:
+        name: The name of the cluster and of its profile.
+        time_servers: NTP servers. If empty, the distribution's defaults.
+    """
+
+    name: str
+    machines: tuple[MachineDescription, ...]
+    environment: Environment = Environment.PROD
+    location: str = ""
+    time_servers: tuple[str, ...] = ()
+    ssh: SshDefaults = field(default_factory=SshDefaults)
+    storage: StorageDescription = field(default_factory=StorageDescription)
+    services: ServicesDescription = field(default_factory=ServicesDescription)
+
+    @property
+    def managers(self) -> tuple[MachineDescription, ...]:
+        return tuple(machine for machine in self.machines if machine.role is NodeRole.MANAGER)
+
+    @property
+    def storage_machines(self) -> tuple[MachineDescription, ...]:
+        """The managers and workers, which form the GlusterFS pool."""
+        return tuple(machine for machine in self.machines if machine.role is not NodeRole.EDGE)
+
+    @property
+    def ssh_profile(self) -> Profile:
+        """A profile that reaches the machines over SSH and names no services."""
+        nodes = tuple(machine.node_profile for machine in self.machines)
+        return Profile(self.name, nodes, environment=self.environment, location=self.location, ssh=self.ssh)
+
+    def machine(self, name: str) -> MachineDescription:
+        return next(machine for machine in self.machines if machine.name == name)
