@@ -1,0 +1,117 @@
+"""Survey the disks of a node. Nothing is written."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+
+from nasclustergui.core.command import Command, Result, check_result
+from nasclustergui.core.job import Job
+from nasclustergui.core.resources import compact_script
+from nasclustergui.machines.block_devices.model import (
+    LVM_SIGNATURE,
+    BlockDevice,
+    DiskSurvey,
+    Evidence,
+    EvidenceKind,
+    Preparation,
+)
+from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
+from nasclustergui.remote.node import Node
+
+
+def survey_command() -> Command:
+    return shell(compact_script("disks", "probe.sh", "survey.sh"), timeout=45.0)
+
+
+def read_survey(node: Node, job: Job) -> DiskSurvey:
+    """Examine all disks of the node. Raises NasError."""
+    command = survey_command()
+    return parse_survey(check_result(node.name, command, node.run(command, job)), node.name)
+
+
+def parse_survey(result: Result, node: str) -> DiskSurvey:
+    """Parse the output of `survey_command`. Raises UnexpectedOutput."""
+    tags = parse_tagged_lines(result)
+    if not tags:
+        raise unexpected_output_error(node, result)
+    try:
+        devices = [_parse_device(line, tags) for line in tags.get("device", ())]
+    except ValueError as error:
+        raise unexpected_output_error(node, result) from error
+    fstab = {target.rstrip("/") or "/": source for target, source in _split_pairs(tags.get("fstab", ()))}
+    records = dict(_split_pairs(tags.get("record", ())))
+    devices = [
+        replace(
+            device,
+            evidence=device.evidence + _find_duplicates(device, devices),
+            preparation=_find_preparation(device, records, fstab),
+        )
+        for device in devices
+    ]
+    return DiskSurvey(
+        node=node,
+        devices=tuple(sorted(devices, key=lambda device: (len(device.path), device.path))),
+        mount_points=frozenset(tags.get("mount", ())),
+        fstab=fstab,
+        tools=frozenset(tags.get("tool", ())),
+        supports_thin="thin" in tags,
+    )
+
+
+def _split_pairs(lines: Sequence[str]) -> list[tuple[str, str]]:
+    """Split each line into its first word and the rest."""
+    return [(first, rest) for first, _space, rest in (line.partition(" ") for line in lines)]
+
+
+def _parse_device(line: str, tags: Mapping[str, list[str]]) -> BlockDevice:
+    path, size, rotational = line.split()
+    pairs = _split_pairs(tags.get(path, ()))
+    facts = dict(pairs)
+    findings = _split_pairs([value for name, value in pairs if name == "evidence"])
+    evidence = [Evidence(EvidenceKind(kind), detail) for kind, detail in findings]
+    if "complete" not in facts or not evidence:
+        evidence.append(Evidence(EvidenceKind.UNREADABLE, path))
+    return BlockDevice(
+        path=path,
+        size=int(size),
+        serial=facts.get("serial", ""),
+        wwn=facts.get("wwn", ""),
+        model=facts.get("model", ""),
+        rotational=rotational == "1",
+        attachment=facts.get("attachment", ""),
+        links=tuple(sorted(value for name, value in pairs if name == "link")),
+        evidence=tuple(evidence),
+    )
+
+
+def _find_duplicates(device: BlockDevice, devices: Sequence[BlockDevice]) -> tuple[Evidence, ...]:
+    """Name the devices that may be other paths to the same disk, unless a multipath device already combines them."""
+    if not (device.serial or device.wwn) or device.details(EvidenceKind.HOLDER):
+        return ()
+    return tuple(
+        Evidence(EvidenceKind.DUPLICATE, other.path)
+        for other in devices
+        if other is not device and (other.serial, other.wwn, other.size) == (device.serial, device.wwn, device.size)
+    )
+
+
+def _find_preparation(device: BlockDevice, records: Mapping[str, str], fstab: Mapping[str, str]) -> Preparation | None:
+    """Recognise a disk whose only signature has a UUID that this application recorded on the node."""
+    signatures = _split_pairs(device.details(EvidenceKind.SIGNATURE))
+    if len(signatures) != 1 or signatures[0][0] not in ("xfs", LVM_SIGNATURE):
+        return None
+    signature_type, found_uuid = signatures[0]
+    mounts = device.details(EvidenceKind.MOUNTED)
+    for uuid, mount_point in records.items():
+        was_moved = bool(mounts) and mount_point not in mounts
+        # LVM groups the same digits differently.
+        if uuid.replace("-", "") == found_uuid.replace("-", "") and not was_moved:
+            return Preparation(
+                uuid=uuid,
+                mount_point=mount_point,
+                thin=signature_type == LVM_SIGNATURE,
+                in_fstab=fstab.get(mount_point) == f"UUID={uuid}",
+                mounted=mount_point in mounts,
+            )
+    return None

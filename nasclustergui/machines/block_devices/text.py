@@ -1,0 +1,68 @@
+"""Describe a disk and what it holds."""
+
+from __future__ import annotations
+
+from nasclustergui.core.i18n import _
+from nasclustergui.core.units import size
+from nasclustergui.machines.block_devices.model import LVM_SIGNATURE, BlockDevice, DeviceState, Evidence, EvidenceKind
+
+
+def state_label(state: DeviceState) -> str:
+    return {
+        DeviceState.BLANK: _("Blank"),
+        DeviceState.PREPARED: _("Prepared"),
+        DeviceState.UNFINISHED: _("Partly prepared"),
+        DeviceState.HAS_DATA: _("Holds data"),
+        DeviceState.IN_USE: _("In use"),
+        DeviceState.UNKNOWN: _("Unknown"),
+    }[state]
+
+
+def describe_device(device: BlockDevice) -> str:
+    """Return for example "/dev/sdb (3.6 TiB, ST4000NM, serial number ZC1)"."""
+    serial = _("serial number {serial}").format(serial=device.serial) if device.serial else _("no serial number")
+    return f"{device.path} ({', '.join(filter(None, (size(device.size), device.model, serial)))})"
+
+
+def describe_contents(device: BlockDevice) -> str:
+    """List the evidence for the disk's state, without a full stop."""
+    mounts = device.details(EvidenceKind.MOUNTED)
+    findings = (item for item in device.evidence if item.kind is not EvidenceKind.FSTAB or item.detail not in mounts)
+    return ", ".join(dict.fromkeys(_describe_evidence(finding) for finding in findings))
+
+
+def thin_lvm_notice() -> str:
+    return _("Thin LVM is experimental: the project's test cluster has no device-mapper.")
+
+
+def _describe_evidence(evidence: Evidence) -> str:
+    if evidence.kind is EvidenceKind.SIGNATURE:
+        return _describe_signature(evidence.detail.partition(" ")[0])
+    return {
+        EvidenceKind.ZEROS: _("no signature, only zeros where sampled"),
+        EvidenceKind.MOUNTED: _("mounted at {name}"),
+        EvidenceKind.SWAP: _("active swap"),
+        EvidenceKind.HOLDER: _("part of {name}"),
+        EvidenceKind.READ_ONLY: _("read-only"),
+        EvidenceKind.FSTAB: _("listed in /etc/fstab for {name}"),
+        EvidenceKind.PARTITION: _("partition {name}"),
+        EvidenceKind.DATA: _("unrecognised data"),
+        EvidenceKind.UNREADABLE: _("{name} cannot be read"),
+        EvidenceKind.MISSING_TOOL: _("{name} is not installed"),
+        EvidenceKind.DUPLICATE: _("same serial number as {name}"),
+    }[evidence.kind].format(name=evidence.detail)
+
+
+def _describe_signature(signature: str) -> str:
+    if signature.endswith("_raid_member"):
+        return _("RAID member")
+    if signature in ("gpt", "PMBR", "dos"):
+        return _("partition table")
+    if signature in ("xfs", "ext2", "ext3", "ext4", "btrfs", "vfat", "exfat", "ntfs"):
+        return _("{type} file system").format(type=signature)
+    return {
+        LVM_SIGNATURE: _("LVM physical volume"),
+        "zfs_member": _("ZFS pool member"),
+        "ceph_bluestore": "Ceph OSD",
+        "crypto_LUKS": _("LUKS-encrypted data"),
+    }.get(signature, _("{type} signature").format(type=signature))

@@ -1,0 +1,33 @@
+# shellcheck shell=sh disable=SC2154
+# Print facts about the node as "@TAG VALUE" and about each disk as "@DEVICE TAG VALUE". Follows probe.sh.
+describe() {
+  serial_of "$1" | tag serial
+  wwn_of "$1" | tag wwn
+  attachment_of "$1" | tag attachment
+  lsblk -dn -o MODEL "$1" | tag model
+  find -L /dev/disk/by-id /dev/disk/by-path -maxdepth 1 -samefile "$1" | tag link
+  evidence_of "$1" | tag evidence
+  echo complete
+}
+
+listing=$(lsblk -nrbp -o NAME,TYPE,SIZE,RO,ROTA) || exit
+echo "$listing" | sort -u | {
+  while read -r device type size read_only rotational; do
+    case $type:$read_only in disk:* | mpath:* | loop:0) ;; *) continue ;; esac
+    case $device:$size in /dev/zram* | /dev/ram* | /dev/fd* | *:0) continue ;; esac
+    echo "@device $device $size $rotational"
+    # A process that reads a dying disk cannot be killed, so the timeout is on the reader of its output.
+    { describe "$device" </dev/null 2>/dev/null & } | timeout 20 sed -u "s|^|@$device |" &
+  done
+  wait
+}
+findmnt -nr -o TARGET | tag @mount
+findmnt --fstab -nr -o TARGET,SOURCE 2>/dev/null | tag @fstab
+for record in "$records"/*; do
+  [ ! -f "$record" ] || echo "@record ${record##*/} $(cat "$record")"
+done
+for tool in mkfs.xfs chattr lvm thin_check; do
+  ! command -v "$tool" >/dev/null || echo "@tool $tool"
+done
+if [ -d /sys/module/dm_thin_pool ] || modprobe -n dm-thin-pool 2>/dev/null; then echo @thin; fi
+echo @end
