@@ -107,6 +107,7 @@ class ProgressPrinter:
     def __init__(self, job: Job) -> None:
         self._job = job
         self._step = ""
+        self._node_steps: dict[str, str] = {}
         self._remarks_printed = 0
         self._updates_in_place = sys.stderr.isatty() and not job.quiet
         self._progress_line = ""
@@ -126,10 +127,19 @@ class ProgressPrinter:
                 print_note(text.format(number=job.step_number, count=job.step_count, title=job.step))
             else:
                 print_note(job.step)
+        self._show_node_progress()
         if self._updates_in_place:
             parts = [percent(job.progress * 100)] if job.progress is not None else []
             parts += [estimate_text(*job.seconds_left)] if job.seconds_left else []
             self._write(" · ".join(parts))
+
+    def _show_node_progress(self) -> None:
+        for node, progress in self._job.node_progress.items():
+            if self._node_steps.get(node) != progress.title:
+                self._node_steps[node] = progress.title
+                self.clear()
+                number = min(progress.done + 1, progress.total)
+                print_note(f"  {node or _('this workstation')} [{number}/{progress.total}] {progress.title}")
 
     def _show_remarks(self) -> None:
         for remark in self._job.remarks[self._remarks_printed :]:

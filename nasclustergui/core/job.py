@@ -6,8 +6,9 @@ import itertools
 import threading
 import time
 from collections import deque
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from enum import StrEnum
+from typing import NamedTuple
 
 from nasclustergui.core.errors import Cancelled
 
@@ -21,6 +22,15 @@ class JobState(StrEnum):
     DONE = "done"
     FAILED = "failed"
     CANCELLED = "cancelled"
+
+
+class NodeProgress(NamedTuple):
+    """How many of its parallel steps a node has done. `title` names the step that it runs or ran last."""
+
+    title: str
+    done: int
+    total: int
+    failed: bool = False
 
 
 class Job:
@@ -38,6 +48,7 @@ class Job:
         step_number: The current step, or 0 if unknown.
         step_count: The number of steps, or 0 if unknown.
         progress: From 0 to 1, or None if unknown.
+        node_progress: The progress of each node while steps run in parallel. It is replaced, never modified.
         seconds_left: An estimate as (low, likely, high), or None.
         cancel_effect: A sentence on what cancelling leaves behind, shown when asking for confirmation.
         result: What the task returned.
@@ -64,6 +75,7 @@ class Job:
         self.step = ""
         self.step_number = self.step_count = 0
         self.progress: float | None = None
+        self.node_progress: Mapping[str, NodeProgress] = {}
         self.seconds_left: tuple[float, float, float] | None = None
         self.waits_for = ""
         self.cancel_effect = ""

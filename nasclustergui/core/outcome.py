@@ -9,6 +9,7 @@ from enum import StrEnum
 from nasclustergui.core.i18n import _
 
 OUTPUT_KEPT_PER_END = 4096  # Characters kept at each end of a long output.
+MAX_LISTED_STEPS = 15  # Beyond this, a summary gives only the number of the steps that were done or not run.
 
 
 class StepState(StrEnum):
@@ -59,9 +60,11 @@ def progress_text(outcomes: Sequence[StepOutcome]) -> str:
     }
     parts = []
     for state, sentence in templates.items():
-        steps = "; ".join(f"{outcome.number} {outcome.title}" for outcome in outcomes if outcome.state is state)
+        steps = [f"{outcome.number} {outcome.title}" for outcome in outcomes if outcome.state is state]
+        if len(steps) > MAX_LISTED_STEPS and state in (StepState.DONE, StepState.NOT_RUN):
+            steps = [_("{n} of {count} steps").format(n=len(steps), count=len(outcomes))]
         if steps:
-            parts.append(sentence.format(steps=steps))
+            parts.append(sentence.format(steps="; ".join(steps)))
     return " ".join(parts)
 
 

@@ -96,6 +96,7 @@ class Step:
         unverified: A sentence on why the step's effect cannot be verified.
         bookkeeping: Whether it only writes the application's own records, such as a silence. The window groups these.
         file_change: The file that it rewrites, which the window shows as a diff.
+        parallel_group: The title of the group in which it runs in parallel with other nodes' steps. See `in_parallel`.
     """
 
     title: str
@@ -116,6 +117,7 @@ class Step:
     unverified: str = ""
     bookkeeping: bool = field(default=False, compare=False)
     file_change: FileChange | None = field(default=None, compare=False)
+    parallel_group: str = ""
 
     def verified_by(self, *conditions: Postcondition, undo: Iterable[Postcondition] = ()) -> Step:
         """Return the step with additional postconditions for its command and its undo command."""
@@ -131,6 +133,11 @@ class Step:
         return location_label(self.node)
 
     @property
+    def shows_input(self) -> bool:
+        """Whether its standard input is marked with `SHOW_STDIN`."""
+        return self.args.get("input") == "shown"
+
+    @property
     def line(self) -> str:
         """The command for display, with an etcd transaction or file content as a here-document.
 
@@ -138,7 +145,7 @@ class Step:
         password.
         """
         transaction = not self.node and self.command.argv[-1:] == ("txn",)
-        if not transaction and self.args.get("input") != "shown":
+        if not transaction and not self.shows_input:
             return str(self.command)
         secret = f"{self.command.secret}\n" if self.command.secret else ""
         text = mask_text(self.command.stdin.decode("utf-8", "backslashreplace"))
@@ -147,6 +154,14 @@ class Step:
 
 def as_bookkeeping(step: Step) -> Step:
     return replace(step, bookkeeping=True)
+
+
+def in_parallel(group: str, steps: Iterable[Step]) -> tuple[Step, ...]:
+    """Return the steps as a group that runs in parallel across nodes, and in order on each node.
+
+    `group` is the title that the job shows meanwhile. The plan continues when all nodes have finished.
+    """
+    return tuple(replace(step, parallel_group=group) for step in steps)
 
 
 def location_label(node: str) -> str:

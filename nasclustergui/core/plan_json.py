@@ -79,6 +79,7 @@ def _step_data(step: Step) -> dict[str, Any]:
         "args": _mask_values(step.args),
         # "closing" marks a cleanup step, which undoes an earlier, temporary step even if the plan fails.
         **({"closing": True} if step.closing else {}),
+        **({"parallel_group": step.parallel_group} if step.parallel_group else {}),
         **_verification_data(step),
     }
 
@@ -174,6 +175,7 @@ def _parse_step(data: Mapping[str, Any]) -> Step:
         postconditions=_parse_postconditions(data, "postconditions"),
         undo_postconditions=_parse_postconditions(data, "undo_postconditions"),
         unverified=_get(data, "unverified", str) if "unverified" in data else "",
+        parallel_group=_get(data, "parallel_group", str) if "parallel_group" in data else "",
     )
 
 

@@ -8,6 +8,7 @@ from collections.abc import Iterator
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
+from nasclustergui.core.masking import mask_text
 from nasclustergui.core.plan import Plan, Risk, Step, required_confirmation
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import with_follow_ups
@@ -22,8 +23,7 @@ def to_script(plan: Plan, profile: Profile) -> str:
     checks the state before a step nor tracks progress, and says so. If a step starts background work that must finish
     before the next step, the script waits for the user.
 
-    Raises InvalidInput if the plan has secrets or standard input for a node's command, which must not be written to
-    files.
+    Raises InvalidInput if the plan has secrets, or input for a node's command that the plan does not show.
     """
     plan = with_follow_ups(plan)
     for step in plan.steps:
@@ -45,9 +45,15 @@ def _check_exportable(step: Step) -> None:
 def _has_exportable_input(step: Step) -> bool:
     """Return whether the input can go into a script.
 
-    The input of local commands is not secret, but it may be binary.
+    The input of local commands is not secret, but it may be binary. Other input must be shown in full by the plan.
     """
-    return not step.node and step.command.stdin.isascii() and b"\0" not in step.command.stdin
+    stdin = step.command.stdin
+    if b"\0" in stdin:
+        return False
+    if not step.node:
+        return stdin.isascii()
+    text = stdin.decode("utf-8", "surrogateescape")
+    return step.shows_input and mask_text(text) == text
 
 
 def _comment(text: str) -> Iterator[str]:
@@ -96,7 +102,10 @@ def _step_lines(plan: Plan, profile: Profile, number: int, step: Step) -> Iterat
     if step.undo:
         yield from _comment(_("To undo: {command}").format(command=command_line(step.undo, profile, step.node)))
     yield f"printf '%s\\n' {shlex.quote(headline)} >&2"
-    yield from _run_lines(command_line(step.command, profile, step.node), step.expect or _expected_txn_output(step))
+    line = command_line(step.command, profile, step.node)
+    if step.node:
+        line = _with_input(line, step.command)
+    yield from _run_lines(line, step.expect or _expected_txn_output(step))
     if step.follow:  # The command starts background work.
         yield from _wait_lines(step, last=number == len(plan.steps))
 
@@ -148,9 +157,15 @@ def _local_line(command: Command, profile: Profile) -> str:
     # Name the cluster, or the script could act on another workstation's default cluster.
     if command.argv[0] == "nasclustergui":
         return f"{command} --cluster {shlex.quote(profile.name)}"
+    return _with_input(f"ETCDCTL_API=3 {command}", command)
+
+
+def _with_input(line: str, command: Command) -> str:
+    """Pipe the command's standard input, if it has any, into the line."""
     if not command.stdin:
-        return f"ETCDCTL_API=3 {command}"
-    return f"printf '%s' {shlex.quote(command.stdin.decode())} | ETCDCTL_API=3 {command}"
+        return line
+    text = command.stdin.decode("utf-8", "surrogateescape")
+    return f"printf '%s' {shlex.quote(text)} | {line}"
 
 
 def ssh_line(command: Command, profile: Profile, node: str) -> str:

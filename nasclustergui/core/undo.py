@@ -84,6 +84,7 @@ def _undo_step(step: Step) -> Step:
         postconditions=step.undo_postconditions,
         undo_postconditions=verifiable if redo else (),
         unverified="",
+        parallel_group="",
     )
 
 

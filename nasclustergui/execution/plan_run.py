@@ -5,6 +5,7 @@ from __future__ import annotations
 import threading
 from collections.abc import Callable, Mapping
 from dataclasses import replace
+from itertools import groupby
 
 from nasclustergui.core.command import Command, Result, Secret
 from nasclustergui.core.errors import (
@@ -28,6 +29,7 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.core.text import elide_scripts
 from nasclustergui.execution.driver import Driver, ResultDescriber
 from nasclustergui.execution.guard import LockHold
+from nasclustergui.execution.parallel_steps import ParallelSteps
 from nasclustergui.execution.verification import verify
 from nasclustergui.local.audit import AuditEntry, AuditKind
 
@@ -158,16 +160,15 @@ class PlanRun:
         self._drivers = drivers
         self._shutting_down = shutting_down
         self._hold = hold
+        self._hold_mutex = threading.Lock()  # Parallel steps check the cluster lock one at a time.
         self._effective: list[int] = []  # The steps whose command took effect, in order.
 
     def run(self, confirmed: str) -> tuple[StepOutcome, ...]:
         """Run all steps. `confirmed` is the name that the user typed to confirm the plan, for the audit log."""
         self._record.start(confirmed)
         try:
-            for index in range(len(self._plan.steps)):
-                if index:
-                    self._hold.check(self._job)
-                self._run_step(index)
+            for group, steps in groupby(enumerate(self._plan.steps), key=lambda entry: entry[1].parallel_group):
+                self._run_group(group, dict(steps))
         except Cancelled:
             self._finish_cancelled()
             raise
@@ -180,9 +181,24 @@ class PlanRun:
         self._record.finish("done")
         return tuple(self._record.outcomes)
 
-    def _run_step(self, index: int) -> None:
-        step = self._plan.steps[index]
+    def _run_group(self, group: str, steps: Mapping[int, Step]) -> None:
+        """Run adjacent steps with the same `parallel_group`: in parallel, or one by one if it is empty."""
         job = self._job
+        job.node_progress = {}
+        if not group:
+            for index in steps:
+                self._run_step(index, job)
+            return
+        job.step_number = min(steps) + 1
+        job.step_count = len(self._plan.steps)
+        job.report(group)
+        ParallelSteps(steps, job, self._run_step).run()
+
+    def _run_step(self, index: int, job: Job) -> None:
+        if index:
+            with self._hold_mutex:
+                self._hold.check(job)
+        step = self._plan.steps[index]
         driver = self._drivers[step.driver]
         job.check()
         job.step_number = index + 1
@@ -226,6 +242,7 @@ class PlanRun:
 
     def _finish_failed(self, error: NasError) -> None:
         """Finish after a failed step, rolling back the earlier steps if the plan asks for that."""
+        self._mark_interrupted_steps()  # Parallel steps can be cancelled after another one has failed.
         unknown = self._record.steps_in_state(StepState.UNKNOWN)
         # Nothing may run without the lock or the audit log.
         may_run_commands = not isinstance(error, AuditFailed | LockLost)
@@ -257,10 +274,13 @@ class PlanRun:
             self._record.annotate_error(error)
             self._record.finish("cancelled")
             raise error from undo_error
+        self._mark_interrupted_steps()
+        self._record.finish("cancelled")
+
+    def _mark_interrupted_steps(self) -> None:
         for index in self._record.steps_in_state(StepState.RUNNING):
             self._record.set_state(index, StepState.UNKNOWN)
             self._record.write_output(index, _("Cancelled while running. It may or may not have taken effect."))
-        self._record.finish("cancelled")
 
     def _run_cleanup_steps(self, done: set[int]) -> list[str]:
         """Run the cleanup steps of the completed steps, even if some fail. Return the failures."""

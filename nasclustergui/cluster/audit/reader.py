@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import partial
+from itertools import chain
 from pathlib import Path
 from typing import Any
 
@@ -167,10 +168,14 @@ def _command_line(entry: Mapping[str, Any]) -> str:
 
 def _transcript(entries: Sequence[Mapping[str, Any]]) -> Iterator[str]:
     """Yield each command, followed by its output if it did not succeed."""
+    by_command: dict[tuple[str, bool], list[Mapping[str, Any]]] = {}  # The entries of parallel steps are interleaved.
     for entry in entries:
+        if entry.get("kind") in ("begin", "result"):
+            by_command.setdefault((str(entry.get("step")), bool(entry.get("undo"))), []).append(entry)
+    for entry in chain.from_iterable(by_command.values()):
         if entry.get("kind") == "begin":
             yield _command_line(entry)
-        elif entry.get("kind") == "result" and entry.get("outcome") != "done":
+        elif entry.get("outcome") != "done":
             yield "  " + outcome_label(str(entry.get("outcome", ""))).upper()
             yield from (f"  {line}" for line in str(entry.get("output", "")).splitlines())
 

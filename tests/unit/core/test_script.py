@@ -12,7 +12,7 @@ import pytest
 from nasclustergui.core.command import Command, Secret
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
-from nasclustergui.core.plan import Consequence, Plan, Risk, Step
+from nasclustergui.core.plan import SHOW_STDIN, Consequence, Plan, Risk, Step
 from nasclustergui.core.profile import Environment, NodeProfile, Profile, SshDefaults
 from nasclustergui.core.script import EXIT_REFUSED, ssh_destination, to_script
 
@@ -183,6 +183,21 @@ def test_unknown_node_is_reported() -> None:
 def test_secrets_stay_out_of_scripts(command: Command) -> None:
     with pytest.raises(InvalidInput, match="cannot be written to a script"):
         to_script(_plan(Step("Log in", "node1", command, "x")), PROFILE)
+
+
+def test_shown_input_reaches_the_node_unchanged(shell: Shell) -> None:
+    content = os.fsencode("\n".join(UNSAFE_ARGUMENTS))
+    target = shell.folder / "written"
+    command = Command(("dd", f"of={target}"), stdin=content)
+    step = Step("Write a file", "node1", command, "nodes", args=SHOW_STDIN)
+    assert shell.run(to_script(_plan(step), PROFILE)).returncode == 0
+    assert target.read_bytes() == content
+
+
+def test_shown_input_with_a_masked_password_is_refused() -> None:
+    command = Command(("tee", "file"), stdin=b"password=hunter2\n")
+    with pytest.raises(InvalidInput, match="cannot be written to a script"):
+        to_script(_plan(Step("Write a file", "node1", command, "nodes", args=SHOW_STDIN)), PROFILE)
 
 
 def test_profile_command_names_its_cluster() -> None:
