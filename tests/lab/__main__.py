@@ -69,6 +69,10 @@ def _add_up(up: argparse.ArgumentParser) -> None:
         help=f"the nodes' operating system: host or debian13 (default: ${OS_VARIABLE} or host)",
     )
     up.add_argument("--disks", type=int, default=fields["disks"], help="brick disks per node")
+    up.add_argument("--bare", action="store_true", help="boot fresh Debian 13 machines, with a package repository")
+    up.add_argument("--blank-disks", type=int, metavar="N", help="blank disks per node (default: 2 with --bare)")
+    up.add_argument("--storage-network", action="store_true", help="connect the nodes by a second network")
+    up.add_argument("--no-key", dest="authorized_key", action="store_false", help="allow only password logins")
     up.add_argument("--disk-mb", type=int, default=fields["disk_mb"], help="size of each disk in MiB (sparse files)")
     up.add_argument(
         "--memory-mb", type=int, default=fields["memory_mb"], help="MiB that a node may write outside its bricks"
@@ -99,6 +103,8 @@ def _up(args: argparse.Namespace) -> int:
     started_at = time.monotonic()
     if args.docker < 0 or (args.swarm and not args.docker):
         args.docker = args.nodes
+    if args.blank_disks is None:
+        args.blank_disks = 2 if args.bare else 0
     options = {field.name: getattr(args, field.name) for field in dataclasses.fields(Spec)}
     lab = Lab.up(**options)
     if args.profile:

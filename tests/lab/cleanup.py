@@ -20,8 +20,8 @@ def remove(paths: LabPaths) -> None:
     _kill_lab_processes(paths)
     network.remove(paths)
     mounts.unmount_below(paths.root)
-    if not procs.wait_until(lambda: not mounts.loops_of(paths.root), 5):
-        mounts.detach_loops(paths.root)
+    mounts.detach_loops(paths.root)
+    procs.wait_until(lambda: not mounts.loops_of(paths.root), 10)  # a device is released after its last unmount
     cgroups.remove(paths)
     shutil.rmtree(paths.root, ignore_errors=True)
     left = leftovers(paths)

@@ -13,7 +13,7 @@ from pathlib import Path
 from types import TracebackType
 from typing import Any
 
-from tests.lab import cleanup, freezing, inside, locking, network, node, profile, roots, services
+from tests.lab import cleanup, disks, freezing, inside, locking, network, node, profile, roots, services
 from tests.lab.paths import LabError, LabPaths, default_name, node_address, node_name
 from tests.lab.procs import Process, wait_until
 from tests.lab.program import PROGRAM, Program
@@ -61,7 +61,7 @@ class Lab:
         lab = cls(Spec(name or default_name(), nodes, **options))
         _check_root()
         services.check_installed(lab.spec)
-        roots.ensure_root(roots.parse_os(lab.spec.os))
+        roots.ensure_root(lab.spec.system)
         with locking.locked(lab.paths):
             left = cleanup.leftovers(lab.paths)
             if left:
@@ -95,7 +95,8 @@ class Lab:
                 service.form_cluster(spec)
 
     def _write_files(self) -> None:
-        node.make_template_disk(self.spec)
+        if self.spec.disks:
+            disks.make_template(self.spec)
         with ThreadPoolExecutor(START_THREADS) as pool:
             list(pool.map(lambda n: node.write_files(self.spec, n, services.of_node(self.spec, n)), self.spec.numbers))
         self.paths.credentials.write_text(json.dumps(self.spec.credentials(), indent=1) + "\n")
@@ -176,6 +177,29 @@ class Lab:
         """Run a command on node `n` over SSH, as root."""
         command = inside.ssh_command(self.spec, n, argv)
         return run(*command, check=check, timeout=timeout, env=clean_environment())
+
+    def add_disk(self, n: int, size_mb: int | None = None) -> str:
+        """Plug a blank disk into node `n` and return its path, such as /dev/sdb."""
+        return disks.add_blank(self.spec, self.spec.check_node(n), size_mb or self.spec.disk_mb)
+
+    def remove_disk(self, n: int, device: str) -> None:
+        """Pull a disk such as /dev/sdb out of node `n`."""
+        disks.remove(self.spec, self.spec.check_node(n), Path(device).name)
+
+    def swap_disk(self, n: int, device: str) -> None:
+        """Replace a disk by a blank one with the same path and size, but another serial number."""
+        name = Path(device).name
+        size_mb = disks.remove(self.spec, self.spec.check_node(n), name)
+        disks.add_blank(self.spec, n, size_mb, name)
+
+    def fake_clock(self, n: int, seconds: int) -> None:
+        """Shift the time for programs that start on bare node `n` from now on, except Go programs. 0 ends this."""
+        if not self.spec.bare:
+            raise LabError("only bare nodes have libfaketime")
+        self.exec(n, "rm", "-f", "/etc/ld.so.preload")
+        if seconds:
+            self.exec(n, "tee", "/etc/faketimerc", text=f"{seconds:+d}\n")
+            self.sh(n, "echo /usr/lib/*/faketime/libfaketime.so.1 > /etc/ld.so.preload")
 
     def poweroff(self, n: int) -> None:
         """Cut the power of node `n`."""

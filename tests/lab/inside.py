@@ -1,7 +1,9 @@
 """Build the command lines that run a program inside a node, on the hub, or over SSH."""
 
 import shlex
+import subprocess
 from collections.abc import Sequence
+from pathlib import Path
 
 from tests.lab.node import init_process
 from tests.lab.paths import LabError, LabPaths, node_name
@@ -14,7 +16,8 @@ def node_command(spec: Spec, n: int, argv: Sequence[str]) -> list[str]:
     init = init_process(spec.paths, spec.check_node(n))
     if init is None:
         raise LabError(f"{node_name(n)} is off")
-    return ["nsenter", "-t", str(init.pid), "-m", "-u", "-i", "-n", "-p", "-C", "--", *argv]
+    protect_clock = ("setpriv", "--bounding-set=-sys_time")  # the clock is the host's
+    return [*protect_clock, "nsenter", "-t", str(init.pid), "-m", "-u", "-i", "-n", "-p", "-C", "--", *argv]
 
 
 def hub_command(paths: LabPaths, argv: Sequence[str]) -> list[str]:
@@ -25,6 +28,14 @@ def hub_command(paths: LabPaths, argv: Sequence[str]) -> list[str]:
     if not paths.hub_netns_file.exists():
         raise LabError(f"lab “{paths.name}” is not up")
     return ["nsenter", f"--net={paths.hub_netns_file}", "--", *argv]
+
+
+def start_on_hub(paths: LabPaths, argv: Sequence[str], log: Path) -> None:
+    """Start a server on the workstation. It runs until the lab is removed."""
+    command = hub_command(paths, ["setsid", "--fork", *argv])
+    environment = clean_environment(paths.name)
+    with log.open("wb") as output:
+        subprocess.run(command, stdin=subprocess.DEVNULL, stdout=output, stderr=output, env=environment, check=True)
 
 
 def ssh_command(spec: Spec, n: int, argv: Sequence[str]) -> list[str]:

@@ -4,11 +4,12 @@ import fcntl
 import os
 
 from tests.lab import mounts
-from tests.lab.paths import HUB_ADDRESS, NETNS_DIR, PREFIX_LENGTH, LabPaths, link_name, node_address
+from tests.lab.paths import HUB_ADDRESS, NETNS_DIR, PREFIX_LENGTH, LabPaths, link_name, node_address, storage_address
 from tests.lab.shell import clean_environment, run
 from tests.lab.spec import Spec
 
 BRIDGE = "lab0"
+STORAGE_BRIDGE = "lab1"
 # Namespaces created from within the hub each get a small TCP hash table (Linux 6.1). Otherwise, listing a node's
 # sockets would walk the host's table, which takes 10 ms.
 ADD_NAMESPACES_SCRIPT = """table=/proc/sys/net/ipv4/tcp_child_ehash_entries
@@ -40,10 +41,23 @@ def build(spec: Spec) -> None:
     ]
     for n in spec.numbers:
         hub.append(f"link add {link_name(n)} type veth peer name eth0 netns {paths.node_netns(n)}")
-        hub.append(f"link set {link_name(n)} master {BRIDGE} up")
+        hub.append(f"link set {link_name(n)} group {n} master {BRIDGE} up")
     _batch(paths, paths.hub_netns, hub)
     for n in spec.numbers:
         _batch(paths, paths.node_netns(n), _node_network(n))
+    if spec.storage_network:
+        _build_storage_network(spec)
+
+
+def _build_storage_network(spec: Spec) -> None:
+    """Connect the nodes' eth1 to a second bridge, on which the workstation has no address."""
+    paths = spec.paths
+    _batch(paths, paths.hub_netns, [f"link add {STORAGE_BRIDGE} up type bridge"])
+    for n in spec.numbers:
+        cable = f"link add s{n} type veth peer name eth1 netns {paths.node_netns(n)}"
+        _batch(paths, paths.hub_netns, [cable, f"link set s{n} group {n} master {STORAGE_BRIDGE} up"])
+        address = f"addr add {storage_address(n)}/{PREFIX_LENGTH} dev eth1"
+        _batch(paths, paths.node_netns(n), [address, "link set eth1 up"])
 
 
 def _node_network(n: int) -> list[str]:
@@ -56,8 +70,8 @@ def _node_network(n: int) -> list[str]:
 
 
 def set_link(paths: LabPaths, n: int, *, up: bool) -> None:
-    """Set the hub's end of node `n`'s link up or down. The node sees this as carrier loss."""
-    _batch(paths, paths.hub_netns, [f"link set {link_name(n)} {'up' if up else 'down'}"])
+    """Set the hub's ends of node `n`'s links, which form group `n`, up or down. The node sees this as carrier loss."""
+    _batch(paths, paths.hub_netns, [f"link set group {n} {'up' if up else 'down'}"])
 
 
 def set_workstation(paths: LabPaths, *, connected: bool) -> None:

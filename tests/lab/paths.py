@@ -9,9 +9,11 @@ from dataclasses import dataclass
 from pathlib import Path
 
 BASE = Path("/var/tmp/nasclustergui-lab")
+SCRIPTS = Path(__file__).parent / "scripts"
 NETNS_DIR = Path("/run/netns")
 CGROUP_ROOT = Path("/sys/fs/cgroup")
 SUBNET = "10.77.0"
+STORAGE_SUBNET = "10.78.0"
 HUB_ADDRESS = f"{SUBNET}.1"
 PREFIX_LENGTH = 24
 MAX_NODES = 32
@@ -47,6 +49,11 @@ def node_name(n: int) -> str:
 def node_address(n: int) -> str:
     """Return the IPv4 address of node `n`. It is the same in every lab, since each has its own network."""
     return f"{SUBNET}.{10 + n}"
+
+
+def storage_address(n: int) -> str:
+    """Return the address of node `n` in the optional storage network."""
+    return f"{STORAGE_SUBNET}.{10 + n}"
 
 
 def link_name(n: int) -> str:
@@ -86,6 +93,10 @@ class LabPaths:
     def credentials(self) -> Path:
         """User names and passwords, as JSON."""
         return self.root / "credentials.json"
+
+    @property
+    def disk_template(self) -> Path:
+        return self.root / "disk-template.img"
 
     @property
     def ssh_key(self) -> Path:
@@ -158,8 +169,13 @@ class NodePaths:
 
     @property
     def devices(self) -> Path:
-        """Template of the node's /dev."""
+        """The node's /dev."""
         return self.memory / "dev"
+
+    @property
+    def block_view(self) -> Path:
+        """What the node sees in place of the kernel's lists of block devices."""
+        return self.memory / "block"
 
     @property
     def mount_point(self) -> Path:

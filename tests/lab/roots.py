@@ -6,7 +6,9 @@ import os
 import shutil
 import subprocess
 import sys
+from collections.abc import Callable, Sequence
 from enum import StrEnum
+from functools import partial
 from pathlib import Path
 
 from tests.lab.paths import LabError
@@ -22,6 +24,12 @@ DEBIAN13_PACKAGES = (
     "prometheus-node-exporter", "python3", "rsyslog", "rsyslog-relp", "sudo", "systemd", "systemd-sysv", "tzdata",
     "util-linux", "xfsprogs",
 )  # fmt: skip
+# A minimal installation. Python's library, without the python3 command, and the CA certificates are included because
+# setting them up would take most of the time of every installation of GlusterFS.
+BARE_PACKAGES = (
+    "apt", "ca-certificates", "dbus", "e2fsprogs", "libfaketime", "openssh-server", "python3.13", "sudo", "systemd",
+    "systemd-sysv",
+)  # fmt: skip
 
 
 class NodeOS(StrEnum):
@@ -29,14 +37,18 @@ class NodeOS(StrEnum):
 
     HOST = "host"
     DEBIAN13 = "debian13"
+    BARE = "bare"  # Debian 13 without any of the cluster's software
+
+
+SELECTABLE = (NodeOS.HOST, NodeOS.DEBIAN13)
+PACKAGES = {NodeOS.DEBIAN13: DEBIAN13_PACKAGES, NodeOS.BARE: BARE_PACKAGES}
 
 
 def parse_os(name: str) -> NodeOS:
     """Return the system called `name`, or raise LabError."""
-    try:
-        return NodeOS(name)
-    except ValueError:
-        raise LabError(f"“{name}” is not a supported system for the lab's nodes: use {' or '.join(NodeOS)}") from None
+    if name not in SELECTABLE:
+        raise LabError(f"“{name}” is not a supported system for the lab's nodes: use {' or '.join(SELECTABLE)}")
+    return NodeOS(name)
 
 
 def default_os() -> str:
@@ -48,30 +60,40 @@ def root_path(system: NodeOS) -> Path:
     """Return where the root file system is kept. A changed package list gives a new directory."""
     if system is NodeOS.HOST:
         return Path("/")
-    digest = hashlib.sha256(" ".join(DEBIAN13_PACKAGES).encode()).hexdigest()[:12]
-    return CACHE / f"{system}-{digest}"
+    return cache_path(system, PACKAGES[system])
+
+
+def cache_path(kind: str, contents: Sequence[str]) -> Path:
+    """Return the cache directory for this list of contents."""
+    digest = hashlib.sha256(" ".join(contents).encode()).hexdigest()[:12]
+    return CACHE / f"{kind}-{digest}"
 
 
 def ensure_root(system: NodeOS) -> Path:
-    """Build the root file system unless it is cached. Concurrent callers wait for one build."""
-    root = root_path(system)
-    if root.is_dir():
-        return root
+    """Build the root file system unless it is cached."""
+    return build_once(root_path(system), partial(_bootstrap, system))
+
+
+def build_once(directory: Path, build: Callable[[Path, int], None]) -> Path:
+    """Fill a cache directory with `build(target, lock)` unless it exists. Concurrent callers wait for one build."""
+    if directory.is_dir():
+        return directory
+    kind = directory.name.rpartition("-")[0]
     CACHE.mkdir(mode=0o700, parents=True, exist_ok=True)  # keeps the root's setuid programs from other users
-    with (CACHE / f"{system}.lock").open("w") as lock:
+    with (CACHE / f"{kind}.lock").open("w") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
-        if not root.is_dir():
-            unfinished = CACHE / f"{system}.unfinished"
+        if not directory.is_dir():
+            unfinished = CACHE / f"{kind}.unfinished"
             if unfinished.exists():
                 shutil.rmtree(unfinished)
-            print(f"Building {root}; this takes a few minutes, once.", file=sys.stderr, flush=True)
-            _bootstrap(unfinished, lock.fileno())
-            unfinished.rename(root)
-    return root
+            print(f"Building {directory}; this takes a few minutes, once.", file=sys.stderr, flush=True)
+            build(unfinished, lock.fileno())
+            unfinished.rename(directory)
+    return directory
 
 
-def _bootstrap(target: Path, lock: int) -> None:
-    """Install Debian 13 into `target`. The build inherits the lock, so it holds even if this process is killed."""
+def _bootstrap(system: NodeOS, target: Path, lock: int) -> None:
+    """Install Debian 13 into `target`."""
     if shutil.which("mmdebstrap") is None:
         raise LabError("Debian 13 nodes need mmdebstrap: apt-get install mmdebstrap")
     argv = [
@@ -80,23 +102,28 @@ def _bootstrap(target: Path, lock: int) -> None:
         "mmdebstrap",
         "--mode=root",
         "--variant=important",
-        f"--include={','.join(DEBIAN13_PACKAGES)}",
+        f"--include={','.join(PACKAGES[system])}",
         f"--keyring={KEYRING}",
         "--dpkgopt=force-unsafe-io",
         "--dpkgopt=path-exclude=/usr/share/locale/*",
         "--dpkgopt=path-exclude=/usr/share/man/*",
         "trixie",
         str(target),
-        _debian_mirror(),
+        debian_mirror(),
     ]
+    run_build("Debian 13", argv, lock)
+
+
+def run_build(product: str, argv: Sequence[str], lock: int) -> None:
+    """Run a build command. It inherits the lock, which therefore holds even if this process is killed."""
     result = subprocess.run(
         argv, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, pass_fds=[lock], check=False
     )
     if result.returncode:
-        raise LabError(f"mmdebstrap could not build Debian 13:\n{result.stdout.decode(errors='replace')[-2000:]}")
+        raise LabError(f"could not build {product}:\n{result.stdout.decode(errors='replace')[-2000:]}")
 
 
-def _debian_mirror() -> str:
+def debian_mirror() -> str:
     """Return the Debian mirror that this machine's apt uses."""
     mirrors = run(
         "apt-get", "indextargets", "--format", "$(REPO_URI)", "Origin: Debian", "Label: Debian"

@@ -6,13 +6,14 @@ from dataclasses import dataclass, field
 from pathlib import Path
 
 from tests.lab.paths import MAX_NODES, LabError, LabPaths
-from tests.lab.roots import default_os, parse_os, root_path
+from tests.lab.roots import NodeOS, default_os, parse_os, root_path
 
 MIN_DISK_MB = 300  # mkfs.xfs refuses anything smaller
 MAX_DISKS = 12
 ETCD_MEMBERS = 3
 ADMIN_USER = "admin"
 ADMIN_PASSWORD = "lab-admin"
+ROOT_PASSWORD = "lab-root"  # on bare nodes only
 ETCD_USER = "nasadmin"
 ETCD_PASSWORD = "lab-nasadmin"
 ETCD_ROOT_PASSWORD = "lab-root"
@@ -39,6 +40,10 @@ class Spec:
         prometheus: Number of nodes that run Prometheus. The first is the central server.
         shell: root's login shell, which every SSH command starts.
         os: What the nodes boot, a value of `roots.NodeOS`.
+        bare: Boot freshly installed Debian 13 machines with a package repository, and without services or brick disks.
+        blank_disks: Number of disks per node that hold nothing, each of `disk_mb`.
+        authorized_key: Let the lab's key log in. Without it, only passwords work.
+        storage_network: Connect the nodes by a second network.
     """
 
     name: str
@@ -60,9 +65,19 @@ class Spec:
     prometheus: int = 0
     shell: str = "/bin/bash"
     os: str = field(default_factory=default_os)
+    bare: bool = False
+    blank_disks: int = 0
+    authorized_key: bool = True
+    storage_network: bool = False
 
     def __post_init__(self) -> None:
         parse_os(self.os)
+        if self.bare:
+            if self.balancers or self.docker or self.prometheus or self.snap or self.etcd_auth:
+                raise LabError("--bare cannot be combined with options that set up a service")
+            for name, value in {"disks": 0, "etcd": False, "agent": False, "peer": False}.items():
+                object.__setattr__(self, name, value)
+        _check_range("blank-disks", self.blank_disks, 0, MAX_DISKS)
         _check_range("nodes", self.nodes, 1, MAX_NODES)
         _check_range("disks", self.disks, 0, MAX_DISKS)
         _check_range("disk-mb", self.disk_mb, MIN_DISK_MB, 1 << 20)
@@ -81,9 +96,13 @@ class Spec:
         return LabPaths(self.name)
 
     @property
+    def system(self) -> NodeOS:
+        return NodeOS.BARE if self.bare else parse_os(self.os)
+
+    @property
     def system_root(self) -> Path:
         """The read-only lower layer of every node's root file system."""
-        return root_path(parse_os(self.os))
+        return root_path(self.system)
 
     @property
     def numbers(self) -> range:
@@ -117,6 +136,8 @@ class Spec:
     def credentials(self) -> dict[str, dict[str, str]]:
         """Return the lab's user names and passwords. They protect nothing and are the same in every lab."""
         known = {"ssh": {ADMIN_USER: ADMIN_PASSWORD}}
+        if self.bare:
+            known["ssh"]["root"] = ROOT_PASSWORD
         if self.etcd_auth:
             known["etcd"] = {ETCD_USER: ETCD_PASSWORD, "root": ETCD_ROOT_PASSWORD}
         return known

@@ -58,10 +58,8 @@ def delete_volume(cluster: Lab, app: App, name: str) -> None:
 
 def fresh_disk(cluster: Lab, n: int, disk: int, megabytes: int = 600) -> None:
     """Mount a new, empty disk in place of an old one."""
-    image = f"/var/new-{disk}-{megabytes}.img"
-    cluster.sh(
-        n, f"truncate -s {megabytes}M {image} && mkfs.xfs -q -f {image} && mount -o loop {image} /bricks/d{disk}"
-    )
+    device = cluster.add_disk(n, megabytes)
+    cluster.sh(n, f"mkfs.xfs -q {device} && mount {device} /bricks/d{disk}")
 
 
 def kill_brick(cluster: Lab, n: int, path: str) -> None:

@@ -5,14 +5,19 @@ A "thin volume" is a loop device on an image below /.lab. A snapshot is a sparse
 file system is frozen. Unlike in LVM, they share no blocks and no pool can fill up.
 """
 
+import fcntl
 import os
+import stat
 import subprocess
 import sys
+import time
 from pathlib import Path
 
 LAB = "@LAB@"  # part of the image names, so that the lab can find its loop devices
 IMAGES = Path("/.lab")
 GROUP = Path("/dev/labvg")
+LOOP_CTL_GET_FREE = 0x4C82
+ATTACH_TRIES = 20
 
 
 def run(*args: str) -> str:
@@ -23,11 +28,30 @@ def image_of(device: str) -> Path | None:
     """Return the image behind a loop device or a link to one."""
     name = os.path.basename(os.path.realpath(device))
     try:
-        behind = Path(f"/sys/block/{name}/loop/backing_file").read_text().strip()
+        behind = Path(f"/sys/devices/virtual/block/{name}/loop/backing_file").read_text().strip()
     except OSError:
         return None
     image = IMAGES / os.path.basename(behind)
     return image if image.exists() else None
+
+
+def attach(image: Path) -> Path:
+    """Attach the image to a free loop device and create its device file. Other nodes compete for the same devices."""
+    for _attempt in range(ATTACH_TRIES):
+        with open("/dev/loop-control", "rb") as control:
+            name = f"loop{fcntl.ioctl(control, LOOP_CTL_GET_FREE)}"
+        major, minor = Path(f"/sys/devices/virtual/block/{name}/dev").read_text().split(":")
+        device = Path("/dev", name)
+        try:
+            os.mknod(device, stat.S_IFBLK | 0o660, os.makedev(int(major), int(minor)))
+            run("losetup", str(device), str(image))
+        except FileExistsError:  # another snapshot on this node is taking it
+            time.sleep(0.1)
+        except subprocess.CalledProcessError:
+            device.unlink()
+        else:
+            return device
+    sys.exit("  No free loop device")
 
 
 def lvs(args: list[str]) -> int:
@@ -67,7 +91,7 @@ def lvcreate(args: list[str]) -> int:
     finally:
         run("fsfreeze", "-u", mounted)
     GROUP.mkdir(exist_ok=True)
-    (GROUP / name).symlink_to(run("losetup", "-f", "--show", str(copy)))
+    (GROUP / name).symlink_to(attach(copy))
     print(f'  Logical volume "{name}" created.')
     return 0
 
@@ -76,6 +100,7 @@ def lvremove(args: list[str]) -> int:
     device = Path(args[-1])
     image = image_of(str(device))
     run("losetup", "-d", os.path.realpath(device))
+    device.resolve().unlink()
     device.unlink()
     if image is not None and image.name.startswith(f"{LAB}.snap-"):
         image.unlink()

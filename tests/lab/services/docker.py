@@ -3,16 +3,14 @@ workstation.
 """
 
 import socket
-import subprocess
 from pathlib import Path
 
 from tests.lab import images
 from tests.lab.images import BUSYBOX
-from tests.lab.inside import hub_command, in_node
+from tests.lab.inside import in_node, start_on_hub
 from tests.lab.paths import HUB_ADDRESS, LabError, node_address
 from tests.lab.procs import wait_until
 from tests.lab.service import Context, Service
-from tests.lab.shell import clean_environment
 from tests.lab.spec import Spec
 from tests.lab.tree import OverlayTree
 
@@ -47,6 +45,12 @@ SHADOWING_PROGRAMS = (
 )
 
 
+def make_layer_store(context: Context, tree: OverlayTree) -> None:
+    """Create the directory that init2.sh mounts at /var/lib/docker."""
+    (context.spec.paths.node(context.n).memory / "docker").mkdir(mode=0o711)
+    tree.empty("/var/lib/docker")
+
+
 class Docker(Service):
     """dockerd with overlay2. A swarm is formed only if the lab spec asks for one."""
 
@@ -63,14 +67,11 @@ class Docker(Service):
         images.store(root)
         config = root / "config.yml"
         config.write_text(REGISTRY_CONFIG.format(root=root, address=REGISTRY))
-        words = hub_command(spec.paths, ["setsid", "--fork", "docker-registry", "serve", str(config)])
-        with (root / "log").open("wb") as log:
-            environment = clean_environment(spec.name)
-            subprocess.run(words, stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=environment, check=True)
+        start_on_hub(spec.paths, ["docker-registry", "serve", str(config)], root / "log")
 
     def write_files(self, context: Context, tree: OverlayTree) -> None:
-        (context.spec.paths.node(context.n).memory / "docker").mkdir(mode=0o711)
-        for directory in ("/var/lib/docker", "/var/lib/containerd", "/etc/docker", "/usr/local/lib/docker"):
+        make_layer_store(context, tree)
+        for directory in ("/var/lib/containerd", "/etc/docker", "/usr/local/lib/docker"):
             tree.empty(directory)
         for place in ("/usr/local/bin", "/usr/local/sbin"):
             for program in SHADOWING_PROGRAMS:

@@ -3,13 +3,12 @@
 from pathlib import Path
 
 from tests.lab.inside import in_node
-from tests.lab.paths import LabError, node_address
+from tests.lab.paths import SCRIPTS, LabError, node_address
 from tests.lab.procs import wait_until
 from tests.lab.service import Context, Service
 from tests.lab.spec import Spec
 from tests.lab.tree import OverlayTree
 
-SCRIPTS = Path(__file__).parents[1] / "scripts"
 STAND_IN_LVM = SCRIPTS / "stand_in_lvm.py"
 GSYNCD = "/usr/lib/x86_64-linux-gnu/glusterfs/gsyncd"
 REAL_GSYNCD = "/usr/lib/x86_64-linux-gnu/glusterfs/real/gsyncd"
@@ -35,7 +34,7 @@ class Gluster(Service):
     unit = "glusterd.service"
 
     def runs_on(self, spec: Spec, n: int) -> bool:
-        return True
+        return not spec.bare
 
     def write_files(self, context: Context, tree: OverlayTree) -> None:
         tree.empty("/var/lib/glusterd")

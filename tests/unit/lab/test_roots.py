@@ -21,7 +21,7 @@ def test_a_failed_build_is_discarded_and_concurrent_callers_share_the_next(
 ) -> None:
     builds: list[Path] = []
 
-    def bootstrap(target: Path, _lock: int) -> None:
+    def bootstrap(_system: NodeOS, target: Path, _lock: int) -> None:
         builds.append(target)
         target.mkdir()
         (target / f"build{len(builds)}").touch()

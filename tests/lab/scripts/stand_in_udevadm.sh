@@ -1,0 +1,10 @@
+#!/bin/sh
+# A node cannot run udev. Whatever the arguments, this brings /dev/disk/by-uuid up to date for its SCSI disks.
+mkdir -p /dev/disk/by-uuid
+for device in /dev/sd?; do
+    [ -b "$device" ] || continue
+    uuid=$(blkid --probe --match-tag UUID --output value "$device")
+    find /dev/disk/by-uuid -lname "../../${device##*/}" ! -name "$uuid" -delete
+    [ -z "$uuid" ] || ln -sfn "../../${device##*/}" "/dev/disk/by-uuid/$uuid"
+done
+exit 0
