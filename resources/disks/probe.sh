@@ -7,11 +7,11 @@ records=/var/lib/nasclustergui/disks
 tag() { sed -n "s/^ *//; s/ *\$//; s/^./$1 &/p"; }
 sysfs_of() { echo "/sys/class/block/$(basename "$(readlink -m "$1")")"; }
 
-# Loop and multipath devices have no serial number; the image file or the map's UUID takes its place.
+# A multipath device has no serial number; the UUID of its map takes that place.
 serial_of() {
   sysfs=$(sysfs_of "$1")
   {
-    cat "$sysfs/loop/backing_file" "$sysfs/dm/uuid"
+    cat "$sysfs/dm/uuid"
     lsblk -dn -o SERIAL "$1"
     cat "$sysfs/serial"
   } 2>/dev/null | sed -n 's/^ *//; s/ *$//; /./{p;q;}'

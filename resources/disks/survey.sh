@@ -10,14 +10,14 @@ describe() {
   echo complete
 }
 
-listing=$(lsblk -nrbp -o NAME,TYPE,SIZE,RO,ROTA) || exit
+listing=$(lsblk -nrbp -o NAME,TYPE,SIZE,ROTA) || exit
 echo "$listing" | sort -u | {
-  while read -r device type size read_only rotational; do
-    case $type:$read_only in disk:* | mpath:* | loop:0) ;; *) continue ;; esac
+  while read -r device type size rotational; do
+    case $type in disk | mpath) ;; *) continue ;; esac
     case $device:$size in /dev/zram* | /dev/ram* | /dev/fd* | *:0) continue ;; esac
     echo "@device $device $size $rotational"
     # A process that reads a dying disk cannot be killed, so the timeout is on the reader of its output.
-    { describe "$device" </dev/null 2>/dev/null & } | timeout 20 sed -u "s|^|@$device |" &
+    { describe "$device" </dev/null 2>/dev/null & } | timeout 12 sed -u "s|^|@$device |" &
   done
   wait
 }

@@ -73,12 +73,12 @@ class Preparation:
 
 @dataclass(frozen=True)
 class BlockDevice:
-    """A whole disk, a multipath device or a writable loop device.
+    """A whole disk or a multipath device.
 
     Attributes:
         path: For example "/dev/sdb".
         size: In bytes.
-        serial: The serial number, or "" if it has none. For a loop device, the image file.
+        serial: The serial number, or "" if it has none.
         attachment: Changes when the node boots or another disk takes this name.
         links: Its names in /dev/disk/by-id and /dev/disk/by-path.
     """

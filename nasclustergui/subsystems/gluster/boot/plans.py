@@ -14,24 +14,10 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.resource_paths import resource_path
+from nasclustergui.machines.fstab import BOOT_OPTIONS, WRITE_FSTAB_SCRIPT
 from nasclustergui.subsystems.gluster.boot.model import BootObstacle, MountEntry, MountFacts, ObstacleCause
 from nasclustergui.subsystems.gluster.plans.steps import DRIVER, timestamp_suffix
 from nasclustergui.subsystems.gluster.pool import shell_command
-
-# A missing disk must not block the boot, but glusterd must wait for a disk that is present.
-BOOT_OPTIONS = ("nofail", "x-systemd.before=glusterd.service")
-# Arguments: mount point in fstab notation, the new line, the backup file name. The file is replaced atomically.
-WRITE_FSTAB_SCRIPT = r"""set -e
-fstab=$(readlink -f /etc/fstab)
-[ -e "$fstab" ] || : >"$fstab"
-cp -p -- "$fstab" "$3"
-cp -p -- "$fstab" "$fstab.new"
-TARGET=$1 awk '{ point = $2; sub(/\/+$/, "", point) }
-  $1 !~ /^#/ && point == ENVIRON["TARGET"] { printf "# " } { print }' "$3" >"$fstab.new"
-printf '%s\n' "$2" >>"$fstab.new"
-sync "$fstab.new"
-mv -- "$fstab.new" "$fstab"
-systemctl daemon-reload"""
 
 
 def has_remedy(obstacle: BootObstacle) -> bool:

@@ -1,0 +1,85 @@
+"""The commands that format, mount and wipe a disk. Each can be repeated after an interruption."""
+
+from __future__ import annotations
+
+from nasclustergui.core.command import Command
+from nasclustergui.core.resources import compact_script
+from nasclustergui.machines.block_devices.model import BlockDevice, Preparation
+from nasclustergui.machines.fstab import BOOT_OPTIONS, WRITE_FSTAB_SCRIPT
+from nasclustergui.machines.scripts import shell
+
+MOUNT_OPTIONS = ("rw", "inode64", "noatime", *BOOT_OPTIONS, "x-systemd.device-timeout=60")
+_WRITE_TIMEOUT = 1800.0  # mkfs.xfs discards the whole of an SSD first
+
+# Takes the arguments of WRITE_FSTAB_SCRIPT. The directory under the mount is made immutable, so that nothing can be
+# written to the root file system while the disk is missing.
+_ADD_MOUNT_POINT = """if ! mountpoint -q "$1"; then
+  mkdir -p "$1" || exit
+  [ -z "$(ls -A "$1")" ] || { echo "$1 is not an empty directory." >&2; exit 1; }
+  chattr +i "$1" || echo "$1 could not be made immutable." >&2
+fi
+! grep -qxF "$2" /etc/fstab || exec systemctl daemon-reload
+"""
+# systemd may mount the new entry at the same moment.
+_MOUNT = """mountpoint -q "$1" ||
+  mount --target "$1" ||
+  mountpoint -q "$1\""""
+_READ_UUID = """source=$(findmnt -n -o SOURCE --mountpoint "$1") &&
+  wipefs --no-act --noheadings --output UUID "$source\""""
+
+
+def volume_group(preparation: Preparation) -> str:
+    return f"brick_{preparation.uuid[:8]}"
+
+
+def filesystem_device(device: BlockDevice, preparation: Preparation) -> str:
+    """Return the device that holds the file system, as the kernel's mount table names it."""
+    return f"/dev/mapper/{volume_group(preparation)}-brick" if preparation.thin else device.path
+
+
+def format_disk(device: BlockDevice, preparation: Preparation) -> Command:
+    """Return the command that checks that this is still the same blank disk, and formats it."""
+    group = volume_group(preparation) if preparation.thin else ""
+    arguments = (preparation.uuid, preparation.mount_point, group)
+    return _guarded("format.sh", device, arguments, same_attachment=not (device.serial or device.wwn))
+
+
+def wipe_disk(device: BlockDevice) -> Command:
+    """Return the command that checks that this is still the same disk with the same contents, and wipes it."""
+    # Some enclosures report their own serial number for any disk, so the attachment is always compared.
+    return _guarded("wipe.sh", device, tuple(finding.line for finding in device.evidence), same_attachment=True)
+
+
+def _guarded(script: str, device: BlockDevice, arguments: tuple[str, ...], *, same_attachment: bool) -> Command:
+    identity = (device.path, device.serial, device.wwn, str(device.size), device.attachment if same_attachment else "")
+    return shell(compact_script("disks", "probe.sh", "guard.sh", script), *identity, *arguments, timeout=_WRITE_TIMEOUT)
+
+
+def add_to_fstab(preparation: Preparation) -> Command:
+    line = f"UUID={preparation.uuid} {preparation.mount_point} xfs {','.join(MOUNT_OPTIONS)} 0 0"
+    script = _ADD_MOUNT_POINT + WRITE_FSTAB_SCRIPT
+    return shell(script, preparation.mount_point, line, fstab_backup(preparation), timeout=120.0)
+
+
+def fstab_backup(preparation: Preparation) -> str:
+    return f"/etc/fstab.before-{preparation.uuid[:8]}"
+
+
+def mount(mount_point: str) -> Command:
+    return shell(_MOUNT, mount_point, timeout=120.0)
+
+
+def read_uuid(path: str) -> Command:
+    return Command(("wipefs", "--no-act", "--noheadings", "--output", "UUID", path))
+
+
+def read_mounted_uuid(mount_point: str) -> Command:
+    return shell(_READ_UUID, mount_point)
+
+
+def read_fstab_source(mount_point: str) -> Command:
+    return Command(("findmnt", "--fstab", "--noheadings", "--output", "SOURCE", "--mountpoint", mount_point))
+
+
+def read_evidence(device: BlockDevice) -> Command:
+    return shell(compact_script("disks", "probe.sh") + 'evidence_of "$1"', device.path)
