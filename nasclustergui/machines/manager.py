@@ -19,6 +19,8 @@ from nasclustergui.core.threads import Deadline, DeadlineExceeded
 from nasclustergui.machines.details.read import MachineInspector
 from nasclustergui.machines.disks import read_disks
 from nasclustergui.machines.model import Link, NodesState, NodeState
+from nasclustergui.machines.package_errors import package_error
+from nasclustergui.machines.packages import is_package_command
 from nasclustergui.remote.sampler import MISSES_BEFORE_PROBE, OnSample, Sampler, sample_once
 from nasclustergui.remote.ssh.link import LinkState
 from nasclustergui.remote.ssh.node import SshNode
@@ -49,7 +51,10 @@ class NodesManager:
 
     def run(self, node: str, command: Command, job: Job) -> Result:
         """Run the command on the given node. Raises CommandFailed on a non-zero exit status, or NodeError."""
-        return check_result(node, command, self._nodes[node].run(command, job))
+        result = self._nodes[node].run(command, job)
+        if result.status and is_package_command(command):
+            raise package_error(node, command, result)
+        return check_result(node, command, result)
 
     def follow(self, step: Step, job: Job) -> None:
         """Do nothing: commands of this driver start no background work to wait for."""

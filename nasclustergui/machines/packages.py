@@ -1,34 +1,107 @@
-"""Install Debian packages on a node, and verify that they are installed."""
+"""Install packages on a node, and find out which are installed.
+
+Packages have their Debian names. apt is tested against real nodes; dnf is not tested.
+"""
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterable, Mapping, Sequence
+from dataclasses import dataclass
+from enum import StrEnum
+from typing import TYPE_CHECKING
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
+from nasclustergui.core.job import Job
+from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition, command_succeeds
-from nasclustergui.machines.scripts import shell
+from nasclustergui.core.resources import compact_script
+from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
 
-# Shell function for scripts that install packages. It refreshes the package lists first, because a new machine has none
-# and outdated ones refer to files that the mirror no longer has. A failed refresh is not fatal: other sources or apt's
-# cache may be enough.
-APT_INSTALL_FUNCTION = """apt_install() {
-  DEBIAN_FRONTEND=noninteractive apt-get update -q -o Acquire::Retries=0 ||
-    echo "apt-get update failed; trying the existing package lists" >&2
-  DEBIAN_FRONTEND=noninteractive apt-get install -qy --no-install-recommends -o DPkg::Lock::Timeout=60 "$@"
-}
-"""
-_ARE_INSTALLED = """for package; do
-  [ "$(dpkg-query -W -f '${db:Status-Status}' "$package")" = installed ] || { echo "$package" >&2; exit 1; }
-done"""
+if TYPE_CHECKING:
+    from nasclustergui.remote.node import Node
+
+LOCK_FILE = "/run/nascluster-packages.lock"
+# An installation continues when its step is cancelled, so a script that undoes it starts with this line.
+WAIT_FOR_INSTALLATION = f"[ ! -e {LOCK_FILE} ] || flock {LOCK_FILE} true\n"
+INSTALL_TIMEOUT = 1800.0
+
+_INSTALL = """if command -v apt-get >/dev/null; then apt_install "$@"
+else dnf install -y --refresh --setopt=install_weak_deps=False $(for package; do rpm_name "$package"; done)
+fi"""
+_ARE_INSTALLED = 'for package; do installed_version "$package" >/dev/null || { echo "$package" >&2; exit 1; }; done'
+_READ = """if command -v apt-get >/dev/null; then echo @manager apt
+elif command -v dnf >/dev/null; then echo @manager dnf; fi
+for package; do version=$(installed_version "$package") && echo "@installed $package $version"; done
+echo @end"""
+
+
+class PackageManager(StrEnum):
+    APT = "apt"
+    DNF = "dnf"
+
+
+@dataclass(frozen=True)
+class PackageFacts:
+    """A node's package manager (None if it is not supported), and the versions of the queried packages that it has."""
+
+    manager: PackageManager | None
+    installed: Mapping[str, str]
+
+    def missing(self, packages: Iterable[str]) -> tuple[str, ...]:
+        """Return those of the packages that are not installed, without duplicates."""
+        return tuple(name for name in dict.fromkeys(packages) if name not in self.installed)
+
+
+def read_packages(node: Node, packages: Sequence[str], job: Job | None = None) -> PackageFacts:
+    """Read which of the packages are installed. Raises NasError."""
+    result = node.run(_query(_READ, packages).as_read_only(), job)
+    tags = parse_tagged_lines(result)
+    if not tags:
+        raise unexpected_output_error(node.name, result)
+    entries = (line.partition(" ") for line in tags.get("installed", ()))
+    return PackageFacts(
+        manager=PackageManager(tags["manager"][0]) if "manager" in tags else None,
+        installed={name: version for name, _blank, version in entries},
+    )
+
+
+def package_command(script: str, *args: str, timeout: float | None = INSTALL_TIMEOUT) -> Command:
+    """Return a command for a script that calls `apt_install`, `apt_get` or `apt_repair` (resources/packages/apt.sh).
+
+    The script runs to its end even if the connection is lost, and only one runs on a node at a time.
+    """
+    functions = compact_script("packages", "apt.sh")
+    return shell(compact_script("packages", "detach.sh"), LOCK_FILE, functions + script, *args, timeout=timeout)
+
+
+def is_package_command(command: Command) -> bool:
+    return LOCK_FILE in command.argv
 
 
 def install_packages(packages: Sequence[str]) -> Command:
     """Return the command that refreshes the package lists and installs the packages ("name" or "name=version")."""
-    return shell(APT_INSTALL_FUNCTION + 'apt_install "$@"', *packages, timeout=900.0)
+    return package_command(compact_script("packages", "rpm_name.sh") + _INSTALL, *packages)
 
 
 def packages_are_installed(packages: Sequence[str]) -> Postcondition:
     """Return the postcondition that the packages are installed and configured."""
     description = _("Installed: {packages}").format(packages=", ".join(packages))
-    return command_succeeds(description, shell(_ARE_INSTALLED, *packages))
+    return command_succeeds(description, _query(_ARE_INSTALLED, packages))
+
+
+def install_step(node: str, packages: Sequence[str]) -> Step:
+    """Return the step that installs the packages ("name" or "name=version"). It is safe to repeat."""
+    names = [package.partition("=")[0] for package in packages]
+    return Step(
+        title=_("Install {packages}").format(packages=", ".join(names)),
+        node=node,
+        command=install_packages(packages),
+        driver="nodes",
+        undo_text=_("Undo: remove the packages"),
+        postconditions=(packages_are_installed(names),),
+    )
+
+
+def _query(script: str, packages: Sequence[str]) -> Command:
+    return shell(compact_script("packages", "rpm_name.sh", "query.sh") + script, *packages)

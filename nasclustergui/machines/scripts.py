@@ -7,7 +7,9 @@ from nasclustergui.core.errors import UnexpectedOutput
 from nasclustergui.core.i18n import _
 
 
-def shell(script: str, *args: str, timeout: float = 30.0, stdin: bytes = b"", secret: Secret | None = None) -> Command:
+def shell(
+    script: str, *args: str, timeout: float | None = 30.0, stdin: bytes = b"", secret: Secret | None = None
+) -> Command:
     """Return a command that runs the script with `sh`, passing `args` as $1, $2 and so on."""
     return Command(("sh", "-c", script, "sh", *args), timeout=timeout, stdin=stdin, secret=secret)
 

@@ -1,6 +1,5 @@
 # Installs Debian's packages $@. None of them starts before it has its settings.
-# apt_install comes from nodes/features/packages.py.
-export DEBIAN_FRONTEND=noninteractive
+# apt_install comes from packages/apt.sh.
 trap 'systemctl -q unmask --runtime "$@"' EXIT
 systemctl -q mask --runtime "$@" 2> /dev/null
 apt_install "$@" &&

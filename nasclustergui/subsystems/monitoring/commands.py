@@ -15,7 +15,7 @@ from typing import NamedTuple
 from nasclustergui.core.command import Command
 from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.heartbeat.commands import restore_file, write_file
-from nasclustergui.machines.packages import APT_INSTALL_FUNCTION
+from nasclustergui.machines.packages import package_command
 from nasclustergui.subsystems.monitoring.model import (
     ALERTMANAGER,
     NODE_EXPORTER,
@@ -103,8 +103,7 @@ def setup_marker_for(component: MonitoringComponent, settings: ComponentSettings
 
 
 def install(names: Iterable[str]) -> Command:
-    script = APT_INSTALL_FUNCTION + resource_text("monitoring", "install.sh")
-    return Command(("bash", "-c", script, "install", *(PACKAGES[name] for name in names)), timeout=900.0)
+    return package_command(resource_text("monitoring", "install.sh"), *(PACKAGES[name] for name in names))
 
 
 def configure(component: MonitoringComponent, settings: ComponentSettings) -> Command:

@@ -8,13 +8,14 @@ from __future__ import annotations
 
 import time
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Risk, Step
 from nasclustergui.core.postcondition import command_succeeds, observed_by_follow, unit_is_enabled
 from nasclustergui.machines.heartbeat.files import SETTINGS_PATH, UNIT
-from nasclustergui.machines.packages import install_packages, packages_are_installed
+from nasclustergui.machines.packages import install_step
 from nasclustergui.session.profile_driver import verified_in_profile
 from nasclustergui.subsystems.etcd.commands import members, on_node
 from nasclustergui.subsystems.etcd.members.plans import member_ids
@@ -50,9 +51,8 @@ def _shell(script: str, *arguments: str, timeout: float = 30.0) -> Command:
 def install_etcd(node: str, version: str) -> Step:
     """Install etcd from the node's package sources. The next step stops the instance that the package starts."""
     undo_text = _("Undo: apt-get remove etcd-server")
-    command = install_packages([f"etcd-server={version}"])
-    install_step = etcd_step(_("Install etcd"), command, undo_text, risk=Risk.CAUTION, node=node)
-    return install_step.verified_by(packages_are_installed(["etcd-server"]))
+    step = install_step(node, [f"etcd-server={version}"])
+    return replace(step, title=_("Install etcd"), undo_text=undo_text, risk=Risk.CAUTION)
 
 
 def stop_etcd(node: str) -> Step:

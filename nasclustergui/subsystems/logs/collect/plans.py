@@ -18,7 +18,7 @@ from nasclustergui.core.plan import SHOW_STDIN, Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition, unit_is_active, unit_is_enabled
 from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.core.resources import resource_text
-from nasclustergui.machines.packages import APT_INSTALL_FUNCTION, packages_are_installed
+from nasclustergui.machines.packages import package_command, packages_are_installed
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.logs.collect.model import (
     COLLECTOR_ROLE,
@@ -260,7 +260,7 @@ def _role_steps(
     if missing:
         title = _("Install {packages}").format(packages=", ".join(missing))
         undo_text = _("Removed when the log collection is stopped")
-        install = shell(APT_INSTALL_FUNCTION + _INSTALL_SCRIPT, *missing, timeout=900.0)
+        install = package_command(_INSTALL_SCRIPT, *missing)
         yield _node_step(title, node, command=install, undo_text=undo_text, risk=Risk.CAUTION).verified_by(
             packages_are_installed(missing)
         )

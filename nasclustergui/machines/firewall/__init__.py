@@ -1,0 +1,1 @@
+"""Open ports in the firewall that is active on a node: nftables, ufw or firewalld."""

@@ -1,0 +1,65 @@
+"""Plan the opening of ports.
+
+Steps only ever add rules that accept traffic. They never enable, reload or flush a firewall, so they cannot lock out
+SSH.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _, join_sentences
+from nasclustergui.core.plan import Consequence, Step
+from nasclustergui.core.postcondition import command_succeeds
+from nasclustergui.machines.firewall import firewalld, nftables, ufw
+from nasclustergui.machines.firewall.model import FirewallFacts, FirewallKind, Opening, PortRule
+
+# For each firewall: the rules that an opening still needs, and the two commands that add and verify rules.
+_BACKENDS = {
+    FirewallKind.NFTABLES: (nftables.missing_rules, nftables.commands),
+    FirewallKind.UFW: (ufw.missing_rules, ufw.commands),
+    FirewallKind.FIREWALLD: (firewalld.missing_rules, firewalld.commands),
+}
+
+
+def firewall_steps(node: str, facts: FirewallFacts, rules: Iterable[PortRule]) -> tuple[Step, ...]:
+    """Return the steps that open the ports, now and after a reboot.
+
+    There are none if the rules exist, no firewall is active, or it cannot be interpreted (see `firewall_warnings`).
+    """
+    if facts.problem or facts.kind not in _BACKENDS:
+        return ()
+    missing_rules, commands = _BACKENDS[facts.kind]
+    missing = {rule: opening for opening in _openings(rules) for rule in missing_rules(facts, opening)}
+    if not missing:
+        return ()
+    add, verify = commands(facts, list(missing))
+    names = {"ports": _port_list(missing.values()), "firewall": facts.kind}
+    step = Step(
+        title=_("Open {ports} in {firewall}").format(**names),
+        node=node,
+        command=add,
+        driver="nodes",
+        undo_text=_("Undo: delete the firewall rules"),
+    )
+    description = _("{firewall} has permanent rules for {ports}").format(**names)
+    return (step.verified_by(command_succeeds(description, verify, timeout=120)),)
+
+
+def firewall_warnings(node: str, facts: FirewallFacts, rules: Iterable[PortRule]) -> tuple[Consequence, ...]:
+    """Return a warning if the ports have to be opened by hand."""
+    ports = _port_list(_openings(rules)) if facts.problem else ""
+    if not ports:
+        return ()
+    title = _("The firewall of {node} is left unchanged").format(node=node)
+    advice = _("Make sure that it allows {ports}.").format(ports=ports)
+    return (Consequence(Severity.WARN, title, join_sentences(facts.problem, advice)),)
+
+
+def _openings(rules: Iterable[PortRule]) -> list[Opening]:
+    return [opening for rule in rules for opening in rule.openings()]
+
+
+def _port_list(openings: Iterable[Opening]) -> str:
+    return ", ".join(dict.fromkeys(opening.label for opening in openings))

@@ -1,0 +1,90 @@
+"""The packages, units and ports of the services that the application can install."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+
+from nasclustergui.machines.firewall.model import PortRule, Protocol
+
+
+@dataclass(frozen=True)
+class ServiceDefinition:
+    """What a service needs on a node.
+
+    Attributes:
+        packages: Their Debian names.
+        peer_ports: The ports that only the cluster's nodes connect to.
+        client_ports: The ports that clients or administrators' workstations connect to as well.
+    """
+
+    key: str
+    title: str
+    packages: tuple[str, ...]
+    units: tuple[str, ...]
+    peer_ports: tuple[PortRule, ...] = ()
+    client_ports: tuple[PortRule, ...] = ()
+
+    def port_rules(self, peers: Sequence[str], clients: Sequence[str] = ()) -> tuple[PortRule, ...]:
+        """Return the firewall rules for these addresses or networks. Without `clients`, clients may be anywhere."""
+        client_sources = (*peers, *clients) if clients else ()
+        rules = [replace(rule, sources=client_sources) for rule in self.client_ports]
+        if peers:
+            rules += [replace(rule, sources=tuple(peers)) for rule in self.peer_ports]
+        return tuple(rules)
+
+
+GLUSTERFS = ServiceDefinition(
+    key="glusterfs",
+    title="GlusterFS",
+    packages=("glusterfs-server", "glusterfs-client", "attr"),
+    units=("glusterd",),
+    client_ports=(PortRule(24007), PortRule(49152, 60999)),  # each brick picks a random port of this range
+)
+ETCD = ServiceDefinition(
+    key="etcd",
+    title="etcd",
+    packages=("etcd-server", "etcd-client"),
+    units=("etcd",),
+    peer_ports=(PortRule(2380),),
+    client_ports=(PortRule(2379),),
+)
+# Its ports are those of the load balancers that are created later.
+HAPROXY = ServiceDefinition(key="haproxy", title="HAProxy", packages=("haproxy",), units=("haproxy",))
+KEEPALIVED = ServiceDefinition(
+    key="keepalived",
+    title="keepalived",
+    packages=("keepalived",),
+    units=("keepalived",),
+    peer_ports=(PortRule(protocol=Protocol.VRRP),),
+)
+DOCKER = ServiceDefinition(
+    key="docker",
+    title="Docker",
+    packages=("docker.io", "docker-cli"),
+    units=("docker",),
+    peer_ports=(
+        PortRule(2377),
+        PortRule(7946),
+        PortRule(7946, protocol=Protocol.UDP),
+        PortRule(4789, protocol=Protocol.UDP),
+    ),
+)
+PROMETHEUS = ServiceDefinition(
+    key="prometheus", title="Prometheus", packages=("prometheus",), units=("prometheus",), peer_ports=(PortRule(9090),)
+)
+NODE_EXPORTER = ServiceDefinition(
+    key="node-exporter",
+    title="Node exporter",
+    packages=("prometheus-node-exporter",),
+    units=("prometheus-node-exporter",),
+    peer_ports=(PortRule(9100),),
+)
+RSYSLOG = ServiceDefinition(
+    key="rsyslog",
+    title="rsyslog",
+    packages=("rsyslog", "rsyslog-relp", "logrotate"),
+    units=("nascluster-logs",),
+    peer_ports=(PortRule(2514),),
+)
+CHRONY = ServiceDefinition(key="chrony", title="chrony", packages=("chrony",), units=("chrony",))

@@ -1,0 +1,11 @@
+# Run the script $2 under the lock $1 in a session of its own, so that a lost connection cannot interrupt dpkg.
+# Its output is kept in memory, since the disk may be full.
+lock=$1 script=$2
+shift 2
+log=$(mktemp "$lock.XXXXXX") || exit
+exec 3>"$log" 4<"$log"
+rm "$log"
+LC_ALL=C DEBIAN_FRONTEND=noninteractive setsid -fw flock -o "$lock" sh -c "$script" sh "$@" </dev/null >&3 2>&3 3>&- 4<&-
+status=$?
+if [ $status = 0 ]; then cat <&4; else cat <&4 >&2; fi
+exit $status
