@@ -50,8 +50,8 @@ def _has_exportable_input(step: Step) -> bool:
     stdin = step.command.stdin
     if b"\0" in stdin:
         return False
-    if not step.node:
-        return stdin.isascii()
+    if not step.node and stdin.isascii():
+        return True
     text = stdin.decode("utf-8", "surrogateescape")
     return step.shows_input and mask_text(text) == text
 
@@ -72,7 +72,7 @@ def _header_lines(plan: Plan) -> Iterator[str]:
         )
     if plan.undo:
         yield from _comment(_("Undo: {undo}").format(undo=plan.undo))
-    if any(not step.node for step in plan.steps):
+    if any(not step.node and step.command.argv[0] != "nasclustergui" for step in plan.steps):
         notice = _("Set the ETCDCTL_… variables for endpoints, certificates and user before you run this script.")
         yield from _comment(notice)
     notice = _("Unlike the application, this script does not check the state of the cluster before each step.")
@@ -156,7 +156,7 @@ def _local_line(command: Command, profile: Profile) -> str:
     """Format a command that runs on this workstation, with its input supplied by printf."""
     # Name the cluster, or the script could act on another workstation's default cluster.
     if command.argv[0] == "nasclustergui":
-        return f"{command} --cluster {shlex.quote(profile.name)}"
+        return _with_input(f"{command} --cluster {shlex.quote(profile.name)}", command)
     return _with_input(f"ETCDCTL_API=3 {command}", command)
 
 
