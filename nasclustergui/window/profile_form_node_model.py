@@ -23,6 +23,7 @@ _FLAGS = Qt.ItemFlag.ItemIsEnabled | Qt.ItemFlag.ItemIsSelectable | Qt.ItemFlag.
 # The address comes first, because it is all that a node needs. Copied and pasted rows begin with the name.
 COLUMNS = ("host", "name", "user", "port", "rack", "role", "jump")
 CLIPBOARD_COLUMNS = ("name", "host", *COLUMNS[2:])
+_ADDRESS_HEADINGS = ("address", "host", "hostname", "ip", "ip address")
 _LOGIN_PATTERN = re.compile(
     r"(?:ssh://)?(?:(?P<user>[^@\s]+)@)?(?:\[(?P<ip6>[^]]+)\]|(?P<host>[^:\s]+))(?::(?P<port>\d+))?/?"
 )
@@ -78,7 +79,9 @@ class NodeTableModel(QAbstractTableModel):
 
     def append(self, nodes: Sequence[NodeProfile]) -> int:
         """Append rows, replacing empty ones at the end, and return the number of the first."""
-        while self._nodes and nodes and _is_empty(self._nodes[-1]):
+        if not nodes:
+            return len(self._nodes)
+        while self._nodes and _is_empty(self._nodes[-1]):
             self.remove([len(self._nodes) - 1])
         first = len(self._nodes)
         self.beginInsertRows(NO_INDEX, first, first + len(nodes) - 1)
@@ -144,7 +147,7 @@ class NodeTableModel(QAbstractTableModel):
         new = _with_field(old, field, text)
         if field == "host" and text and not new.name:
             taken_names = {node.name for node in self._nodes}
-            new = replace(with_default_name(new, taken_names), identity_files=old.identity_files)
+            new = with_default_name(new, taken_names)
         if new == old:
             return False
         self._nodes[row] = new
@@ -188,9 +191,7 @@ def with_default_name(node: NodeProfile, taken_names: Collection[str]) -> NodePr
     if not label or label in taken_names:
         numbers = range(1, len(taken_names) + 2)
         label = next(name for name in (f"node{n}" for n in numbers) if name not in taken_names)
-    return NodeProfile(
-        name=label, host=node.host, user=node.user, port=node.port, rack=node.rack, role=node.role, jump=node.jump
-    )
+    return replace(node, name=label)
 
 
 def _is_table_row(line: str) -> bool:
@@ -202,17 +203,19 @@ def _parse_table_row(line: str) -> list[NodeProfile]:
     """Parse a table row. A header row gives no nodes."""
     cells = [cell.strip() for cell in line.split("\t")]
     name, host, user, port, rack, role, jump = (*cells, *[""] * len(COLUMNS))[: len(COLUMNS)]
-    if port and not port.isdecimal():
+    has_port_heading = port and not any(character.isdecimal() for character in port)
+    if has_port_heading or host.casefold() in (*_ADDRESS_HEADINGS, _("Address").casefold()):
         return []
     role = role.casefold() if role.casefold() in ROLES else role
-    return [NodeProfile(name=name, host=host, user=user, port=int(port or 0), rack=rack, role=role, jump=jump)]
+    node = NodeProfile(name=name, host=host, user=user, rack=rack, role=role, jump=jump)
+    return [_with_field(node, "port", port)]
 
 
 def _parse_words(line: str) -> list[NodeProfile]:
     words = re.split(r"[\s,;]+", line.strip(" \t,;"))
     if len(words) >= 2 and is_address(words[0]) and not is_address(words[1]) and "@" not in words[1]:
         return [NodeProfile(words[1].partition(".")[0], words[0])]
-    if len(words) == 2 and is_address(words[1]) and "@" not in words[0]:
+    if len(words) == 2 and is_address(words[1]) and not is_address(words[0]) and "@" not in words[0]:
         return [NodeProfile(words[0], words[1])]
     return [_parse_login(word) for word in words]
 
