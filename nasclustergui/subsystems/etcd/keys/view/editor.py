@@ -127,10 +127,10 @@ class KeyEditor(QObject):
         if details.key == self.key:
             self.details = details
             self.changed.emit()
-        if conflict is not None:
-            self.conflict_found.emit(conflict)
-        elif problem:
+        if problem:
             self._section.report_error(InvalidInput(problem, field="value"))
+        elif conflict is not None:
+            self.conflict_found.emit(conflict)
         else:
             self._propose_save(draft)
 
