@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import stat
 import time
 from collections.abc import Mapping, Sequence
@@ -90,7 +91,7 @@ def comparison_rows(entry: SplitBrainEntry, checksums: Mapping[str, str] | None 
     shown = [row for row in rows if row.key != "target" or any(copy.type is FileType.SYMLINK for copy in copies)]
     if checksums is not None:
         values = tuple(checksums.get(copy.brick, DASH) for copy in copies)
-        known = {value for value in values if value != DASH}
+        known = {value for value in values if re.fullmatch("[0-9a-f]+", value)}
         shown.insert(2, ComparisonRow("sha256", _("SHA-256"), values, len(known) > 1))
     return tuple(shown)
 

@@ -474,6 +474,11 @@ def test_only_started_replicated_volumes_are_read() -> None:
 # ---- Comparison
 
 
+def test_a_missing_checksum_is_no_difference() -> None:
+    rows = {row.key: row for row in comparison_rows(entry(), {ONE: "a" * 64, TWO: "Not responding"})}
+    assert not rows["sha256"].differs
+
+
 def test_differences_are_marked() -> None:
     found = {line.key: line for line in comparison_rows(entry(), {ONE: "a" * 64, TWO: "b" * 64})}
     assert found["size"].differs
