@@ -17,8 +17,8 @@ def first_step(state: ClusterState) -> FirstStep | None:
     """Return the suggested first step, or None if the cluster is already set up or that is unknown."""
     online = [node.name for node in state.nodes.nodes if node.online]
     for subsystem, subsystem_state in state.available_fresh:
-        incomplete = subsystem.incomplete_nodes(subsystem_state, state.profile)
-        if step := subsystem.setup_suggestion(subsystem_state, [name for name in online if name in incomplete]):
+        not_yet_joined = subsystem.incomplete_nodes(subsystem_state, state.profile)
+        if step := subsystem.setup_suggestion(subsystem_state, [name for name in online if name in not_yet_joined]):
             return step
     return None
 
@@ -30,7 +30,7 @@ class FirstStepBanner(Banner):
 
     def __init__(self) -> None:
         self.action_button = button("", "primary", on_click=lambda: self.action_requested.emit(self._command))
-        super().__init__("info", title="", text="", buttons=[self.action_button])
+        super().__init__(DisplayState.INFO, title="", text="", buttons=[self.action_button])
         self._command = ""
         self.hide()
 

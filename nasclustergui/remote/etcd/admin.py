@@ -41,12 +41,14 @@ class EtcdAdmin(EtcdSession):
         """
         request = messages().MemberAddRequest(peerURLs=peer_urls)
         request = with_flag(request, _ADD_LEARNER) if learner else request
-        reply = self._call("Cluster.MemberAdd", request, CallKind.ONCE, job=job)
+        reply = self._call("Cluster.MemberAdd", request, CallKind.WRITE_NO_RETRY, job=job)
         return wire.member(reply.member), wire.members(reply)
 
     def member_remove(self, member_id: int, *, job: Job | None = None) -> None:
         """Remove a member. It shuts down when it learns of that, and its data becomes useless."""
-        self._call("Cluster.MemberRemove", messages().MemberRemoveRequest(ID=member_id), CallKind.ONCE, job=job)
+        self._call(
+            "Cluster.MemberRemove", messages().MemberRemoveRequest(ID=member_id), CallKind.WRITE_NO_RETRY, job=job
+        )
 
     def member_promote(self, endpoint: str, member_id: int, *, job: Job | None = None) -> None:
         """Promote a learner. etcd refuses until the learner has nearly caught up with the leader.

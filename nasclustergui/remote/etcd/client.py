@@ -150,7 +150,7 @@ class EtcdClient(EtcdAdmin, EtcdLeases):
         """
         request = wire.txn_request(tuple(compare), tuple(success), tuple(failure))
         first_key = next((printable(operation.key) for operation in (*success, *failure)), "")
-        reply = self._call("KV.Txn", request, CallKind.ONCE, subject=first_key, seconds=seconds, job=job)
+        reply = self._call("KV.Txn", request, CallKind.WRITE_NO_RETRY, subject=first_key, seconds=seconds, job=job)
         return wire.txn_result(reply)
 
     def watch_prefix(

@@ -39,7 +39,7 @@ class CallKind(Enum):
 
     READ = "read"  # Retried.
     WRITE = "write"  # Retried, since writing the same value twice is harmless.
-    ONCE = "once"  # Not retried: a transaction that succeeded would fail the second time.
+    WRITE_NO_RETRY = "once"  # A transaction that succeeded would fail the second time.
 
 
 class Failover:
@@ -97,7 +97,7 @@ class Failover:
         task = _FailoverCall(self, attempt, access, context or CallContext())
         end = self._clock() + seconds
         pause = _MIN_BACKOFF
-        attempt_timeout = _MAX_ATTEMPT_TIMEOUT if access is CallKind.ONCE else self._attempt_timeout
+        attempt_timeout = _MAX_ATTEMPT_TIMEOUT if access is CallKind.WRITE_NO_RETRY else self._attempt_timeout
         while True:
             for i in self.order():
                 self._check(job)
@@ -171,7 +171,7 @@ class _FailoverCall(Generic[T]):
             raise self.error() from failure
         self._failover.mark_failed(i)
         self._maybe_applied = self._maybe_applied or failure.maybe_applied
-        if self._access is CallKind.ONCE and self._maybe_applied:
+        if self._access is CallKind.WRITE_NO_RETRY and self._maybe_applied:
             raise self.error() from failure
 
     def error(self) -> StoreError:

@@ -67,14 +67,14 @@ def call_auth_method(client: EtcdClient, operation: str, job: Job | None = None,
     """
     request = getattr(messages(), f"Auth{operation}Request")(**fields)
     method = f"Auth.Auth{operation}" if operation in ("Enable", "Disable") else f"Auth.{operation}"
-    client._call(method, request, CallKind.ONCE, job=job)
+    client._call(method, request, CallKind.WRITE_NO_RETRY, job=job)
 
 
 def role_grant(client: EtcdClient, role: str, permission: Permission, job: Job | None = None) -> None:
     """Grant a permission to a role, replacing any existing permission for exactly that range."""
     perm = {"permType": _KINDS.index(permission.kind), "key": permission.key, "range_end": permission.end}
     request = messages().AuthRoleGrantPermissionRequest(name=role, perm=perm)
-    client._call("Auth.RoleGrantPermission", request, CallKind.ONCE, job=job)
+    client._call("Auth.RoleGrantPermission", request, CallKind.WRITE_NO_RETRY, job=job)
 
 
 def role_revoke(client: EtcdClient, role: str, permission: Permission, job: Job | None = None) -> None:
@@ -89,7 +89,7 @@ def role_revoke(client: EtcdClient, role: str, permission: Permission, job: Job 
         text = _("This range contains binary keys, so the application cannot revoke its permission.")
         raise InvalidInput(text, hint=_("Use etcdctl role revoke-permission, or delete the role.")) from error
     request = messages().AuthRoleRevokePermissionRequest(role=role, key=start, range_end=stop)
-    client._call("Auth.RoleRevokePermission", request, CallKind.ONCE, job=job)
+    client._call("Auth.RoleRevokePermission", request, CallKind.WRITE_NO_RETRY, job=job)
 
 
 def user_add(client: EtcdClient, user: str, password: Secret | None, job: Job | None = None) -> None:
@@ -97,7 +97,7 @@ def user_add(client: EtcdClient, user: str, password: Secret | None, job: Job | 
     request = messages().AuthUserAddRequest(name=user, password=password.reveal() if password else "")
     if password is None:
         request = type(request).FromString(request.SerializeToString() + _NO_PASSWORD)
-    client._call("Auth.UserAdd", request, CallKind.ONCE, job=job)
+    client._call("Auth.UserAdd", request, CallKind.WRITE_NO_RETRY, job=job)
 
 
 @recorded

@@ -79,7 +79,7 @@ def _router_member(state: BalancerState, router: VrrpRouter, successor: str) -> 
     if node in state.vrrp_errors:
         return TopologyMember(node, "unknown", _("unknown"), detail=state.vrrp_errors[node])
     if node == successor:
-        return TopologyMember(node, label=_("takes over"), icon="crown")
+        return TopologyMember(node, label=_("new master"), icon="crown")
     if router.mismatched:
         return TopologyMember(node, "warn", _("misconfigured"))
     if router.holds_address:

@@ -186,7 +186,7 @@ def _file_faults(
     data_dir = options.get("data-dir") or f"{options.get('name', 'default')}.etcd"
     wal_dir = options.get("wal-dir") or f"{data_dir}/member/wal"
     sets_owner = "StateDirectory" in start.settings or "chown" in " ".join(start.settings.get("ExecStartPre", ()))
-    # whose access to the files is tested: "-" for nobody's, "" for that of the running process's user
+    # The user whose access to the files is tested. "-" skips the test, and "" means the user of the running process.
     user = "-" if sets_owner else start.setting("User") or ("root" if program else "")
     files = dict.fromkeys(options[name] for name in (*_TLS_FILES, "config-file") if options.get(name))
     command = shell(resource_text("reboot", "etcd_files.sh"), str(daemon.pid), user, program, data_dir, wal_dir, *files)

@@ -117,8 +117,9 @@ def _rule_states(state: MonitoringState) -> Callable[[AlertRule], tuple[str, str
             return DisplayState.WARNING, _("Not loaded")
         if not rule.enabled:
             return DisplayState.STOPPED, _("Off")
-        evaluated_locally = rule != prometheus_only.get(rule.name) and (rule.metric or has_unmanaged_server)
-        if evaluated_locally or managed_server_evaluates:
+        # The application evaluates metric rules itself, and PromQL rules by querying a server that it did not set up.
+        evaluated_by_application = rule != prometheus_only.get(rule.name) and (rule.metric or has_unmanaged_server)
+        if evaluated_by_application or managed_server_evaluates:
             return DisplayState.OK, _("Enabled")
         if may_have_server:
             return DisplayState.UNKNOWN, _("Unknown")

@@ -112,7 +112,7 @@ def test_virtual_ip_moves_to_the_backup() -> None:
 
     assert virtual_ip().action == "balancer.open-vip:10.20.0.100"
     assert status(virtual_ip()) == ("ok", "", ["backup", "master", "backup"])
-    assert status(virtual_ip("node2")) == ("warn", "No backup node", ["takes over", "master", "backup"])
+    assert status(virtual_ip("node2")) == ("warn", "No backup node", ["new master", "master", "backup"])
     assert status(virtual_ip("node1"))[:2] == ("warn", "No backup node")
     assert status(virtual_ip("node1", "node2", "node3"))[:2] == ("critical", "No master")
 

@@ -256,7 +256,7 @@ def plan_restore(history: KeyHistory, version: model.KeyVersion, cluster: str) -
             undo=undo,
             risk=Risk.CAUTION,
         )
-    cancel_text = _("The current value is written back.")
+    cancel_text = _("The value from before this change is restored.")
     consequences = _restore_consequences(history, version, value)
     title = _("Restore {key}").format(key=name)
     return _keys_plan(

@@ -1,7 +1,11 @@
 """Translate the application's silences into Alertmanager matchers.
 
-A silence names problems by prefixes of their keys, such as "monitoring/RULE/NODE", "nodes/NODE/KIND" or
-"gluster/VOLUME/KIND".
+A silence names problems by prefixes of their keys:
+
+    monitoring/RULE/NODE[/LABELS]   An alert of a rule, with the other labels of its series if it has any
+    nodes/NODE/KIND                 A problem of a node
+    gluster/VOLUME/KIND             A problem of a volume; an empty KIND stands for all of them
+    gluster/VOLUME/set/INDEX        A problem of one replica or disperse set
 """
 
 from __future__ import annotations
@@ -28,8 +32,8 @@ def alert_labels(key: str) -> dict[str, str]:
             return {"alertname": rule, "instance" if ":" in subject else NODE_LABEL: subject, **series}
         case ["nodes", node, kind, *_rest] if kind in _RULE_OF_NODE_PROBLEM:
             return {"alertname": _RULE_OF_NODE_PROBLEM[kind], NODE_LABEL: node}
-        case ["gluster", volume, kind, *number] if kind in _BRICK_PROBLEMS:
-            return {"alertname": "brick-down", "volume": volume, "set": "".join(number)}
+        case ["gluster", volume, kind, *set_index] if kind in _BRICK_PROBLEMS:
+            return {"alertname": "brick-down", "volume": volume, "set": "".join(set_index)}
         case ["gluster", ""]:
             return {"alertname": "brick-down"}
     return {}

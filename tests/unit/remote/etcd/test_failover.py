@@ -130,14 +130,14 @@ def test_transaction_is_not_retried_if_it_may_have_been_applied() -> None:
     first = FakeMember("a", "UNAVAILABLE Socket closed")
     second = FakeMember("b", 1)
     with pytest.raises(StoreError, match="may or may not") as caught:
-        failover(first, second).call(ask, access=CallKind.ONCE, context=CallContext(write=True))
+        failover(first, second).call(ask, access=CallKind.WRITE_NO_RETRY, context=CallContext(write=True))
     assert caught.value.ambiguous
     assert second.asked == 0
 
 
 @pytest.mark.parametrize("text", ["UNAVAILABLE " + REFUSED, "UNAVAILABLE etcdserver: no leader"])
 def test_transaction_that_never_started_fails_over(text: str) -> None:
-    assert failover(FakeMember("a", text), FakeMember("b", 1)).call(ask, access=CallKind.ONCE) == 1
+    assert failover(FakeMember("a", text), FakeMember("b", 1)).call(ask, access=CallKind.WRITE_NO_RETRY) == 1
 
 
 def test_rejected_certificates_stop_the_retries() -> None:
