@@ -76,6 +76,9 @@ def build_parser(json: bool = False, argv: Container[str] | None = None) -> argp
     if argv is None or "node" in argv:
         parsers = node_parser.add_subparsers(dest="kind", required=True, metavar="COMMAND")
         add_node_commands(CommandGroup(parsers, "nasclustergui", add_common_options))
+    certificates = commands.add_parser("certificates", help=_("list, renew and issue etcd's certificates"))
+    if argv is None or "certificates" in argv:
+        import_module("nasclustergui.subsystems.etcd.certificates.cli.parser").add_commands(certificates)
     _add_drift_arguments(commands.add_parser("drift", help=_("show, enforce, adopt or ignore configuration drift")))
     _add_discovery_arguments(
         commands.add_parser("discovery", help=_("list cluster services that run on the nodes but are not checked"))

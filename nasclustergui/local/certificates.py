@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import datetime
 import ipaddress
+import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from typing import TypeVar
@@ -25,6 +26,7 @@ from nasclustergui.core.stored import stored_as
 E = TypeVar("E", bound=x509.ExtensionType)
 SigningKey = rsa.RSAPrivateKey | ec.EllipticCurvePrivateKey | ed25519.Ed25519PrivateKey | ed448.Ed448PrivateKey
 
+MAX_COMMON_NAME_BYTES = 64  # RFC 5280
 _BACKDATED = datetime.timedelta(minutes=5)  # The nodes' clocks may be behind ours.
 _KEY_USAGE_NAMES = {ExtendedKeyUsageOID.SERVER_AUTH: "serverAuth", ExtendedKeyUsageOID.CLIENT_AUTH: "clientAuth"}
 _USAGE_IDS = {word: oid for oid, word in _KEY_USAGE_NAMES.items()}
@@ -136,42 +138,172 @@ def issue_certificate(
     It is valid from five minutes ago for `seconds`, but not beyond the CA's expiry. Raises InvalidInput if the CA's key
     does not match or is encrypted, or if the certificate is not a CA.
     """
+    root, signer = _load_authority(authority, authority_key, passphrase)
+    private_key = ec.generate_private_key(ec.SECP256R1())
+    builder = (
+        _certificate_builder(common_name, hosts, usages)
+        .public_key(private_key.public_key())
+        .add_extension(x509.SubjectKeyIdentifier.from_public_key(private_key.public_key()), False)
+    )
+    return IssuedCertificate(_sign_with_authority(builder, root, signer, seconds), _key_pem(private_key))
+
+
+def renew_certificate(
+    pem: bytes, authority: bytes, authority_key: bytes, *, seconds: float, passphrase: Secret | None
+) -> bytes:
+    """Sign a certificate again with a new validity period. Its key, subject, extensions and chain are kept.
+
+    Raises InvalidInput if this CA did not issue it, so that nobody can have a forged certificate signed.
+    """
+    root, signer = _load_authority(authority, authority_key, passphrase)
+    old, *chain = _load_certificates(pem)
+    if not _is_issued_by(old, root):
+        text = _("The certificate “{name}” was not issued by the stored CA.")
+        raise InvalidInput(text.format(name=_common_name(old.subject)))
+    renewed = _sign_with_authority(_copy_of(old), root, signer, seconds)
+    return renewed + b"".join(link.public_bytes(serialization.Encoding.PEM) for link in chain)
+
+
+def create_encrypted_key(passphrase: Secret) -> bytes:
+    return _key_pem(ec.generate_private_key(ec.SECP256R1()), passphrase)
+
+
+def encrypt_key(pem: bytes, passphrase: Secret) -> bytes:
+    return _key_pem(_load_private_key(pem, None), passphrase)
+
+
+def create_authority(common_name: str, key: bytes, *, seconds: float, passphrase: Secret) -> bytes:
+    """Create a self-signed CA certificate for the key."""
+    signer = _load_private_key(key, passphrase)
+    name = _subject(common_name)
+    usage = x509.KeyUsage(
+        digital_signature=True,
+        content_commitment=False,
+        key_encipherment=False,
+        data_encipherment=False,
+        key_agreement=False,
+        key_cert_sign=True,
+        crl_sign=True,
+        encipher_only=False,
+        decipher_only=False,
+    )
+    builder = (
+        x509.CertificateBuilder(issuer_name=name, subject_name=name, public_key=signer.public_key())
+        .add_extension(x509.BasicConstraints(ca=True, path_length=0), True)
+        .add_extension(usage, True)
+        .add_extension(x509.SubjectKeyIdentifier.from_public_key(signer.public_key()), False)
+    )
+    now = datetime.datetime.now(datetime.UTC)
+    return _sign(builder, signer, now - _BACKDATED, now + datetime.timedelta(seconds=seconds))
+
+
+def renew_authority(authority: bytes, key: bytes, *, seconds: float, passphrase: Secret) -> bytes:
+    """Extend a self-signed CA certificate. The key and subject are kept, so its certificates remain valid."""
+    root, signer = _load_authority(authority, key, passphrase)
+    if not _is_issued_by(root, root):
+        raise InvalidInput(_("This is an intermediate CA. Only its issuer can renew it."), field="ca")
+    end = datetime.datetime.now(datetime.UTC) + datetime.timedelta(seconds=seconds)
+    builder = _copy_of(root).issuer_name(root.subject)
+    return _sign(builder, signer, root.not_valid_before_utc, max(end, root.not_valid_after_utc))
+
+
+def replace_in_bundle(bundle: bytes, pem: bytes) -> bytes:
+    """Return the bundle with `pem` in place of the certificates that have the same subject and key."""
+    new = _load_certificates(pem)[0]
+    return b"".join(
+        (new if (old.subject, old.public_key()) == (new.subject, new.public_key()) else old).public_bytes(
+            serialization.Encoding.PEM
+        )
+        for old in _load_certificates(bundle)
+    )
+
+
+def only_certificates(pem: bytes) -> bytes:
+    """Return the file's certificates without anything else that it contains, such as a private key."""
+    return b"".join(certificate.public_bytes(serialization.Encoding.PEM) for certificate in _load_certificates(pem))
+
+
+def private_key_blocks(pem: bytes) -> bytes:
+    """Return the private keys in a file that contains both a certificate and its key."""
+    return b"".join(re.findall(rb"-----BEGIN [A-Z ]*PRIVATE KEY-----.*?KEY-----\s*", pem, re.DOTALL))
+
+
+def is_authority(pem: bytes) -> bool:
+    """Return whether the first certificate may sign others."""
+    constraints = _extension(_load_certificates(pem)[0], x509.BasicConstraints)
+    return constraints is not None and constraints.ca
+
+
+def check_authority(authority: bytes, key: bytes, passphrase: Secret | None) -> None:
+    """Raise InvalidInput unless these are a CA's certificate and its key."""
+    _load_authority(authority, key, passphrase)
+
+
+def _load_authority(authority: bytes, key: bytes, passphrase: Secret | None) -> tuple[x509.Certificate, SigningKey]:
     root = _load_certificates(authority)[0]
-    signer = _load_private_key(authority_key, passphrase)
+    signer = _load_private_key(key, passphrase)
     if _spki(root.public_key()) != _spki(signer.public_key()):
         raise InvalidInput(_("The CA key does not match the CA certificate."), field="ca_key")
-    basic = _extension(root, x509.BasicConstraints)
-    if basic is None or not basic.ca:
+    if not is_authority(authority):
         raise InvalidInput(_("This is not a CA certificate, so it cannot sign other certificates."), field="ca")
+    return root, signer
+
+
+def _copy_of(certificate: x509.Certificate) -> x509.CertificateBuilder:
+    builder = x509.CertificateBuilder(subject_name=certificate.subject, public_key=certificate.public_key())
+    for extension in certificate.extensions:
+        if not isinstance(extension.value, x509.AuthorityKeyIdentifier):  # It may name the CA's old serial number.
+            builder = builder.add_extension(extension.value, extension.critical)
+    return builder
+
+
+def _sign_with_authority(
+    builder: x509.CertificateBuilder, root: x509.Certificate, signer: SigningKey, seconds: float
+) -> bytes:
     now = datetime.datetime.now(datetime.UTC)
     end = min(now + datetime.timedelta(seconds=seconds), root.not_valid_after_utc)
     if end <= now:
         raise InvalidInput(_("The CA certificate has expired and can no longer be used for signing."), field="ca")
-    private_key = ec.generate_private_key(ec.SECP256R1())
-    builder = (
-        _certificate_builder(common_name, hosts, usages)
-        .issuer_name(root.subject)
-        .public_key(private_key.public_key())
-        .not_valid_before(max(now - _BACKDATED, root.not_valid_before_utc))
-        .not_valid_after(end)
-        .add_extension(x509.SubjectKeyIdentifier.from_public_key(private_key.public_key()), False)
-        .add_extension(x509.AuthorityKeyIdentifier.from_issuer_public_key(signer.public_key()), False)
-    )
+    if (key_id := _extension(root, x509.SubjectKeyIdentifier)) is not None:
+        issuer_id = x509.AuthorityKeyIdentifier.from_issuer_subject_key_identifier(key_id)
+    else:
+        issuer_id = x509.AuthorityKeyIdentifier.from_issuer_public_key(signer.public_key())
+    builder = builder.issuer_name(root.subject).add_extension(issuer_id, False)
+    return _sign(builder, signer, max(now - _BACKDATED, root.not_valid_before_utc), end)
+
+
+def _sign(
+    builder: x509.CertificateBuilder, signer: SigningKey, start: datetime.datetime, end: datetime.datetime
+) -> bytes:
+    builder = builder.serial_number(x509.random_serial_number()).not_valid_before(start).not_valid_after(end)
     is_edwards = isinstance(signer, ed25519.Ed25519PrivateKey | ed448.Ed448PrivateKey)
-    certificate = builder.sign(signer, None if is_edwards else hashes.SHA256())
-    key = private_key.private_bytes(
-        serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
+    return builder.sign(signer, None if is_edwards else hashes.SHA256()).public_bytes(serialization.Encoding.PEM)
+
+
+def _key_pem(key: SigningKey, passphrase: Secret | None = None) -> bytes:
+    encryption = (
+        serialization.BestAvailableEncryption(_passphrase_bytes(passphrase))
+        if passphrase
+        else serialization.NoEncryption()
     )
-    return IssuedCertificate(certificate.public_bytes(serialization.Encoding.PEM), key)
+    return key.private_bytes(serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, encryption)
+
+
+def _passphrase_bytes(passphrase: Secret) -> bytes:
+    return passphrase.reveal().encode("utf-8", "surrogateescape")
+
+
+def _subject(common_name: str) -> x509.Name:
+    shortened = common_name.encode()[:MAX_COMMON_NAME_BYTES].decode(errors="ignore")
+    return x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, shortened)])
 
 
 def _certificate_builder(common_name: str, hosts: Sequence[str], usages: Iterable[str]) -> x509.CertificateBuilder:
+    builder = x509.CertificateBuilder(subject_name=_subject(common_name))
+    if names := [_general_name(host) for host in dict.fromkeys(hosts) if host.isascii()]:
+        builder = builder.add_extension(x509.SubjectAlternativeName(names), False)
     return (
-        x509.CertificateBuilder()
-        .subject_name(x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, common_name)]))
-        .serial_number(x509.random_serial_number())
-        .add_extension(x509.SubjectAlternativeName([_general_name(host) for host in dict.fromkeys(hosts)]), False)
-        .add_extension(x509.BasicConstraints(ca=False, path_length=None), True)
+        builder.add_extension(x509.BasicConstraints(ca=False, path_length=None), True)
         .add_extension(x509.KeyUsage(True, *[False] * 8), True)  # Digital signature only.
         .add_extension(x509.ExtendedKeyUsage([_USAGE_IDS[usage] for usage in usages]), False)
     )
@@ -190,7 +322,7 @@ def _load_certificates(pem: bytes) -> list[x509.Certificate]:
 def _load_private_key(pem: bytes, passphrase: Secret | None) -> SigningKey:
     if is_encrypted(pem) and not passphrase:
         raise InvalidInput(_("The key is protected by a passphrase."), field="passphrase")
-    secret = passphrase.reveal().encode() if passphrase and is_encrypted(pem) else None
+    secret = _passphrase_bytes(passphrase) if passphrase and is_encrypted(pem) else None
     try:
         key = serialization.load_pem_private_key(pem, secret)
     except (ValueError, TypeError, UnsupportedAlgorithm) as error:

@@ -19,6 +19,14 @@ class Credentials:
         """Return the passphrase of a private key file."""
         return None
 
+    def ca_passphrase(self, key_path: str) -> Secret | None:
+        """Return the passphrase of a certificate authority's key."""
+        return None
+
+    def new_ca_passphrase(self, key_path: str, min_length: int) -> Secret | None:
+        """Return the passphrase with which a certificate authority's key is to be encrypted."""
+        return None
+
     def password(self, user: str, host: str) -> Secret | None:
         return None
 

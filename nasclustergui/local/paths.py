@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+from hashlib import blake2b
 from pathlib import Path
 
 import platformdirs
@@ -21,6 +23,17 @@ def data_dir() -> Path:
 
 def clusters_dir() -> Path:
     return config_dir() / "clusters"
+
+
+def cluster_folder_name(cluster: str) -> str:
+    """Return the cluster's name reduced to safe characters, plus a hash that makes it unique."""
+    slug = re.sub(r"[^a-z0-9]+", "-", cluster.casefold()).strip("-")[:40]
+    return f"{slug}-{blake2b(cluster.encode(), digest_size=4).hexdigest()}".strip("-")
+
+
+def certificates_dir() -> Path:
+    """Return the directory with the certificates, one folder per cluster. See `local.authority`."""
+    return config_dir() / "certificates"
 
 
 def settings_file() -> Path:

@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, TypeVar
 
 from nasclustergui.core.command import Secret
 from nasclustergui.core.i18n import _
-from nasclustergui.core.prompts import LoginPrompt, PromptHandler, PromptKind
+from nasclustergui.core.prompts import LoginPrompt, PromptAnswer, PromptHandler, PromptKind
 from nasclustergui.local.credentials import Credentials
 
 if TYPE_CHECKING:
@@ -124,6 +124,27 @@ class StoredCredentials(Credentials):
         text = _("Passphrase for the key {path}").format(path=key_path)
         return self._get_or_prompt(PromptKind.PASSPHRASE, (key_path,), text)
 
+    def ca_passphrase(self, key_path: str) -> Secret | None:
+        return self._get_or_prompt(PromptKind.CA_PASSPHRASE, (key_path,), _("Passphrase of the CA key"))
+
+    def new_ca_passphrase(self, key_path: str, min_length: int) -> Secret | None:
+        """Prompt until the same passphrase was typed twice, since a typing error would make the key useless."""
+        kind = PromptKind.CA_PASSPHRASE
+        request = _("Choose a passphrase of at least {n} characters for the CA key").format(n=min_length)
+        text = request
+        while first := self._prompt(kind, (key_path,), text):
+            if len(first.secret.reveal()) < min_length:
+                text = f"{_('The passphrase is too short.')} {request}"
+                continue
+            second = self._prompt(kind, (key_path,), _("Repeat the passphrase"))
+            if second is None:
+                break
+            if first.secret.reveal() == second.secret.reveal():
+                self._store.put(secret_key(kind, key_path), first.secret, remember=first.remember or second.remember)
+                return first.secret
+            text = f"{_('The passphrases do not match.')} {request}"
+        return None
+
     def password(self, user: str, host: str) -> Secret | None:
         text = _("Password for {user} on {host}").format(user=user, host=host)
         return self._get_or_prompt(PromptKind.PASSWORD, (user, host), text)
@@ -154,31 +175,37 @@ class StoredCredentials(Credentials):
     def _get_or_prompt(self, kind: PromptKind, identity: tuple[str, ...], text: str) -> Secret | None:
         key = secret_key(kind, *identity)
         stored = self._store.get(key)
-        if stored is not None or self._ask is None:
+        if stored is not None:
             return stored
-        problem = self._store.keyring_error
-        question = LoginPrompt(
-            kind=kind,
-            text=text,
-            subject="@".join(identity),
-            is_retry=key in self._rejected,
-            can_remember=not problem,
-            cannot_remember_reason=problem,
-        )
-        answer = self._ask(question)
+        answer = self._prompt(kind, identity, text)
         if answer is None:
             return None
         self._store.put(key, answer.secret, remember=answer.remember)
         return answer.secret
 
+    def _prompt(self, kind: PromptKind, identity: tuple[str, ...], text: str) -> PromptAnswer | None:
+        if self._ask is None:
+            return None
+        problem = self._store.keyring_error
+        question = LoginPrompt(
+            kind=kind,
+            text=text,
+            subject="@".join(identity),
+            is_retry=secret_key(kind, *identity) in self._rejected,
+            can_remember=not problem,
+            cannot_remember_reason=problem,
+        )
+        return self._ask(question)
+
 
 def secret_key(kind: PromptKind, *identity: str) -> str:
-    """Return the keyring entry's name: "key:/path", "ssh:user@host", "sudo:user@host" or "etcd:user@cluster"."""
+    """Return the keyring entry's name, such as "key:/path", "ca:/path", "ssh:user@host" or "etcd:user@cluster"."""
     prefix = {
         PromptKind.PASSPHRASE: "key",
         PromptKind.PASSWORD: "ssh",
         PromptKind.SUDO_PASSWORD: "sudo",
         PromptKind.ETCD_PASSWORD: "etcd",
+        PromptKind.CA_PASSPHRASE: "ca",
         PromptKind.ANSWER: "answer",
     }[kind]
     return f"{prefix}:{'@'.join(identity)}"

@@ -7,12 +7,11 @@ import sqlite3
 from collections.abc import Iterable
 from contextlib import suppress
 from datetime import datetime
-from hashlib import blake2b
 from pathlib import Path
 
 from nasclustergui.core.profile import Profile
 from nasclustergui.local.files import make_private_dir
-from nasclustergui.local.paths import data_dir
+from nasclustergui.local.paths import cluster_folder_name, data_dir
 from nasclustergui.recording import SUFFIX
 from nasclustergui.recording.file import InvalidRecording, RecordingFile
 from nasclustergui.recording.limits import MAX_FILE
@@ -37,9 +36,7 @@ def cluster_recordings(cluster: str) -> list[Path]:
 
 
 def cluster_folder(cluster: str) -> Path:
-    """Return the cluster's directory: its name reduced to safe characters, plus a hash that makes it unique."""
-    slug = re.sub(r"[^a-z0-9]+", "-", cluster.casefold()).strip("-")[:40]
-    return recordings_dir() / f"{slug}-{blake2b(cluster.encode(), digest_size=4).hexdigest()}".strip("-")
+    return recordings_dir() / cluster_folder_name(cluster)
 
 
 def _by_age(paths: Iterable[Path]) -> list[Path]:

@@ -21,6 +21,7 @@ from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import Banner, Field, Icon, box, button, col, label, row
 
 _NODE_PASSWORD_KINDS = (PromptKind.PASSWORD, PromptKind.SUDO_PASSWORD)
+_PASSPHRASE_KINDS = (PromptKind.PASSPHRASE, PromptKind.CA_PASSPHRASE)
 SharedKey = tuple[PromptKind, str]  # the kind of password and the user name, for an answer that all nodes share
 
 
@@ -205,6 +206,7 @@ def _dialog_texts(kind: PromptKind) -> tuple[str, str, str]:
     password = _("Enter the password")
     return {
         PromptKind.PASSPHRASE: (_("Unlock SSH key"), _("Unlock key"), _("Enter the passphrase")),
+        PromptKind.CA_PASSPHRASE: (_("Certificate authority"), _("Use passphrase"), _("Enter the passphrase")),
         PromptKind.PASSWORD: (_("Log in"), _("Log in"), password),
         PromptKind.SUDO_PASSWORD: (_("sudo password"), _("Use password"), password),
         PromptKind.ETCD_PASSWORD: (_("Log in to etcd"), _("Log in"), password),
@@ -250,7 +252,7 @@ class CredentialDialog(SmallDialog):
         question = self.prompt
         items: list[QWidget] = []
         if question.is_retry:
-            passphrase = question.kind is PromptKind.PASSPHRASE
+            passphrase = question.kind in _PASSPHRASE_KINDS
             reason = _("Wrong passphrase") if passphrase else _("The password was rejected")
             items.append(Banner(DisplayState.CRITICAL, reason, _("It was tried once and will not be used again.")))
         field = Field(question.text, self.field)
@@ -271,7 +273,7 @@ class CredentialDialog(SmallDialog):
     def _update(self) -> None:
         missing = not self.field.text()
         privacy_note = _("It is sent encrypted and never logged")
-        if self.prompt.kind is PromptKind.PASSPHRASE:
+        if self.prompt.kind in _PASSPHRASE_KINDS:
             privacy_note = _("It stays on this workstation and is never logged")
         self._note.set_text(self._empty_field_hint if missing else privacy_note)
         self.ok_button.set_enabled(not missing, self._empty_field_hint)

@@ -17,6 +17,9 @@ SCRIPT_PATH = "/usr/local/lib/nascluster/heartbeat.sh"
 UNIT_PATH = f"/etc/systemd/system/{UNIT}.service"
 SETTINGS_PATH = "/etc/nascluster/heartbeat.env"
 CA_PATH = "/etc/nascluster/etcd-ca.crt"
+# Stored next to the heartbeat's settings, so that they are removed with it.
+CERTIFICATE_PATH = "/etc/nascluster/etcd-client.crt"
+KEY_PATH = "/etc/nascluster/etcd-client.key"
 _VERSION_PATTERN = re.compile(r"^# nascluster-heartbeat (\d+)$", re.MULTILINE)
 
 

@@ -18,7 +18,7 @@ from nasclustergui.core.stored import stored_as
 from nasclustergui.local.certificates import Certificate, read_certificate
 from nasclustergui.local.files import read_limited
 from nasclustergui.remote.etcd.client import EtcdClient
-from nasclustergui.remote.etcd.endpoint import Endpoint
+from nasclustergui.remote.etcd.endpoint import Endpoint, parse_endpoint
 from nasclustergui.remote.etcd.recorded import recorded
 from nasclustergui.remote.etcd.tls import MAX_PEM_BYTES, TlsFiles, load_tls, tls_fault
 from nasclustergui.remote.tls_probe import server_certificate, unverified_context
@@ -98,6 +98,14 @@ def endpoint_state(endpoint: Endpoint, tls: TlsFiles, timeout: float = _PROBE_TI
         certificate=certificate,
         fault=fault,
     )
+
+
+def served_certificate(url: str) -> Certificate | None:
+    """Return the certificate that an endpoint presents, valid or not, or None if there is no TLS handshake."""
+    try:
+        return _fetch_certificate(parse_endpoint(url), _PROBE_TIMEOUT)
+    except OSError:
+        return None
 
 
 def _fetch_certificate(endpoint: Endpoint, timeout: float) -> Certificate | None:

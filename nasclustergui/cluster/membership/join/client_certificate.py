@@ -13,12 +13,9 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import EtcdProfile
 from nasclustergui.local.files import read_file
+from nasclustergui.machines.heartbeat.files import CERTIFICATE_PATH, KEY_PATH
 from nasclustergui.machines.heartbeat.model import HeartbeatLogin
 from nasclustergui.subsystems.etcd.node_roles import certificates
-
-# Stored next to the heartbeat's settings, so that they are removed with it.
-CERTIFICATE_PATH = "/etc/nascluster/etcd-client.crt"
-KEY_PATH = "/etc/nascluster/etcd-client.key"
 
 
 @dataclass(frozen=True)

@@ -109,7 +109,7 @@ def derive_settings(template: EtcdSettings, name: str, host: str, initial_cluste
             continue
         if key.removeprefix("ETCD_") in (*_URL_SETTINGS, _METRICS_SETTING):
             urls = [url.strip() for url in value.split(",")]
-            settings[key] = ",".join(_with_host(url, host) if hosts_of(url) else url for url in urls)
+            settings[key] = ",".join(with_host(url, host) if hosts_of(url) else url for url in urls)
         else:
             settings[key] = (
                 _replace_names(value, {template_name: name, **dict.fromkeys(template_hosts, host)})
@@ -119,14 +119,14 @@ def derive_settings(template: EtcdSettings, name: str, host: str, initial_cluste
     for setting in _URL_SETTINGS:
         kind, port = ("PEER_", 2380) if "PEER" in setting else ("", 2379)
         scheme = "https" if template.get(f"ETCD_{kind}CERT_FILE") else "http"
-        settings.setdefault(f"ETCD_{setting}", _with_host(f"{scheme}://here:{port}", host))
+        settings.setdefault(f"ETCD_{setting}", with_host(f"{scheme}://here:{port}", host))
     settings.setdefault("ETCD_DATA_DIR", DEFAULT_DATA_DIR)
     settings["ETCD_INITIAL_CLUSTER"] = ",".join(initial_cluster)
     settings["ETCD_INITIAL_CLUSTER_STATE"] = "existing"
     return settings
 
 
-def _with_host(url: str, host: str) -> str:
+def with_host(url: str, host: str) -> str:
     parts = urlsplit(url)
     netloc = f"[{host}]" if ":" in host else host
     return parts._replace(netloc=netloc + (f":{parts.port}" if parts.port else "")).geturl()

@@ -1,0 +1,202 @@
+"""A cluster's certificate authority (CA) and the administrator's own certificate, as stored on this workstation.
+
+The CA's key is always encrypted. The profile uses a copy of the CA certificate, so the `authority` folder can be kept
+offline while nothing needs to be issued.
+"""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Sequence
+from dataclasses import dataclass, field, replace
+from pathlib import Path
+
+from nasclustergui.core.command import Secret
+from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.i18n import _
+from nasclustergui.core.profile import EtcdProfile, Profile
+from nasclustergui.core.prompts import PromptKind
+from nasclustergui.local import certificates
+from nasclustergui.local.credentials import Credentials
+from nasclustergui.local.files import read_file, save_text
+from nasclustergui.local.paths import certificates_dir, cluster_folder_name
+
+PASSPHRASE_VARIABLE = "NASCLUSTERGUI_CA_PASSPHRASE"
+MIN_PASSPHRASE_LENGTH = 8
+PASSPHRASE_ATTEMPTS = 3
+AUTHORITY_LIFETIME = 3650 * 86400.0
+CERTIFICATE_LIFETIME = 730 * 86400.0
+
+
+@dataclass(frozen=True)
+class UnlockedAuthority:
+    """A CA whose passphrase is known, so that it can sign."""
+
+    certificate: bytes
+    key: bytes = field(repr=False)
+    passphrase: Secret = field(repr=False)
+
+    def issue(self, name: str, hosts: Sequence[str] = ()) -> certificates.IssuedCertificate:
+        """Issue a client certificate, which is also a server certificate if `hosts` are given."""
+        usages = ("serverAuth", "clientAuth") if hosts else ("clientAuth",)
+        return certificates.issue_certificate(
+            self.certificate,
+            self.key,
+            name,
+            hosts,
+            seconds=CERTIFICATE_LIFETIME,
+            usages=usages,
+            passphrase=self.passphrase,
+        )
+
+    def renew(self, pem: bytes) -> bytes:
+        return certificates.renew_certificate(
+            pem, self.certificate, self.key, seconds=CERTIFICATE_LIFETIME, passphrase=self.passphrase
+        )
+
+    def write_client_files(self, name: str, folder: Path) -> None:
+        """Issue a client certificate and write the files of `with_client_files`. The certificate is written last."""
+        issued = self.issue(name)
+        paths = with_client_files(EtcdProfile(), folder)
+        save_pem(paths.ca, self.certificate)
+        save_pem(paths.key, issued.key)
+        save_pem(paths.cert, issued.certificate)
+
+
+@dataclass(frozen=True)
+class StoredAuthority:
+    """The folder of a cluster's CA, which need not exist yet. Methods raise NasError, and may prompt the user."""
+
+    folder: Path
+
+    @classmethod
+    def of(cls, profile: Profile) -> StoredAuthority:
+        return cls(workstation_folder(profile) / "authority")
+
+    @property
+    def certificate_file(self) -> Path:
+        return self.folder / "ca.crt"
+
+    @property
+    def key_file(self) -> Path:
+        return self.folder / "ca.key"
+
+    def exists(self) -> bool:
+        return os.path.exists(self.certificate_file) and os.path.exists(self.key_file)
+
+    def certificate(self) -> certificates.Certificate:
+        if not self.exists():
+            raise missing_authority_error()
+        return certificates.read_certificate(read_file(self.certificate_file))
+
+    def create(self, cluster: str, credentials: Credentials) -> None:
+        """Create the CA unless it exists. A key that an interrupted attempt left is used, never replaced."""
+        if self.exists():
+            return
+        if os.path.exists(self.certificate_file):
+            raise missing_authority_error()
+        if os.path.exists(self.key_file):
+            passphrase = _ask_passphrase(self.key_file, credentials)
+        else:
+            passphrase = self._choose_passphrase(credentials)
+            save_pem(self.key_file, certificates.create_encrypted_key(passphrase))
+        certificate = certificates.create_authority(
+            f"etcd CA {cluster}", read_file(self.key_file), seconds=AUTHORITY_LIFETIME, passphrase=passphrase
+        )
+        save_pem(self.certificate_file, certificate)
+
+    def import_files(self, certificate_file: Path, key_file: Path, credentials: Credentials) -> None:
+        """Store an existing CA, encrypting its key if necessary. Another stored CA is never replaced."""
+        certificate = read_file(certificate_file, field="ca")
+        key = read_file(key_file, field="ca_key")
+        if self.exists() and self.certificate().public_key != certificates.read_certificate(certificate).public_key:
+            text = _("{folder} already contains another CA.").format(folder=self.folder)
+            raise InvalidInput(text, hint=_("Move that folder elsewhere first."))
+        passphrase = _ask_passphrase(key_file, credentials) if certificates.is_encrypted(key) else None
+        certificates.check_authority(certificate, key, passphrase)
+        if passphrase is None:
+            key = certificates.encrypt_key(key, self._choose_passphrase(credentials))
+        save_pem(self.key_file, key)
+        save_pem(self.certificate_file, certificates.only_certificates(certificate))
+
+    def unlock(self, credentials: Credentials) -> UnlockedAuthority:
+        certificate = self.certificate()
+        return UnlockedAuthority(certificate.pem, read_file(self.key_file), _ask_passphrase(self.key_file, credentials))
+
+    def extend(self, credentials: Credentials) -> None:
+        """Renew the CA's own certificate."""
+        authority = self.unlock(credentials)
+        renewed = certificates.renew_authority(
+            authority.certificate, authority.key, seconds=AUTHORITY_LIFETIME, passphrase=authority.passphrase
+        )
+        save_pem(self.certificate_file, renewed)
+
+    def _choose_passphrase(self, credentials: Credentials) -> Secret:
+        passphrase = _passphrase_from_environment() or credentials.new_ca_passphrase(
+            str(self.key_file), MIN_PASSPHRASE_LENGTH
+        )
+        if passphrase is None:
+            raise _missing_passphrase_error()
+        if len(passphrase.reveal()) < MIN_PASSPHRASE_LENGTH:
+            hint = _("Use at least {n} characters.").format(n=MIN_PASSPHRASE_LENGTH)
+            raise InvalidInput(_("The passphrase is too short."), field="passphrase", hint=hint)
+        return passphrase
+
+
+def workstation_folder(profile: Profile) -> Path:
+    """Return the folder for the cluster's certificates. A renamed profile keeps the folder that it refers to."""
+    current = Path(profile.etcd.ca).parent
+    return current if current.parent == certificates_dir() else certificates_dir() / cluster_folder_name(profile.name)
+
+
+def with_client_files(etcd: EtcdProfile, folder: Path) -> EtcdProfile:
+    """Return the settings with the paths of the CA certificate, client certificate and key in the folder."""
+    prefix = folder.as_posix()
+    return replace(etcd, ca=f"{prefix}/ca.crt", cert=f"{prefix}/client.crt", key=f"{prefix}/client.key")
+
+
+def save_pem(path: str | Path, content: bytes) -> None:
+    save_text(Path(path).expanduser(), content.decode(errors="replace"))
+
+
+def missing_authority_error() -> InvalidInput:
+    hint = _("Import it from your backup: nasclustergui certificates import-ca CERTIFICATE KEY")
+    return InvalidInput(_("The cluster's CA is not stored on this workstation."), hint=hint)
+
+
+def _ask_passphrase(key_file: Path, credentials: Credentials) -> Secret:
+    """Return the key's verified passphrase from the environment, the keyring or the user."""
+    key = read_file(key_file)
+    if passphrase := _passphrase_from_environment():
+        if not _unlocks(key, passphrase):
+            text = _("The passphrase in {variable} does not unlock {file}.")
+            raise InvalidInput(text.format(variable=PASSPHRASE_VARIABLE, file=key_file), field="passphrase")
+        return passphrase
+    for _attempt in range(PASSPHRASE_ATTEMPTS):
+        passphrase = credentials.ca_passphrase(str(key_file))
+        if passphrase is None:
+            raise _missing_passphrase_error()
+        if _unlocks(key, passphrase):
+            return passphrase
+        credentials.forget_rejected(PromptKind.CA_PASSPHRASE, str(key_file))
+    raise InvalidInput(_("The passphrase for the key is incorrect."), field="passphrase")
+
+
+def _unlocks(key: bytes, passphrase: Secret) -> bool:
+    try:
+        certificates.public_key(key, passphrase)
+    except InvalidInput as error:
+        if error.field != "passphrase":
+            raise
+        return False
+    return True
+
+
+def _passphrase_from_environment() -> Secret | None:
+    text = os.environ.get(PASSPHRASE_VARIABLE, "").rstrip("\r\n")
+    return Secret(text) if text else None
+
+
+def _missing_passphrase_error() -> InvalidInput:
+    hint = _("Enter it when prompted, or set {variable} for an unattended run.").format(variable=PASSPHRASE_VARIABLE)
+    return InvalidInput(_("The CA key needs a passphrase."), field="passphrase", hint=hint)

@@ -1,0 +1,137 @@
+"""The desired etcd nodes, and the facts from which the remaining steps are derived."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import TYPE_CHECKING
+
+from nasclustergui.core.plan import Consequence, Step
+from nasclustergui.core.profile import NodeRole, Profile
+from nasclustergui.machines.heartbeat import files
+from nasclustergui.machines.heartbeat.model import HeartbeatLogin, HeartbeatStatus
+from nasclustergui.subsystems.etcd.node_roles.model import EtcdInstallation, PromotionStage
+from nasclustergui.subsystems.etcd.node_roles.settings import with_host
+
+if TYPE_CHECKING:
+    from nasclustergui.local.certificates import Certificate
+
+TOKEN_PREFIX = "nasclustergui-"  # Marks the settings of a cluster that the application created.
+MEMBER_FILES = HeartbeatLogin(ca="/etc/etcd/pki/ca.crt", cert="/etc/etcd/pki/node.crt", key="/etc/etcd/pki/node.key")
+WORKER_FILES = HeartbeatLogin(ca=files.CA_PATH, cert=files.CERTIFICATE_PATH, key=files.KEY_PATH)
+DROP_IN_PATH = "/etc/systemd/system/etcd.service.d/nascluster.conf"
+
+
+def required_packages(role: NodeRole) -> tuple[str, ...]:
+    """Return the Debian packages that a node needs before the steps run."""
+    return ("etcd-server", "etcd-client") if role == NodeRole.MANAGER else ("etcd-client",)
+
+
+@dataclass(frozen=True)
+class EtcdNodeSpec:
+    """A node of the profile. The other nodes and this workstation reach a manager's etcd at `address`."""
+
+    name: str
+    address: str
+    role: NodeRole
+
+    @property
+    def is_manager(self) -> bool:
+        return self.role == NodeRole.MANAGER
+
+    @property
+    def client_url(self) -> str:
+        return with_host("https://host:2379", self.address)
+
+    @property
+    def peer_url(self) -> str:
+        return with_host("https://host:2380", self.address)
+
+
+@dataclass(frozen=True)
+class EtcdNodeFacts:
+    """What was found on one node.
+
+    Attributes:
+        certificate: Its certificate, or None if that, its key or the CA certificate is missing.
+        stray_has_keys: Whether the etcd that the package started holds keys. None if it does not respond.
+        registered_role: The role that its heartbeat has registered in etcd, or "".
+    """
+
+    spec: EtcdNodeSpec
+    installation: EtcdInstallation = field(default_factory=EtcdInstallation)
+    heartbeat: HeartbeatStatus = field(default_factory=HeartbeatStatus)
+    certificate: Certificate | None = None
+    has_drop_in: bool = False
+    stray_has_keys: bool | None = None
+    registered_role: str = ""
+
+    @property
+    def is_configured(self) -> bool:
+        """Whether it has the settings of a cluster that the application created."""
+        return self.installation.file_settings.get("ETCD_INITIAL_CLUSTER_TOKEN", "").startswith(TOKEN_PREFIX)
+
+    @property
+    def has_started(self) -> bool:
+        """Whether etcd has ever run with those settings."""
+        return self.is_configured and (self.installation.running or bool(self.installation.data_entries))
+
+    @property
+    def certificate_files(self) -> HeartbeatLogin:
+        if self.spec.is_manager:
+            return MEMBER_FILES
+        return self.heartbeat.login if self.heartbeat.login.cert else WORKER_FILES
+
+
+@dataclass(frozen=True)
+class ListedMember:
+    """A line of etcd's member list. A learner has no name until it has started."""
+
+    name: str
+    stage: PromotionStage
+
+
+@dataclass(frozen=True)
+class BootstrapFacts:
+    """What was found on all nodes and on this workstation.
+
+    Attributes:
+        members: By peer URL. Empty if etcd has no quorum or does not exist.
+        authority: The stored CA's certificate, if there is one.
+    """
+
+    profile: Profile
+    nodes: tuple[EtcdNodeFacts, ...]
+    members: Mapping[str, ListedMember] = field(default_factory=dict)
+    authority: Certificate | None = None
+    workstation_certificate: Certificate | None = None
+
+    @property
+    def managers(self) -> tuple[EtcdNodeFacts, ...]:
+        return tuple(node for node in self.nodes if node.spec.is_manager)
+
+    @property
+    def endpoints(self) -> tuple[str, ...]:
+        return tuple(node.spec.client_url for node in self.managers)
+
+    @property
+    def cluster_exists(self) -> bool:
+        return any(node.has_started for node in self.nodes)
+
+    def stage(self, node: EtcdNodeFacts) -> PromotionStage:
+        member = self.members.get(node.spec.peer_url)
+        return member.stage if member else PromotionStage.OUTSIDE
+
+
+@dataclass(frozen=True)
+class BootstrapSteps:
+    """The remaining work.
+
+    Attributes:
+        authority_steps: Need no node but may prompt for a passphrase, so they belong at the start of a plan.
+        steps: Need the packages, correct clocks and open ports.
+    """
+
+    authority_steps: tuple[Step, ...]
+    steps: tuple[Step, ...]
+    consequences: tuple[Consequence, ...]

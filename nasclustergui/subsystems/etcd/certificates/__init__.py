@@ -1,0 +1,1 @@
+"""Listing, issuing and renewing the certificates of etcd's members and clients."""

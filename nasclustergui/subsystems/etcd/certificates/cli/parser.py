@@ -1,0 +1,39 @@
+"""The arguments of the `certificates` commands."""
+
+from __future__ import annotations
+
+import argparse
+
+from nasclustergui.console.commands import CommandGroup, add_common_options
+from nasclustergui.core.i18n import _
+
+
+def add_commands(parser: argparse.ArgumentParser) -> None:
+    parsers = parser.add_subparsers(dest="kind", required=True, metavar="COMMAND")
+    group = CommandGroup(parsers, "nasclustergui.subsystems.etcd.certificates.cli", add_common_options)
+    _add_step_commands(group)
+
+
+def _add_step_commands(group: CommandGroup) -> None:
+    """Add the single steps of setup and renewal, which exported scripts call."""
+
+    def add(name: str, text: str, **positionals: str) -> argparse.ArgumentParser:
+        return group.add_command(name, text, "run:run_step", positionals, change=True)
+
+    add("create-ca", _("setup step: create the CA unless it exists"))
+    add("issue-workstation", _("setup step: issue this workstation's certificate"))
+    issue = add(
+        "issue-node",
+        _("setup step: issue a certificate and install it on a node"),
+        node=_("the node's name in the profile"),
+        owner=_("the user who owns the files"),
+        ca=_("where to install the CA certificate"),
+        certificate=_("where to install the certificate"),
+        key=_("where to install the key"),
+    )
+    issue.add_argument("hosts", nargs="*", metavar="HOST", help=_("for a member: its addresses and names"))
+    connect = add("connect", _("setup step: add etcd's endpoints and this workstation's certificate to the profile"))
+    connect.add_argument("endpoints", nargs="+", metavar="URL", help=_("for example https://10.0.0.1:2379"))
+    add("extend-ca", _("renewal step: renew the stored CA certificate"))
+    renew = add("renew-file", _("renewal step: renew one certificate file"), file=_("the certificate file"))
+    renew.add_argument("node", nargs="?", default="", metavar="NODE", help=_("its node (default: this workstation)"))

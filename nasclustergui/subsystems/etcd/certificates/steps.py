@@ -1,0 +1,91 @@
+"""The plan steps that use the CA on this workstation. `session.certificate_driver` runs them."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from pathlib import Path
+
+from nasclustergui.core.command import Command
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _
+from nasclustergui.core.plan import Consequence, Step, location_label
+from nasclustergui.core.postcondition import Postcondition
+from nasclustergui.core.profile import Profile
+from nasclustergui.local.authority import StoredAuthority, with_client_files, workstation_folder
+from nasclustergui.machines.heartbeat.model import HeartbeatLogin
+from nasclustergui.session.session import CERTIFICATES_DRIVER
+
+_READ_BACK_TIMEOUT = 2.0
+
+
+def create_authority() -> Step:
+    return _step(_("Create the certificate authority"), "create-ca").verified_by(_authority_is_stored())
+
+
+def import_authority(certificate: str, key: str) -> Step:
+    step = _step(_("Import the certificate authority"), "import-ca", certificate, key)
+    return step.verified_by(_authority_is_stored())
+
+
+def extend_authority(profile: Profile) -> Step:
+    path = str(StoredAuthority.of(profile).certificate_file)
+    return _step(_("Renew the CA certificate"), "extend-ca").verified_by(_has_new_certificate("", path))
+
+
+def issue_workstation_certificate(profile: Profile) -> Step:
+    path = with_client_files(profile.etcd, workstation_folder(profile)).cert
+    step = _step(_("Issue a certificate for this workstation"), "issue-workstation")
+    return step.verified_by(_has_new_certificate("", path))
+
+
+def issue_node_certificate(node: str, files: HeartbeatLogin, *, owner: str, hosts: Sequence[str] = ()) -> Step:
+    """Install the CA certificate, a new key and its certificate. With `hosts`, it is also a server certificate."""
+    title = _("Issue and install a certificate for {node}").format(node=node)
+    step = _step(title, "issue-node", node, owner, files.ca, files.cert, files.key, *hosts)
+    return step.verified_by(_has_new_certificate(node, files.cert))
+
+
+def renew_file(path: str, node: str = "") -> Step:
+    title = _("Renew {file} on {node}").format(file=path, node=location_label(node))
+    arguments = (path, node) if node else (path,)
+    return _step(title, "renew-file", *arguments).verified_by(_has_new_certificate(node, path))
+
+
+def connect_profile(endpoints: Sequence[str]) -> Step:
+    description = _("The profile contains etcd's endpoints and a client certificate")
+    connected = Postcondition(description, "connected", {"endpoints": " ".join(endpoints)}, timeout=_READ_BACK_TIMEOUT)
+    return _step(_("Add etcd to the profile"), "connect", *endpoints).verified_by(connected)
+
+
+def add_administrator(profile: Profile, name: str, folder: Path) -> Step:
+    step = _step(_("Create a profile and a certificate for {name}").format(name=name), "add-admin", name, str(folder))
+    return step.verified_by(_has_new_certificate("", with_client_files(profile.etcd, folder).cert))
+
+
+def is_served(node: str, path: str, url: str) -> Postcondition:
+    description = _("{url} serves the new certificate").format(url=url)
+    return Postcondition(description, "served", {"node": node, "path": path, "url": url}, driver=CERTIFICATES_DRIVER)
+
+
+def backup_reminder(profile: Profile) -> Consequence:
+    text = _(
+        "Copy {folder} to a safe place and keep its passphrase. "
+        "Without both, no certificate can be renewed and no node can be added."
+    )
+    return Consequence(
+        Severity.WARN, _("Back up the certificate authority"), text.format(folder=StoredAuthority.of(profile).folder)
+    )
+
+
+def _step(title: str, *arguments: str) -> Step:
+    command = Command(("nasclustergui", "certificates", *arguments, "--yes"), root=False)
+    return Step(title=title, node="", command=command, driver=CERTIFICATES_DRIVER)
+
+
+def _authority_is_stored() -> Postcondition:
+    return Postcondition(_("The CA is stored with an encrypted key"), "authority", timeout=_READ_BACK_TIMEOUT)
+
+
+def _has_new_certificate(node: str, path: str) -> Postcondition:
+    description = _("{file} contains the new certificate").format(file=path)
+    return Postcondition(description, "new", {"node": node, "path": path}, timeout=_READ_BACK_TIMEOUT)

@@ -1,0 +1,35 @@
+"""Commands that run etcdctl on a node, for when this workstation cannot log in to etcd."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from nasclustergui.core.command import Command
+from nasclustergui.machines.heartbeat.files import SETTINGS_PATH
+from nasclustergui.machines.heartbeat.model import HeartbeatLogin
+from nasclustergui.machines.scripts import shell
+
+_RETRY_SECONDS = 120
+_PRELUDE = f"""export ETCDCTL_API=3 ETCDCTL_ENDPOINTS="$1" ETCDCTL_CACERT="$2" ETCDCTL_CERT="$3" ETCDCTL_KEY="$4"
+shift 4
+retry() {{
+    end=$(($(date +%s) + {_RETRY_SECONDS}))
+    until output=$("$@" 2>&1); do
+        case $output in *"permission denied"*) end=0 ;; esac
+        [ "$(date +%s)" -lt "$end" ] || {{ printf '%s\\n' "$output" >&2; return 1; }}
+        sleep 0.5
+    done
+}}
+"""
+_REGISTERED_ROLE_SCRIPT = """set -a; . "$1"; ETCDCTL_API=3
+etcdctl get --print-value-only "/cluster/nodes/$NODE_NAME/role"
+"""
+
+# Prints the role that the node's heartbeat has registered, using the heartbeat's own login.
+REGISTERED_ROLE = shell(_REGISTERED_ROLE_SCRIPT, SETTINGS_PATH)
+
+
+def etcdctl_script(script: str, *arguments: str, endpoints: Sequence[str], files: HeartbeatLogin) -> Command:
+    """Run a script in which etcdctl is logged in, and `retry COMMAND` repeats a command for up to two minutes."""
+    login = (",".join(endpoints), files.ca, files.cert, files.key)
+    return shell(_PRELUDE + script, *login, *arguments, timeout=_RETRY_SECONDS + 60.0)
