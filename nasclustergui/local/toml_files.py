@@ -17,7 +17,7 @@ from nasclustergui.local.files import FileRefused, read_limited, write_private
 MAX_FILE_BYTES = 1024 * 1024
 MAX_KEY_PARTS = 16
 
-_STRING_OR_COMMENT = re.compile(
+STRING_OR_COMMENT = re.compile(
     r'"""(?:[^"\\]++|\\.|"(?!""))*"{0,5}'
     r"|'''(?:[^']++|'(?!''))*'{0,5}"
     r'|"(?:[^"\\\n]++|\\.)*"?'
@@ -99,7 +99,7 @@ def _check_nesting(text: str) -> None:
 
     `tomllib` needs memory quadratic in the number of a key's parts.
     """
-    structure = _STRING_OR_COMMENT.sub("", text)
+    structure = STRING_OR_COMMENT.sub("", text)
     if _LONG_KEY.search(structure):
         raise ValueError(_("A key has more than {n} parts.").format(n=MAX_KEY_PARTS))
     check_json_limits(structure.encode("ascii", "replace"))  # Arrays and inline tables use the same brackets as JSON.

@@ -6,6 +6,13 @@ from dataclasses import dataclass, field
 
 from nasclustergui.core.profile import Environment, NodeProfile, NodeRole, Profile, SshDefaults
 
+RECOMMENDED_MANAGERS = 3
+
+
+def default_role(manager_count: int) -> NodeRole:
+    """Return the role of a further machine in a cluster that has this many managers so far."""
+    return NodeRole.MANAGER if manager_count < RECOMMENDED_MANAGERS else NodeRole.WORKER
+
 
 @dataclass(frozen=True)
 class MachineDescription:
