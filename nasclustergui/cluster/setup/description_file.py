@@ -35,7 +35,18 @@ KEY_TYPES: Mapping[str, Mapping[str, type]] = {
     "ssh": {"user": str, "port": int, "identity_files": tuple, "known_hosts": str, "config": str, "agent": bool},
     "storage": {"network": str, "thin_lvm": bool},
     "services": {"volume": str, "virtual_ip": str, "swarm": bool, "prometheus": bool, "logs": bool},
-    "nodes": {"name": str, "host": str, "role": NodeRole, "rack": str, "disks": tuple, "address": str, "fingerprint": str, "user": str, "port": int, "jump": str},
+    "nodes": {
+        "name": str,
+        "host": str,
+        "role": NodeRole,
+        "rack": str,
+        "disks": tuple,
+        "address": str,
+        "fingerprint": str,
+        "user": str,
+        "port": int,
+        "jump": str,
+    },
 }
 _HEADERS = {"ssh": "[ssh]", "storage": "[storage]", "services": "[services]", "nodes": "[[nodes]]"}
 
@@ -144,7 +155,12 @@ def _convert(setting: Setting) -> object:
         return str(value)
     elif expected is int and isinstance(value, str) and value.isdecimal() and len(value) <= len("65535"):
         return int(value)
-    names = {str: _("a quoted string"), int: _("an integer"), bool: _("true or false"), tuple: _("a list of quoted strings")}
+    names = {
+        str: _("a quoted string"),
+        int: _("an integer"),
+        bool: _("true or false"),
+        tuple: _("a list of quoted strings"),
+    }
     raise LineError(setting.line, _("{key} must be {expected}.").format(key=key, expected=names[expected]))
 
 

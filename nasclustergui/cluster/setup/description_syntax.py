@@ -96,13 +96,17 @@ def _parse_statement(statement: str, line: int) -> dict[str, object]:
         return parse_toml(statement, source="")
     except InvalidInput as error:
         first_line = statement.partition("\n")[0]
-        hint = _('Write settings as key = "text", key = true or key = ["one", "two"], and close all quotes and brackets.')
+        hint = _(
+            'Write settings as key = "text", key = true or key = ["one", "two"], and close all quotes and brackets.'
+        )
         if "\\" in statement:
             hint = _("Put a path with backslashes in single quotes.")
         raise LineError(line, _("“{text}” is not valid TOML.").format(text=shorten(first_line)), hint=hint) from error
 
 
-def _flatten(table: dict[str, object], parent: KeyPath, list_lengths: Counter[KeyPath]) -> Iterator[tuple[KeyPath, object]]:
+def _flatten(
+    table: dict[str, object], parent: KeyPath, list_lengths: Counter[KeyPath]
+) -> Iterator[tuple[KeyPath, object]]:
     for key, value in table.items():
         path = (*parent, key.strip().lower().replace("-", "_"))
         if isinstance(value, dict):

@@ -64,7 +64,9 @@ def _check_machine(machine: MachineDescription, field: str) -> Iterator[InvalidI
         hint = _("Use up to 63 letters from a to z, digits and hyphens, without a domain.")
         yield _error(f"{field}.name", _("“{value}” cannot be used as a host name."), machine.name, hint)
     if machine.address and (not is_address(machine.address) or is_loopback(machine.address)):
-        yield _error(f"{field}.address", _("“{value}” is not an IP address that other machines can reach."), machine.address)
+        yield _error(
+            f"{field}.address", _("“{value}” is not an IP address that other machines can reach."), machine.address
+        )
     if machine.fingerprint and not _FINGERPRINT.fullmatch(machine.fingerprint):
         hint = _("Copy the part that starts with SHA256: from “ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub”.")
         yield _error(f"{field}.fingerprint", _("“{value}” is not a host key fingerprint."), machine.fingerprint, hint)
@@ -133,7 +135,9 @@ def _check_volume(description: ClusterDescription) -> Iterator[InvalidInput]:
         yield InvalidInput(str(error), field="services.volume", hint=error.hint)
     if sum(bool(machine.disks) for machine in description.machines) < REPLICA_COUNT:
         hint = _("Add disks, or create the volume later.")
-        yield InvalidInput(_("The first volume needs a disk in each of 3 machines."), field="services.volume", hint=hint)
+        yield InvalidInput(
+            _("The first volume needs a disk in each of 3 machines."), field="services.volume", hint=hint
+        )
 
 
 def _check_virtual_ip(description: ClusterDescription) -> Iterator[InvalidInput]:
@@ -145,7 +149,9 @@ def _check_virtual_ip(description: ClusterDescription) -> Iterator[InvalidInput]
         return
     for machine in description.machines:
         if str(ip_interface(text).ip) in (machine.host, machine.address):
-            yield _error(field, _("The virtual IP is the address of {value}."), machine.name, _("Choose an unused address."))
+            yield _error(
+                field, _("The virtual IP is the address of {value}."), machine.name, _("Choose an unused address.")
+            )
 
 
 def _is_host_address_with_prefix(text: str) -> bool:

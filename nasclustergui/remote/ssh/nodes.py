@@ -176,8 +176,12 @@ class SshNodes:
         for listener in listeners:
             listener(name, info)
 
-    def accept_host_key(self, error: HostKeyUnknown) -> None:
+    def store_host_key(self, error: HostKeyUnknown) -> None:
+        """Store a host key that the user has accepted, without connecting."""
         self._connector().accept_host_key(error)
+
+    def accept_host_key(self, error: HostKeyUnknown) -> None:
+        self.store_host_key(error)
         self.retry_now(None if error.jump else error.node)  # Other nodes may be behind the same jump host.
 
     def retry_now(self, name: str | None = None) -> None:

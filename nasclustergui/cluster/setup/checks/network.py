@@ -1,0 +1,193 @@
+"""Checks of names, addresses, ports and the network between all pairs of machines. No I/O."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from ipaddress import ip_interface
+
+from nasclustergui.cluster.membership.join.network_checks import (
+    ETCD_CLIENT_PORT,
+    ETCD_PEER_PORT,
+    GLUSTERD_PORT,
+    is_loopback,
+)
+from nasclustergui.cluster.setup.checks.model import CheckResult, InterfaceAddress, MachineSurvey, PathStatus
+from nasclustergui.cluster.setup.description import ClusterDescription
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _
+from nasclustergui.core.profile import NodeRole
+from nasclustergui.machines.firewall.model import FirewallKind
+from nasclustergui.machines.joining.model import PortStatus
+
+
+def virtual_ip_of(description: ClusterDescription) -> str:
+    """Return the virtual IP without its prefix length, or ""."""
+    return str(ip_interface(description.services.virtual_ip).ip) if description.services.virtual_ip else ""
+
+
+def core_ports(role: NodeRole) -> dict[int, str]:
+    """Return the TCP ports of GlusterFS and etcd on a node, each with the program that will listen on it."""
+    ports = {} if role is NodeRole.EDGE else {GLUSTERD_PORT: "glusterd"}
+    return ports | {ETCD_CLIENT_PORT: "etcd", ETCD_PEER_PORT: "etcd"} if role is NodeRole.MANAGER else ports
+
+
+def _optional_ports(description: ClusterDescription, role: NodeRole) -> dict[int, str]:
+    services = description.services
+    is_manager = role is NodeRole.MANAGER
+    ports = (
+        (80, "haproxy", bool(services.virtual_ip) and is_manager),
+        (2377, "dockerd", services.swarm and is_manager),
+        (7946, "dockerd", services.swarm),
+        (9090, "prometheus", services.prometheus and is_manager),
+        (9100, "prometheus", services.prometheus),
+        (2514, "rsyslogd", services.logs and is_manager),
+    )
+    return {port: program for port, program, is_needed in ports if is_needed}
+
+
+def check_ports(
+    description: ClusterDescription, machine: MachineSurvey, _others: Sequence[MachineSurvey]
+) -> Iterator[CheckResult]:
+    role = description.machine(machine.name).role
+    for port, program in (core_ports(role) | _optional_ports(description, role)).items():
+        listener = machine.listeners.get(port, program)
+        if not listener.startswith(program):
+            text = _("Port {port} is in use by {program}").format(port=port, program=listener or "?")
+            remedy = _("{program} needs this port. Stop the other program, or give it another port.")
+            yield CheckResult(Severity.CRITICAL, text, remedy.format(program=program))
+    if machine.firewall.problem:
+        yield CheckResult(
+            Severity.WARN, machine.firewall.problem.rstrip("."), _("Open the ports that the setup guide lists.")
+        )
+    elif machine.firewall.kind is not FirewallKind.NONE:
+        text = _("The firewall {name} is active").format(name=machine.firewall.kind)
+        yield CheckResult(Severity.INFO, text, _("The setup opens the ports that the cluster needs."))
+    if "ss" in machine.tools:
+        yield CheckResult(Severity.OK, _("No other program uses the cluster's ports"))
+
+
+def check_names(
+    description: ClusterDescription, machine: MachineSurvey, others: Sequence[MachineSurvey]
+) -> Iterator[CheckResult]:
+    yield from _check_addresses(description, machine, others)
+    if machine.inspection.hostname.partition(".")[0] != machine.name:
+        text = _("The host name is {name}").format(name=machine.inspection.hostname)
+        yield CheckResult(Severity.INFO, text, _("The setup changes it to {name}.").format(name=machine.name))
+    for target in (machine, *others):
+        found = machine.resolved_names.get(target.name, ())
+        if found and not any(map(target.own_address, found)):
+            text = _("The machine resolves {name} to {found} instead of {address}")
+            text = text.format(name=target.name, found=", ".join(found), address=target.address)
+            if all(map(is_loopback, found)):
+                yield CheckResult(Severity.INFO, text, _("The setup corrects this entry in /etc/hosts."))
+            else:
+                yield CheckResult(
+                    Severity.WARN, text, _("Correct the entry in DNS or /etc/hosts, or choose another name.")
+                )
+    if description.services.virtual_ip:
+        yield from _check_virtual_ip(description, machine, others)
+    yield CheckResult(Severity.OK, _("The other nodes will use the address {address}").format(address=machine.address))
+
+
+def _check_addresses(
+    description: ClusterDescription, machine: MachineSurvey, others: Sequence[MachineSurvey]
+) -> Iterator[CheckResult]:
+    if machine.own_address(machine.address) is None:
+        text = _("{address} is not one of the machine's own addresses ({addresses})")
+        text = text.format(address=machine.address, addresses=", ".join(address.ip for address in machine.interfaces))
+        yield CheckResult(
+            Severity.CRITICAL,
+            text,
+            _("The other nodes must reach the machine directly. Enter the address that they use."),
+        )
+    network = description.storage.network
+    if network and not machine.storage_address:
+        severity = Severity.WARN if description.machine(machine.name).role is NodeRole.EDGE else Severity.CRITICAL
+        yield _no_address_in(network, severity)
+    for ip in dict.fromkeys((machine.address, machine.storage_address)):
+        address = machine.own_address(ip)
+        if address and address.is_dynamic:
+            remedy = _(
+                "The node drops out of the cluster if it changes. Make it static, or reserve it in the DHCP server."
+            )
+            yield CheckResult(
+                Severity.WARN, _("The address {address} is assigned dynamically").format(address=ip), remedy
+            )
+        if twins := [other.name for other in others if other.own_address(ip)]:
+            text = _("{address} is also an address of {nodes}").format(address=ip, nodes=", ".join(twins))
+            yield CheckResult(
+                Severity.CRITICAL, text, _("List each machine only once, and give each one its own address.")
+            )
+
+
+def _no_address_in(network: str, severity: Severity) -> CheckResult:
+    text = _("The machine has no address in the network {network}").format(network=ip_interface(network).network)
+    return CheckResult(severity, text, _("Give it one, or correct the storage network or the virtual IP."))
+
+
+def _check_virtual_ip(
+    description: ClusterDescription, machine: MachineSurvey, others: Sequence[MachineSurvey]
+) -> Iterator[CheckResult]:
+    ip = virtual_ip_of(description)
+    network = description.services.virtual_ip
+    if description.machine(machine.name).role is NodeRole.MANAGER and not machine.address_in(network):
+        yield _no_address_in(network, Severity.CRITICAL)
+    if machine.own_address(ip):
+        is_taken = not machine.is_member or ip in (machine.address, machine.storage_address)
+    else:
+        has_answered = machine.paths.get(ip) in (PathStatus.FULL_SIZE, PathStatus.SMALL_ONLY, PathStatus.FILTERED)
+        is_taken = has_answered and not any(other.own_address(ip) for other in others)
+    if is_taken:
+        yield CheckResult(
+            Severity.CRITICAL,
+            _("The virtual IP {address} is already in use").format(address=ip),
+            _("Choose an unused address."),
+        )
+
+
+def check_network(
+    description: ClusterDescription, machine: MachineSurvey, others: Sequence[MachineSurvey]
+) -> Iterator[CheckResult]:
+    links = [(other, *link) for other in others for link in machine.links_to(other)]
+    for other, source, target in links:
+        yield from _check_link(machine, other, source, target)
+    if len({other.name for other, _source, _target in links}) < len(description.machines) - 1:
+        yield CheckResult(
+            Severity.UNKNOWN, _("Not all connections could be tested"), _("Solve the other problems first.")
+        )
+    sizes = ", ".join(dict.fromkeys(str(source.mtu) for _other, source, _target in links))
+    yield CheckResult(Severity.OK, _("Reaches all other machines with full-size packets (MTU {mtu})").format(mtu=sizes))
+
+
+def _check_link(
+    machine: MachineSurvey, other: MachineSurvey, source: InterfaceAddress, target: InterfaceAddress
+) -> Iterator[CheckResult]:
+    path = machine.paths.get(target.ip, PathStatus.UNKNOWN)
+    values = {"node": other.name, "address": target.ip, "mtu": source.mtu, "other_mtu": target.mtu}
+    if path is PathStatus.ABSENT:
+        yield CheckResult(
+            Severity.CRITICAL,
+            _("Cannot reach {node} at {address}").format(**values),
+            _("Check cables, VLANs, netmasks and routes."),
+        )
+        return
+    blocked = [
+        str(port)
+        for (ip, port), status in machine.connections.items()
+        if ip == target.ip and status in (PortStatus.SILENT, PortStatus.UNREACHABLE)
+    ]
+    if blocked and other.firewall.kind is FirewallKind.NONE:
+        text = _("The machine cannot reach port {port} on {nodes}").format(port=", ".join(blocked), nodes=other.name)
+        yield CheckResult(
+            Severity.CRITICAL, text, _("Open the ports in the firewall or security group between the machines.")
+        )
+    remedy = _("Set the same MTU on all machines and on the switch ports between them.")
+    if path is PathStatus.SMALL_ONLY:
+        yield CheckResult(
+            Severity.CRITICAL, _("Packets of {mtu} bytes do not reach {node} at {address}").format(**values), remedy
+        )
+    elif source.mtu != target.mtu:
+        yield CheckResult(Severity.WARN, _("The MTU is {mtu}, but {other_mtu} on {node}").format(**values), remedy)
+    elif path is not PathStatus.FULL_SIZE:
+        remedy = _("A firewall probably drops them. If you use jumbo frames, test them with “ping -M do -s SIZE”.")
+        yield CheckResult(Severity.UNKNOWN, _("Test packets to other machines were not answered"), remedy)

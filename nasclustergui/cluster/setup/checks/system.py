@@ -1,0 +1,99 @@
+"""Checks of a machine's distribution, clock and size. No I/O."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from statistics import mode
+
+from nasclustergui.cluster.membership.join.checks import CLOCK_SKEW_CRITICAL, CLOCK_SKEW_WARNING
+from nasclustergui.cluster.setup.checks.model import CheckResult, MachineSurvey
+from nasclustergui.cluster.setup.description import ClusterDescription
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.units import decimal, size
+
+TESTED_RELEASES = (("debian", "12"), ("debian", "13"))
+RECOMMENDED_CORES = 4
+RECOMMENDED_MEMORY = 7 << 30  # What the kernel and the firmware leave of 8 GB.
+RECOMMENDED_FREE_SPACE = 10 << 30
+REQUIRED_FREE_SPACE = 400 << 20  # For the packages and etcd's write-ahead log.
+
+
+def check_distribution(
+    _description: ClusterDescription, machine: MachineSurvey, others: Sequence[MachineSurvey]
+) -> Iterator[CheckResult]:
+    name = machine.inspection.os_name or _("Unknown")
+    if "systemd" not in machine.tools or not machine.tools & {"apt-get", "dnf"}:
+        text = _("{system} is not supported: the setup needs systemd, and apt or dnf").format(system=name)
+        yield CheckResult(Severity.CRITICAL, text, _("Install Debian 13."))
+    elif _release(machine) not in TESTED_RELEASES:
+        text = _("The setup has not been tested on {system}").format(system=name)
+        yield CheckResult(
+            Severity.WARN, text, _("Make sure that its repositories have GlusterFS and etcd, or install Debian 13.")
+        )
+    if not machine.tools >= {"ip", "ss"}:
+        yield CheckResult(
+            Severity.CRITICAL, _("The commands ip and ss are missing"), _("Install the iproute2 package.")
+        )
+    if _release(machine) != mode(map(_release, (machine, *others))):
+        text = _("The machine runs {system}, unlike most others").format(system=name)
+        yield CheckResult(
+            Severity.WARN,
+            text,
+            _("Install the same release everywhere, so that GlusterFS and etcd have the same version."),
+        )
+    yield CheckResult(Severity.OK, name)
+
+
+def _release(machine: MachineSurvey) -> tuple[str, str]:
+    return machine.distribution, machine.inspection.os_version
+
+
+def check_clock(
+    _description: ClusterDescription, machine: MachineSurvey, others: Sequence[MachineSurvey]
+) -> Iterator[CheckResult]:
+    """Compare the clock with that of this workstation, which dates the certificates."""
+    offset = machine.clock.seconds_ahead
+    skew = abs(offset) - machine.clock.uncertainty
+    if skew < CLOCK_SKEW_WARNING:
+        seconds = decimal(max(abs(offset), machine.clock.uncertainty, 0.01), 2)
+        yield CheckResult(Severity.OK, _("The clock is within {seconds} s of this workstation").format(seconds=seconds))
+        return
+    text = (
+        _("The clock is {seconds} s ahead of this workstation")
+        if offset > 0
+        else _("The clock is {seconds} s behind this workstation")
+    )
+    if others and all(abs(other.clock.seconds_ahead - offset) < skew / 2 for other in others):
+        remedy = _("The machines agree with each other, so check the clock of this workstation.")
+    elif skew >= CLOCK_SKEW_CRITICAL:
+        remedy = _("Certificates and package lists may be rejected. Set the clock with “date --set” or enable NTP.")
+    else:
+        remedy = _("The setup enables time synchronization. Make sure that the machine can reach a time server.")
+    severity = Severity.CRITICAL if skew >= CLOCK_SKEW_CRITICAL else Severity.WARN
+    yield CheckResult(severity, text.format(seconds=decimal(abs(offset), 1)), remedy)
+
+
+def describe_hardware(machine: MachineSurvey) -> str:
+    text = ngettext("{n} core, {memory} of memory", "{n} cores, {memory} of memory", machine.cores)
+    return text.format(n=machine.cores, memory=size(machine.memory_bytes))
+
+
+def check_sizing(
+    _description: ClusterDescription, machine: MachineSurvey, _others: Sequence[MachineSurvey]
+) -> Iterator[CheckResult]:
+    if machine.cores < RECOMMENDED_CORES or machine.memory_bytes < RECOMMENDED_MEMORY:
+        yield CheckResult(
+            Severity.WARN,
+            describe_hardware(machine),
+            _("For production, give each machine 4 cores and 8 GB of memory."),
+        )
+    for mount_point, free in machine.free_bytes.items():
+        values = {"free": size(free), "path": mount_point}
+        remedy = _("Free up space. Packages, etcd and logs should have 10 GiB.")
+        if free < REQUIRED_FREE_SPACE:
+            severity = Severity.WARN if machine.is_member else Severity.CRITICAL
+            yield CheckResult(severity, _("The system disk is full: {free} is free on {path}").format(**values), remedy)
+        elif free < RECOMMENDED_FREE_SPACE:
+            yield CheckResult(Severity.WARN, _("Only {free} is free on {path}").format(**values), remedy)
+    yield CheckResult(Severity.OK, describe_hardware(machine))

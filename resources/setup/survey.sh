@@ -1,0 +1,21 @@
+# Print what the setup checks need to know about this machine. Changes nothing.
+# $1 is the file that names the machine's cluster.
+export LC_ALL=C
+(. /etc/os-release 2>/dev/null; echo "@distribution $ID")
+[ -d /run/systemd/system ] && echo "@tool systemd"
+for tool in apt-get dnf ip ss; do
+  command -v $tool >/dev/null && echo "@tool $tool"
+done
+echo "@cores $(nproc)"
+awk '$1 == "MemTotal:" { print "@memory-kib", $2 }' /proc/meminfo
+df -Pk / /usr /var/lib /var/cache 2>/dev/null | awk 'NR > 1 { print "@free-kib", $4, $6 }'
+[ -f "$1" ] && sed 's/^/@owner /' "$1"
+ip -o address show scope global 2>/dev/null | while read -r _index interface _family address flags; do
+  case " $flags" in
+    *" dynamic "*) kind=dynamic ;;
+    *) kind=static ;;
+  esac
+  echo "@address $address $interface $(ip -o link show dev "$interface" | sed 's/.* mtu \([0-9]*\).*/\1/') $kind"
+done
+ss -Hltnp 2>/dev/null | awk '{ sub(/.*:/, "", $4); split($0, quoted, "\""); print "@listener", $4, quoted[2] }'
+echo "@end"
