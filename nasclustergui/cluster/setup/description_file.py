@@ -146,7 +146,7 @@ def _convert(setting: Setting) -> object:
     if issubclass(expected, StrEnum):
         return _convert_choice(setting, expected)
     if expected is tuple:
-        items = value if isinstance(value, list) else [value]
+        items: list[Any] = value if isinstance(value, list) else [value]
         if all(isinstance(item, str) for item in items):
             return tuple(_clean_text(item) for item in items if item.strip())
     elif type(value) is expected:
