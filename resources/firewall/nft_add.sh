@@ -8,7 +8,7 @@ replace() {
   mv "$1.nascluster-new" "$1"
 }
 { [ ! -e "$file" ] || cat "$file"; printf '%s\n' "$@"; } | awk '!seen[$0]++' > "$file.nascluster-new"
-printf 'flush ruleset\ninclude "%s"\ninclude "%s"\n' "$config" "$file.nascluster-new" | nft --check --file -
+printf 'flush ruleset\ninclude "%s"\n\ninclude "%s"\n' "$config" "$file.nascluster-new" | nft --check --file -
 replace "$file"
 if ! grep -qxF "include \"$file\"" "$config"; then
   cp -a "$config" "$config.nascluster-new"

@@ -24,7 +24,7 @@ if command -v nft >/dev/null; then
     # A dry run of the boot shows whether the configuration defines a chain, in whichever included file.
     nft list chains | awk '$1 == "table" { table = $2 " " $3 } $1 == "chain" { chain = $2 } / hook input / { print table, chain }' |
       while read -r chain; do
-        printf 'flush ruleset\ninclude "%s"\ninsert rule %s accept\n' "$config" "$chain" |
+        printf 'flush ruleset\ninclude "%s"\n\ninsert rule %s accept\n' "$config" "$chain" |
           nft --check --file - >/dev/null 2>&1 && echo "@boot_chain $chain"
       done
   fi

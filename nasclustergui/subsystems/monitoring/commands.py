@@ -15,7 +15,7 @@ from typing import NamedTuple
 from nasclustergui.core.command import Command
 from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.heartbeat.commands import restore_file, write_file
-from nasclustergui.machines.packages import package_command
+from nasclustergui.machines.packages import INSTALL_TIMEOUT, WAIT_FOR_INSTALLATION, package_command
 from nasclustergui.subsystems.monitoring.model import (
     ALERTMANAGER,
     NODE_EXPORTER,
@@ -123,7 +123,8 @@ def remove_configuration(names: Iterable[str]) -> Command:
     The script unset.sh deletes the application's settings and data directories. It purges a package that the
     application installed, and returns any other to its original state.
     """
-    return _script("unset", *(PACKAGES[name] for name in names), timeout=120.0)
+    script = WAIT_FOR_INSTALLATION + resource_text("monitoring", "unset.sh")
+    return Command(("bash", "-c", script, "unset", *(PACKAGES[name] for name in names)), timeout=INSTALL_TIMEOUT)
 
 
 def write_federation_targets(hosts: Mapping[str, str]) -> tuple[Command, Command]:
