@@ -21,6 +21,7 @@ class Disk:
         used_by: The volumes that have bricks on it.
         unusable_reason: A clause on why it cannot hold a brick, or "".
         warning: A clause on why it is a poor choice, such as "it holds the operating system".
+        planned_mount: For a blank disk, where it will be mounted once it is prepared; otherwise "".
     """
 
     node: str
@@ -34,11 +35,12 @@ class Disk:
     used_by: tuple[str, ...] = ()
     unusable_reason: str = ""
     warning: str = ""
+    planned_mount: str = ""
 
     @property
     def key(self) -> str:
-        """An identifier that is unique in the cluster."""
-        return f"{self.node}:{self.mount or self.device}"
+        """An identifier that is unique in the cluster. A blank disk keeps it when it is prepared."""
+        return f"{self.node}:{self.mount or self.planned_mount or self.device}"
 
     @property
     def label(self) -> str:
@@ -48,6 +50,14 @@ class Disk:
     @property
     def usable(self) -> bool:
         return not self.unusable_reason
+
+    @property
+    def is_blank(self) -> bool:
+        return bool(self.planned_mount)
+
+    def path_of(self, directory: str) -> str:
+        """Return the absolute path of a directory on this disk."""
+        return f"{(self.mount or self.planned_mount).rstrip('/')}/{directory}"
 
 
 def find_mount_point(path: str, mounts: Iterable[str]) -> str | None:

@@ -30,18 +30,46 @@ LIST_GLUSTER_MOUNTS = Command(
 LSBLK = Command(("lsblk", "--json", "--bytes", "-o", "PATH,TYPE,SIZE,FSTYPE,MOUNTPOINT,RO,ROTA,PKNAME"), timeout=15)
 
 
-def read_disks(node: Node, rack: str, job: Job) -> tuple[Disk, ...]:
-    """Return the node's mounted file systems, followed by its unformatted disks.
+class DiskReader:
+    """Reads the candidates for bricks.
 
-    Entries that can't hold a brick carry the reason. That includes all unformatted disks, since a brick is a directory.
+    A survey wakes sleeping disks, so it runs only on nodes with an unmounted disk, and is repeated only after the
+    node's list of devices has changed or `expire` was called.
     """
-    mounted = parse_filesystems(node.run(FINDMNT.as_read_only(), job), node.name, rack)
-    try:
-        unformatted = parse_block_devices(node.run(LSBLK.as_read_only(), job), node.name, rack)
-    except NasError:
-        unformatted = ()  # lsblk may be missing or not permitted; unformatted disks can't hold a brick anyway
-    devices = {disk.device for disk in mounted}
-    return mounted + tuple(disk for disk in unformatted if disk.device not in devices)
+
+    def __init__(self) -> None:
+        self._unused: dict[str, tuple[Result, tuple[Disk, ...]]] = {}  # node → lsblk's result, unused disks
+
+    def expire(self) -> None:
+        self._unused = {}
+
+    def read(self, node: Node, rack: str, job: Job) -> tuple[Disk, ...]:
+        """Return the node's mounted file systems, followed by its unused disks. Unusable ones carry the reason."""
+        mounted = parse_filesystems(node.run(FINDMNT.as_read_only(), job), node.name, rack)
+        try:
+            return mounted + self._read_unused(node, rack, job)
+        except NasError:
+            return mounted  # Without evidence, no disk is offered as blank.
+
+    def _read_unused(self, node: Node, rack: str, job: Job) -> tuple[Disk, ...]:
+        listing = node.run(LSBLK.as_read_only(), job)
+        if not has_unmounted_disk(listing, node.name):
+            self._unused.pop(node.name, None)
+            return ()
+        from nasclustergui.machines.block_devices.candidates import unused_disks
+        from nasclustergui.machines.block_devices.read import read_survey
+
+        cache = self._unused  # A survey that overlaps `expire` must not be kept.
+        cached_listing, disks = cache.get(node.name, (None, ()))
+        if cached_listing != listing:
+            disks = unused_disks(read_survey(node, job), rack)
+            cache[node.name] = (listing, disks)
+        return disks
+
+
+def read_disks(node: Node, rack: str, job: Job) -> tuple[Disk, ...]:
+    """Read the node's disks once; see `DiskReader.read`."""
+    return DiskReader().read(node, rack, job)
 
 
 def read_gluster_mounts(nodes: Mapping[str, Node], job: Job) -> dict[str, tuple[str, ...]]:
@@ -98,33 +126,16 @@ def _unsuitable_reason(mount: str, filesystem: str, total: int, options: list[st
     return ""
 
 
-def parse_block_devices(result: Result, node: str, rack: str = "") -> tuple[Disk, ...]:
-    """Parse `lsblk --json --bytes` and return the disks without file system or partitions. Raises UnexpectedOutput."""
+def has_unmounted_disk(result: Result, node: str) -> bool:
+    """Return whether lsblk lists a disk that is not mounted, nor any of its partitions. Raises UnexpectedOutput."""
     rows = _parse_json_rows(result, "blockdevices", node)
-    parents = {text_of(row, "pkname").removeprefix("/dev/") for row in rows}
-    disks = []
-    for row in rows:
-        path = text_of(row, "path")
-        unformatted = not text_of(row, "fstype") and not text_of(row, "mountpoint")
-        in_use = path.removeprefix("/dev/") in parents or row.get("children")
-        total = as_count(row.get("size")) or 0
-        if text_of(row, "type") != "disk" or not unformatted or in_use or total < MIN_BRICK_DISK_BYTES:
-            continue
-        kind = "HDD" if row.get("rota") in (True, "1", 1) else "SSD"
-        disks.append(
-            Disk(
-                node=node,
-                device=path,
-                mount="",
-                filesystem="",
-                size=total,
-                free=total,
-                rack=rack,
-                kind=kind,
-                unusable_reason=_("it has no mounted file system"),
-            )
-        )
-    return tuple(sorted(disks, key=lambda disk: disk.device))
+    parents = {text_of(row, "pkname").removeprefix("/dev/") for row in rows if text_of(row, "mountpoint")}
+    return any(
+        text_of(row, "type") == "disk"
+        and not text_of(row, "mountpoint")
+        and text_of(row, "path").removeprefix("/dev/") not in parents
+        for row in rows
+    )
 
 
 def _parse_json_rows(result: Result, key: str, node: str) -> list[Row]:

@@ -16,8 +16,9 @@ from nasclustergui.core.metrics import Sample
 from nasclustergui.core.parallel import gather
 from nasclustergui.core.plan import Step
 from nasclustergui.core.threads import Deadline, DeadlineExceeded
+from nasclustergui.machines.block_devices.model import DiskSurvey
 from nasclustergui.machines.details.read import MachineInspector
-from nasclustergui.machines.disks import read_disks
+from nasclustergui.machines.disks import DiskReader
 from nasclustergui.machines.model import Link, NodesState, NodeState
 from nasclustergui.machines.package_errors import package_error
 from nasclustergui.machines.packages import is_package_command
@@ -34,6 +35,7 @@ class NodesManager:
         """Create the manager. `sampler` replaces the default source of metrics."""
         self._nodes = nodes
         self.details = MachineInspector(nodes)
+        self.disk_reader = DiskReader()
         self._sampler = sampler or Sampler(nodes)
         self._lock = threading.Lock()
         self._disks: dict[str, tuple[Disk, ...]] = {}
@@ -115,11 +117,17 @@ class NodesManager:
             untrusted=isinstance(error, HostKeyUnknown | HostKeyChanged),
         )
 
+    def survey_disks(self, node: str, job: Job) -> DiskSurvey:
+        """Examine what each disk of the node holds. Raises NasError."""
+        from nasclustergui.machines.block_devices.read import read_survey
+
+        return read_survey(self._nodes[node], job)
+
     def disks(self, job: Job | None = None) -> tuple[Disk, ...]:
         """Return the candidate disks for bricks. For an unreachable node, the last known disks are returned."""
         online = [name for name in self._nodes if self._nodes.link(name).state is LinkState.ONLINE]
         nodes = [self._nodes[name] for name in online]
-        results = gather({node.name: partial(read_disks, node, node.profile.rack) for node in nodes}, job)
+        results = gather({node.name: partial(self.disk_reader.read, node, node.profile.rack) for node in nodes}, job)
         with self._lock:
             self._disks.update({name: disks for name, disks in results.items() if not isinstance(disks, Exception)})
             return tuple(disk for name in self._nodes for disk in self._disks.get(name, ()))

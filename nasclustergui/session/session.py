@@ -28,6 +28,7 @@ from nasclustergui.local.audit import AuditLog, local_user_name
 from nasclustergui.local.credentials import Credentials
 from nasclustergui.local.paths import audit_file
 from nasclustergui.local.profile_edit import edit_profile_file
+from nasclustergui.machines.block_devices.model import DiskSurvey
 from nasclustergui.machines.manager import NodesManager
 from nasclustergui.machines.model import NodesState
 from nasclustergui.recording.states import StateRecorder
@@ -103,7 +104,9 @@ class Session:
         )
         self.guard: Guard = next(guards, NoGuard(_("No subsystem provides a cluster lock.")))
         self.drivers = SessionDrivers(self)
-        self.plan_input_readers: dict[type, Reader] = {}
+        self.plan_input_readers: dict[type, Reader] = {
+            DiskSurvey: lambda old, replanner: self.machines.survey_disks(old.node, replanner.job)
+        }
         self.executor = Executor(
             drivers=self.drivers, audit=self.audit, profile=profile, guard=self.guard, replan=self.replan
         )
@@ -193,6 +196,8 @@ class Session:
         managers = self.managers()
         for name in managers if plan is None else changed_by(plan, managers):
             managers[name].expire()
+        if plan is None or any(step.driver not in managers for step in plan.steps):
+            self.machines.disk_reader.expire()
 
     # ---- Reading
 

@@ -3,13 +3,14 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
+from typing import TYPE_CHECKING
 
 from PySide6.QtWidgets import QStackedWidget
 
 from nasclustergui.cluster.node_status import node_status_label
 from nasclustergui.cluster.nodes.charts import NodeCharts
 from nasclustergui.cluster.nodes.machine.monitor import MachineMonitor
-from nasclustergui.cluster.nodes.machine.tabs import MACHINE_TABS, MachineTab
+from nasclustergui.cluster.nodes.machine.tabs import MACHINE_TABS, DisksTab, MachineTab
 from nasclustergui.cluster.nodes.rows import role_title
 from nasclustergui.cluster.nodes.summary import NodeSummary
 from nasclustergui.cluster.reboot.view import RebootCheckBar
@@ -21,6 +22,9 @@ from nasclustergui.ui.pages.detail_page import SUMMARY_TAB, DetailPage, DetailsP
 from nasclustergui.ui.pages.menus import MenuGroups
 from nasclustergui.ui.pages.tabs import Tab
 from nasclustergui.ui.widgets.parts import Button, col
+
+if TYPE_CHECKING:
+    from nasclustergui.cluster.disks.view import DiskActionBar
 
 
 class NodePane(DetailsPane):
@@ -54,11 +58,17 @@ class NodePage(DetailPage):
         monitor: MachineMonitor | None,
         buttons: Sequence[Button],
         menu: Callable[[], MenuGroups],
+        disk_actions: DiskActionBar | None = None,
     ) -> None:
         """Without a `monitor`, the tabs show only what the cluster state already has."""
         self.node = ""
         self.summary = NodeSummary(series_store)
-        self.machine_tabs = {tab_id: MachineTab(tab_id, monitor) for tab_id in MACHINE_TABS}
+        self.machine_tabs = {
+            tab_id: DisksTab(monitor, disk_actions)
+            if tab_id == "disks" and disk_actions
+            else MachineTab(tab_id, monitor)
+            for tab_id in MACHINE_TABS
+        }
         tabs = [Tab(tab_id, tab.title, tab) for tab_id, tab in self.machine_tabs.items()]
         super().__init__(_("Nodes"), self.summary, tabs, buttons=buttons, menu=menu)
 

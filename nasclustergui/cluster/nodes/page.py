@@ -19,10 +19,12 @@ from nasclustergui.cluster.reboot.reader import LiveCheckReader
 from nasclustergui.cluster.reboot.view import RebootCheckBar
 from nasclustergui.core.i18n import N_, _, ngettext
 from nasclustergui.core.series import SeriesStore
+from nasclustergui.machines.manager import NodesManager
 from nasclustergui.machines.model import Link, NodeState
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import NodeAction
+from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.jobs.runner import Jobs
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.detail_page import SUMMARY_TAB
@@ -58,6 +60,7 @@ class NodesPage(Page):
         self._state: ClusterState | None = None
         self._monitor: MachineMonitor | None = None
         self._live_checks: LiveCheckReader | None = None
+        self._disk_reader: BackgroundReader[NodesManager] | None = None
         self._opened_node = ""  # The node whose page is open
         self._action_buttons: list[tuple[Button, NodeAction]] = []
         self.tree = _node_tree()
@@ -105,7 +108,15 @@ class NodesPage(Page):
     def node_page(self) -> NodePage:
         """The page of one node, created when it is first needed."""
         buttons = list(self._create_action_buttons().values())
-        page = NodePage(self._series_store, self._monitor, buttons=buttons, menu=self.menu_groups)
+        disk_actions = None
+        if self._disk_reader is not None and self._state is not None:
+            from nasclustergui.cluster.disks.view import DiskActionBar
+
+            disk_actions = DiskActionBar(self._disk_reader, self._state.profile)
+            disk_actions.plan_ready.connect(self.plan_proposed)
+        page = NodePage(
+            self._series_store, self._monitor, buttons=buttons, menu=self.menu_groups, disk_actions=disk_actions
+        )
         page.tabs.tab_changed.connect(self._show_node)
         self._connect_view(page.summary.reboot_check_bar, page.summary.charts)
         if self._live_checks is not None:
@@ -117,6 +128,8 @@ class NodesPage(Page):
     def use_session(self, session: Session, jobs: Jobs, monitor: MachineMonitor) -> None:
         """Read machine details, and extend the reboot check by the cluster lock and by checks that query the nodes."""
         self._monitor = monitor
+        if session.playback is None:
+            self._disk_reader = BackgroundReader(jobs, lambda: session.machines)
         self._live_checks = LiveCheckReader(session, jobs, self)
         self.detail.reboot_check_bar.use_checks(self._live_checks, lambda: session.guard.lock_status)
 
@@ -124,6 +137,8 @@ class NodesPage(Page):
         """Discard the cached live checks, because the cluster may have changed."""
         if self._live_checks is not None:
             self._live_checks.reset()
+        if self._disk_reader is not None:
+            self._disk_reader.changed.emit()
 
     def set_state(self, state: ClusterState) -> None:
         """Store the state, which arrives every second, and display it only while the page is visible."""

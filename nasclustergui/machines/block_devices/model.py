@@ -14,6 +14,7 @@ from nasclustergui.core.i18n import _
 BRICKS_FOLDER = "/bricks"
 MIN_XFS_BYTES = 300 << 20  # mkfs.xfs refuses anything smaller
 MIN_THIN_BYTES = 1 << 30
+THIN_USABLE_PERCENT = 80  # see resources/disks/format.sh
 LVM_SIGNATURE = "LVM2_member"
 
 
@@ -101,7 +102,7 @@ class BlockDevice:
     @property
     def stable_name(self) -> str:
         """The name to store for it: one that survives a reboot if there is one, otherwise its path."""
-        return min(self.links, default=self.serial or self.path)
+        return min(self.links, default=self.wwn or self.serial or self.path)
 
     @property
     def is_in_use(self) -> bool:
@@ -146,6 +147,14 @@ class DiskSurvey:
     def blank_devices(self) -> tuple[BlockDevice, ...]:
         """The blank disks that are large enough for a brick."""
         return tuple(disk for disk in self.devices if disk.state is DeviceState.BLANK and disk.size >= MIN_XFS_BYTES)
+
+    @property
+    def preparable_devices(self) -> tuple[BlockDevice, ...]:
+        """The partly prepared disks, followed by the blank ones."""
+        return (*(disk for disk in self.devices if disk.state is DeviceState.UNFINISHED), *self.blank_devices)
+
+    def at_path(self, path: str) -> BlockDevice | None:
+        return next((disk for disk in self.devices if disk.path == path), None)
 
     def find(self, name: str) -> BlockDevice:
         """Return the disk with this path, kernel name, link, serial number or WWN. Raises InvalidInput."""

@@ -60,8 +60,12 @@ def brick_disk_consequences(survey: DiskSurvey, specs: Sequence[BrickDiskSpec]) 
     if begun := [describe_device(device) for device, _goal in pending if device.preparation is not None]:
         title = _("Partly prepared disks on {node} are finished; their files are kept").format(node=survey.node)
         consequences.append(Consequence(Severity.INFO, title, "; ".join(begun)))
+    for _device, goal in pending:
+        if not goal.in_fstab and (old_source := survey.fstab.get(goal.mount_point)):
+            title = _("{source} is no longer mounted at {path}").format(source=old_source, path=goal.mount_point)
+            consequences.append(Consequence(Severity.WARN, title, _("Its line in /etc/fstab becomes a comment.")))
     if any(preparation.thin for _device, preparation in pending):
-        title = _("About 20 % of each disk is reserved for snapshots")
+        title = _("About a fifth of each disk is reserved for snapshots")
         consequences.append(Consequence(Severity.INFO, title, thin_lvm_notice()))
     return tuple(consequences)
 

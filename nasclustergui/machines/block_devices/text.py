@@ -31,6 +31,10 @@ def describe_contents(device: BlockDevice) -> str:
     return ", ".join(dict.fromkeys(_describe_evidence(finding) for finding in findings))
 
 
+def thin_lvm_label() -> str:
+    return _("Thin LVM for snapshots")
+
+
 def thin_lvm_notice() -> str:
     return _("Thin LVM is experimental: the project's test cluster has no device-mapper.")
 

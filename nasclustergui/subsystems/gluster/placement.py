@@ -37,13 +37,12 @@ def resolve_host(state: GlusterState, host: str) -> str:
 
 def brick_on_disk(disk: Disk, volume: str, state: GlusterState) -> BrickSpec:
     """Return a brick on the disk, in a directory named after the volume. The mount point itself is never used."""
-    path = f"{disk.mount.rstrip('/')}/{volume}"
     return BrickSpec(
         host=pool_host_name(state, disk.node),
-        path=path,
+        path=disk.path_of(volume),
         node=disk.node,
         rack=disk.rack,
-        mount=disk.mount,
+        mount=disk.mount or disk.planned_mount,
         size=disk.size,
         free=disk.free,
     )

@@ -12,7 +12,7 @@ from nasclustergui.core.command import Result
 from nasclustergui.core.errors import UnexpectedOutput
 from nasclustergui.core.events import Action, Severity
 from nasclustergui.core.metrics import FileSystem, Sample
-from nasclustergui.machines.disks import parse_block_devices, parse_filesystems
+from nasclustergui.machines.disks import has_unmounted_disk, parse_filesystems
 from nasclustergui.machines.health import changes, problems
 from nasclustergui.machines.model import Link, NodesState, NodeState
 
@@ -70,21 +70,21 @@ def test_sizes_as_strings_and_empty_output() -> None:
     assert parse_filesystems(Result(1, ""), "node1") == ()
 
 
-def test_unformatted_whole_disks_are_listed_as_unusable() -> None:
+def test_only_an_unmounted_whole_disk_calls_for_a_survey() -> None:
     rows = [
-        {"path": "/dev/sda", "type": "disk", "size": 8 * GIB, "children": [{"path": "/dev/sda1", "type": "part"}]},
-        {"path": "/dev/sdb", "type": "disk", "size": 8 * GIB, "fstype": None, "rota": True},
-        {"path": "/dev/sdc", "type": "disk", "size": 8 * GIB, "fstype": "xfs"},
-        {"path": "/dev/loop0", "type": "loop", "size": 8 * GIB},
+        {"path": "/dev/sda", "type": "disk"},
+        {"path": "/dev/sda1", "type": "part", "pkname": "sda", "mountpoint": "/"},
+        {"path": "/dev/sdc", "type": "disk", "mountpoint": "/bricks/sdc"},
+        {"path": "/dev/loop0", "type": "loop"},
     ]
-    (disk,) = parse_block_devices(Result(0, json.dumps({"blockdevices": rows})), "node1")
-    assert (disk.device, disk.kind) == ("/dev/sdb", "HDD")
-    assert "has no mounted file system" in disk.unusable_reason
+    assert not has_unmounted_disk(Result(0, json.dumps({"blockdevices": rows})), "node1")
+    rows.append({"path": "/dev/sdb", "type": "disk"})
+    assert has_unmounted_disk(Result(0, json.dumps({"blockdevices": rows})), "node1")
 
 
 @given(st.text() | st.binary().map(lambda b: b.decode("utf-8", "surrogateescape")))
 def test_malformed_output_raises_instead_of_empty_list(text: str) -> None:
-    for parse in (parse_filesystems, parse_block_devices):
+    for parse in (parse_filesystems, has_unmounted_disk):
         with pytest.raises(UnexpectedOutput):
             parse(Result(0, text), "node1")
 

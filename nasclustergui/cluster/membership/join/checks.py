@@ -294,10 +294,9 @@ def _check_disks(facts: JoinFacts, _machine: MachineInspection) -> Iterator[Join
     elif not facts.hosts_bricks:
         yield _ok(JoinCheck.DISKS, _("Not needed on an edge node"))
     else:
-        unmounted = [disk.device for disk in facts.disks if not disk.mount]
         hint = _("Create an XFS file system on a disk and mount it, for example at /bricks/d1.")
-        if unmounted:
-            hint += " " + _("Empty disks: {names}.").format(names=", ".join(unmounted))
+        if blank := [disk.device for disk in facts.disks if disk.is_blank]:
+            hint = _("After the join, these blank disks can be prepared: {names}.").format(names=", ".join(blank))
         yield JoinFinding(JoinCheck.DISKS, Severity.WARN, _("No file system is suitable for bricks"), hint)
 
 

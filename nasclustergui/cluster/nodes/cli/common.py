@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from argparse import Namespace
 from collections.abc import Collection, Iterable
 
-from nasclustergui.console.terminal import print_line
+from nasclustergui.console.exit_codes import Exit
+from nasclustergui.console.terminal import print_line, print_note
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.impact import Effect
@@ -17,6 +19,13 @@ def require_known_nodes(session: Session, names: Collection[str], field: str = "
     for name in names:
         if session.profile.node(name) is None:
             raise InvalidInput(_("There is no node {node} in the profile.").format(node=name), field=field)
+
+
+def report_node_errors(errors: dict[str, str], options: Namespace) -> Exit:
+    if not options.json:
+        for text in errors.values():
+            print_note(text)
+    return Exit.FAILED if errors else Exit.OK
 
 
 def print_effects(effects: Iterable[tuple[str, Effect]], read_at: float | None) -> None:

@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Mapping
 from functools import partial
 from typing import Any
 
-from nasclustergui.cluster.nodes.cli.common import require_known_nodes
+from nasclustergui.cluster.nodes.cli.common import report_node_errors, require_known_nodes
 from nasclustergui.cluster.nodes.machine import status_text
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_job
@@ -72,7 +72,7 @@ def versions(session: Session, options: Namespace) -> Exit:
                     (status_text.program_label(item.name), version or _("not installed"), ", ".join(nodes), text)
                 )
         print_table(lines)
-    return _report_errors(errors, options)
+    return report_node_errors(errors, options)
 
 
 def clocks(session: Session, options: Namespace) -> Exit:
@@ -109,7 +109,7 @@ def clocks(session: Session, options: Namespace) -> Exit:
             )
         print_table(lines)
     any_skewed = any(item.is_excessive for item in offsets)
-    return Exit.FAILED if any_skewed else _report_errors(errors, options)
+    return Exit.FAILED if any_skewed else report_node_errors(errors, options)
 
 
 def _as_json_lists(nodes_by_value: Mapping[Any, Iterable[str]]) -> dict[str, list[str]]:
@@ -130,13 +130,6 @@ def _read_all_nodes(
     errors = run_job(Job("machines", quiet=True), read)
     latest = {name: machines.latest(name) for name in session.nodes if name not in errors}
     return {name: reading for name, reading in latest.items() if reading is not None}, errors
-
-
-def _report_errors(errors: dict[str, str], options: Namespace) -> Exit:
-    if not options.json:
-        for text in errors.values():
-            print_note(text)
-    return Exit.FAILED if errors else Exit.OK
 
 
 def _mtu_data(facts: dict[str, MachineFacts]) -> dict[str, dict[str, list[str]]]:

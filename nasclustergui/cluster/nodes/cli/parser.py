@@ -27,6 +27,7 @@ def add_node_commands(commands: CommandGroup) -> None:
             "cluster.nodes.cli.machine:show",
         )
     )
+    _add_disk_commands(commands)
     _add_reboot_commands(commands)
     _add_maintain_command(commands)
     simulate = commands.add_command(
@@ -49,6 +50,28 @@ def add_node_commands(commands: CommandGroup) -> None:
     commands.add_command(
         "clock", _("compare the nodes' clocks with this workstation and each other"), "cluster.nodes.cli.machine:clocks"
     )
+
+
+def _add_disk_commands(commands: CommandGroup) -> None:
+    listing = commands.add_nested_command(
+        "disk",
+        "list",
+        _("show which disks are blank and what the others hold"),
+        "cluster.disks.cli:list_disks",
+        group_text=_("list disks, prepare them for bricks, or wipe them"),
+    )
+    listing.add_argument("names", nargs="*", metavar="NAME", help=_("nodes of the profile (default: all)"))
+    disk_help = _("a whole disk: its device, serial number or link in /dev/disk/by-id")
+    prepare_help = _("format blank disks with XFS and mount them, or finish doing so")
+    prepare = commands.add_nested_command("disk", "prepare", prepare_help, "cluster.disks.cli:prepare", change=True)
+    _with_node_argument(prepare).add_argument("disks", nargs="+", metavar="DISK", help=disk_help)
+    mount_help = _("where to mount a single disk (default: /bricks/sdb for /dev/sdb)")
+    prepare.add_argument("--mount-point", default="", metavar="PATH", help=mount_help)
+    prepare.add_argument("--thin", action="store_true", help=_("use thin LVM, which snapshots need (experimental)"))
+    prepare.add_argument("--replace", action="store_true", help=_("take over a failed disk's entry in /etc/fstab"))
+    wipe_help = _("make an unused disk blank; everything on it is lost")
+    wipe = commands.add_nested_command("disk", "wipe", wipe_help, "cluster.disks.cli:wipe", change=True)
+    _with_node_argument(wipe).add_argument("disk", metavar="DISK", help=disk_help)
 
 
 def _add_reboot_commands(commands: CommandGroup) -> None:

@@ -7,6 +7,8 @@ from nasclustergui.cluster.nodes.machine.status_text import health_label, smart_
 from nasclustergui.cluster.nodes.machine.widgets import TableWithNote, as_stale, number_cell
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import DASH, NBSP, count, duration, percent, size, size_parts
+from nasclustergui.machines.block_devices.model import DiskSurvey
+from nasclustergui.machines.block_devices.text import describe_contents, state_label
 from nasclustergui.machines.details.model import BlockDevice, MachineDetails, MachineFacts, MountedFileSystem, RaidArray
 from nasclustergui.machines.details.smart import Smart, SmartUnavailable
 from nasclustergui.machines.model import NodeState
@@ -15,6 +17,7 @@ from nasclustergui.ui.tables.cell import EMPTY_CELL, Cell, CellKind, Row
 from nasclustergui.ui.theme.states import DisplayState
 
 HIGH_USAGE_PERCENT = 85.0  # a meter shows a warning from this level
+_USED_COLUMN = 3
 _EMPTY_SMART_CELLS = (EMPTY_CELL,) * 6
 
 
@@ -26,7 +29,7 @@ class DisksView(TableWithNote):
             (_("Disk or file system"), -1),
             (_("Status"), 204),
             (_("Size"), 88),
-            (_("Used"), 96),
+            (_("Used"), 120),
             (_("Inodes"), 90),
         ]
         counts = [(_("Reallocated"), 96), (_("Pending"), 76), (_("Unreadable"), 94)]
@@ -36,6 +39,8 @@ class DisksView(TableWithNote):
         super().__init__(
             [*space_columns, *smart], right_aligned=(2, 5, 6, 7, 8, 9, 10), hide_below=hide_below, name=name
         )
+        self.tree.columns.protects_secondary_text = True
+        self.survey: DiskSurvey | None = None
         self._general_note: tuple[str, str] = ("", "info")
         self.tree.row_changed.connect(lambda _key: self._update_note())
 
@@ -52,9 +57,21 @@ class DisksView(TableWithNote):
 
     def show_reading(self, state: ClusterState, node: NodeState, reading: MachineDetails, facts: MachineFacts) -> None:
         rows = disk_rows(state, node.name, facts, reading.smart)
+        if self.survey is not None:
+            rows = [_with_contents(row, self.survey) for row in rows]
         self.tree.update_rows(rows if node.online else list(map(as_stale, rows)))
         self._general_note = _general_note(facts, reading.smart)
         self._update_note()
+
+
+def _with_contents(row: Row, survey: DiskSurvey) -> Row:
+    """Return a disk's row with whether the disk is blank or in use. Other rows are returned unchanged."""
+    device = survey.at_path(row.key.removeprefix("disk/"))
+    if device is None:
+        return row
+    cells = list(row.cells)
+    cells[_USED_COLUMN] = Cell(state_label(device.state), role="text2", tip=describe_contents(device))
+    return row._replace(cells=tuple(cells))
 
 
 def _general_note(facts: MachineFacts, smart: tuple[Smart, ...] | None) -> tuple[str, str]:

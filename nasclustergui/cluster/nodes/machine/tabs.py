@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from functools import partial
+from typing import TYPE_CHECKING
 
 from PySide6.QtCore import QTimer
 from PySide6.QtGui import QHideEvent, QShowEvent
@@ -21,6 +22,9 @@ from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.pages.tabs import TabContent
 from nasclustergui.ui.widgets.labels import ElidedLabel
 from nasclustergui.ui.widgets.parts import ContentStack, button, col
+
+if TYPE_CHECKING:
+    from nasclustergui.cluster.disks.view import DiskActionBar
 
 REFRESH_INTERVAL_MS = 60_000
 MachineView = HardwareView | DisksView | NetworkView | SoftwareView
@@ -55,8 +59,9 @@ class MachineTab(TabContent):
         self.stack = ContentStack(self.view, _("Reading machine details…"))
         self.stack.retry.connect(refresh)
         self._timer = QTimer(self, interval=REFRESH_INTERVAL_MS)
-        self._timer.timeout.connect(self._refresh)
-        self.setLayout(col(self.stack))
+        self._timer.timeout.connect(self._read_details)
+        self._layout = col((self.stack, 1), gap=0)
+        self.setLayout(self._layout)
 
     def show_node(self, state: ClusterState, node: NodeState) -> None:
         """Store the node, and display it if the tab is visible."""
@@ -73,6 +78,10 @@ class MachineTab(TabContent):
             self._show()
 
     def _refresh(self, force: bool = False) -> None:
+        """Read everything, including what the timer does not poll."""
+        self._read_details(force)
+
+    def _read_details(self, force: bool = False) -> None:
         if self._monitor is not None and self._node is not None and self.isVisible():
             self._monitor.read_tab(self._node.name, self._tab_id, force)
             self._timer.start()
@@ -122,3 +131,27 @@ class MachineTab(TabContent):
             self.stack.show_failed(NodeError(node.name, message, hint=reading.hint))
         else:
             self.stack.show_loading(_("Waiting for {node}").format(node=node.name))
+
+
+class DisksTab(MachineTab):
+    """The Disks tab of a live cluster, which also shows what each disk holds and offers to prepare or wipe it."""
+
+    view: DisksView
+
+    def __init__(self, monitor: MachineMonitor | None, disk_actions: DiskActionBar) -> None:
+        super().__init__("disks", monitor)
+        self._disk_actions = disk_actions
+        self.action_bar = disk_actions
+        self._layout.insertWidget(0, disk_actions)
+        self.tree.row_changed.connect(lambda key: disk_actions.select(key.removeprefix("disk/")))
+        disk_actions.surveyed.connect(self._on_surveyed)
+        disk_actions.reader.changed.connect(self._refresh)
+
+    def _refresh(self, force: bool = False) -> None:
+        if self._node is not None and self.isVisible():
+            self._disk_actions.read(self._node.name)
+        super()._refresh(force)
+
+    def _on_surveyed(self) -> None:
+        self.view.survey = self._disk_actions.survey
+        self._show()

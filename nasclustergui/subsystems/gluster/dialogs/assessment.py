@@ -159,6 +159,11 @@ def layout_warnings(draft: LayoutDraft) -> list[LayoutNote]:
         if disk.used_by:
             text = _("{disk} in {node} also hosts {volumes}, so its space and throughput are shared")
             notes.append(LayoutNote("info", text.format(volumes=", ".join(disk.used_by), **name)))
+    if blank := sum(disk.is_blank for disk in draft.added_disks()):
+        text = ngettext(
+            "{n} blank disk is formatted and mounted first", "{n} blank disks are formatted and mounted first", blank
+        )
+        notes.append(LayoutNote("info", text.format(n=blank)))
     return sort_notes(notes)
 
 

@@ -12,6 +12,7 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.gluster.brick_paths.model import BrickPath
 from nasclustergui.subsystems.gluster.dialogs.assessment import layout_warnings, needs_force, sort_notes
 from nasclustergui.subsystems.gluster.dialogs.base import FooterPlanDialog, PlanBuilder, validation_error
+from nasclustergui.subsystems.gluster.dialogs.blank_disks import prepare_blank_disks_first, thin_lvm_checkbox
 from nasclustergui.subsystems.gluster.dialogs.directory_inspector import DirectoryInspector
 from nasclustergui.subsystems.gluster.dialogs.disk_tree import DiskTree
 from nasclustergui.subsystems.gluster.dialogs.draft import LayoutDraft, SlotPosition, describe_missing_disks
@@ -56,6 +57,8 @@ class BrickLayoutDialog(FooterPlanDialog):
         self.set_aside_box = QCheckBox(_("Set old directories aside"))
         self.set_aside_box.setToolTip(_("They are renamed on their disks. Nothing in them is deleted."))
         self.set_aside_box.hide()
+        self.thin_box = thin_lvm_checkbox()
+        self.thin_box.toggled.connect(self._on_changed)
         self.discard_button = button(_("Discard"), "danger-quiet", "trash-2", on_click=super().reject)
         self.discard_button.hide()
         self._asked_to_discard = False
@@ -94,7 +97,7 @@ class BrickLayoutDialog(FooterPlanDialog):
         self._area.setFrameShape(QScrollArea.Shape.NoFrame)
         self._area.setHorizontalScrollBarPolicy(Qt.ScrollBarPolicy.ScrollBarAlwaysOff)
         self._area.setFocusPolicy(Qt.FocusPolicy.NoFocus)
-        head = row((self._sets_title, 1), self.auto_assign_button, self.clear_button, gap=6)
+        head = row((self._sets_title, 1), self.thin_box, self.auto_assign_button, self.clear_button, gap=6)
         return col(head, (self._area, 1), self.summary, self.notes, gap=10)
 
     # ---- Updates from the page
@@ -162,7 +165,9 @@ class BrickLayoutDialog(FooterPlanDialog):
     # ---- Validation and summary
 
     def refresh(self) -> None:
-        self.directory_inspector.set_paths((disk.node, path) for disk, path in self.bricks() if not self.path_error())
+        on_mounted_disks = [(disk.node, path) for disk, path in self.bricks() if not disk.is_blank]
+        self.directory_inspector.set_paths(() if self.path_error() else on_mounted_disks)
+        self.thin_box.setVisible(self._has_blank_disks())
         occupied = bool(self.directory_inspector.occupied_paths())
         self.set_aside_box.setVisible(occupied)
         self.set_editor.refresh()
@@ -185,7 +190,10 @@ class BrickLayoutDialog(FooterPlanDialog):
 
     def bricks(self) -> BrickLocations:
         directory = self.directory()
-        return tuple((disk, f"{disk.mount.rstrip('/')}/{directory}") for disk in self.draft.added_disks())
+        return tuple((disk, disk.path_of(directory)) for disk in self.draft.added_disks())
+
+    def _has_blank_disks(self) -> bool:
+        return any(disk.is_blank for disk in self.draft.added_disks())
 
     def path_error(self) -> str:
         """Return why the brick directory is invalid, or ""."""
@@ -194,6 +202,8 @@ class BrickLayoutDialog(FooterPlanDialog):
         paths = ("/" + self.directory(), *(path for _disk, path in self.bricks()))
         if error := next(filter(None, (validation_error(check_brick_path, path) for path in paths)), ""):
             return error
+        if "/" in self.directory() and self._has_blank_disks():
+            return _("A blank disk has no parent directories; enter a directory name without “/”")
         text = _("{path} on {node} is already a brick; choose a different directory")
         taken = (text.format(path=p, node=d.node) for d, p in self.bricks() if f"{d.node}:{p}" in self._existing_bricks)
         return next(taken, "")
@@ -214,7 +224,8 @@ class BrickLayoutDialog(FooterPlanDialog):
     # ---- Closing
 
     def make_plan(self) -> Plan:
-        return self._plan_builder(self)
+        plan = self._plan_builder(self)
+        return prepare_blank_disks_first(plan, self.draft.added_disks(), thin=self.thin_box.isChecked())
 
     def has_unsaved_input(self) -> bool:
         """Return whether closing the dialog would discard any input."""

@@ -121,6 +121,8 @@ def _disk_tooltip(disk: Disk) -> str:
     if disk.mount:
         lines.append(_("mounted at {path}").format(path=disk.mount))
         lines.append(_("{free} of {size} free").format(free=size(disk.free), size=size(disk.size)))
+    if disk.is_blank:
+        lines.append(_("will be formatted and mounted at {path}").format(path=disk.planned_mount))
     if disk.used_by:
         lines.append(_("used by {volumes}").format(volumes=", ".join(disk.used_by)))
     return "\n".join(filter(None, (*lines, disk.warning)))
@@ -133,6 +135,8 @@ def _disk_summary(disk: Disk) -> str:
         parts.append(_("used by {volumes}").format(volumes=", ".join(disk.used_by)))
     if disk.warning:
         parts.append(disk.warning)
+    elif disk.is_blank:
+        parts.append(_("blank"))
     elif disk.free < 0.9 * disk.size:
         parts.append(_("{size} free").format(size=size(disk.free)))
     elif not disk.used_by:

@@ -208,12 +208,13 @@ class LayoutDraft:
     def arrange(self, disks: tuple[Disk, ...]) -> int:
         """Fill sets automatically, spreading each over nodes and racks and matching disk sizes.
 
-        Existing assignments are kept. Disks that host other volumes, or of which less than half would be usable, are
-        used only if the others cannot form any set. Return the number of disks assigned.
+        Existing assignments are kept. Disks that are blank, host other volumes, or of which less than half would be
+        usable, are used only if the others cannot form any set. Return the number of disks assigned.
         """
         eligible = [disk for disk in disks if disk.usable and not disk.warning and self.position_of(disk) is None]
         empty = [disk for disk in eligible if not disk.used_by]
-        for free, max_ratio in ((empty, 2.0), (empty, math.inf), (eligible, math.inf)):
+        formatted = [disk for disk in empty if not disk.is_blank]
+        for free, max_ratio in ((formatted, 2.0), (empty, 2.0), (empty, math.inf), (eligible, math.inf)):
             placed = self._arrange(list(free), max_ratio)
             if placed or self.complete_sets():
                 return placed

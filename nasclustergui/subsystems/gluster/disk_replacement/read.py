@@ -191,11 +191,11 @@ def _fault_texts() -> dict[BrickFault, tuple[str, str]]:
         ),
         BrickFault.NOT_MOUNTED: (
             _("No disk is mounted for {path} on {node}. Data written there would fill the system disk."),
-            _("Install the new disk, create a file system on it and mount it at {mount} on {node}. Then check again."),
+            _("Install a blank disk in {node}, or mount a formatted one at {mount}. Then check again."),
         ),
         BrickFault.DISK_ERRORS: (
             _("The disk {device} in {node} returns errors: {error}."),
-            _("Remove it, mount a new disk at {mount} on {node}, then check again. Or use a disk at another location."),
+            _("Unmount {mount} on {node}, swap the disk, then check again. Or use a disk at another location."),
         ),
         BrickFault.NODE_OFFLINE: (
             _("{node} is not connected to the pool, so the state of its disk is unknown."),

@@ -5,11 +5,14 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from PySide6.QtCore import QSignalBlocker, Signal
-from PySide6.QtWidgets import QButtonGroup, QCheckBox, QLineEdit, QRadioButton, QWidget
+from PySide6.QtWidgets import QButtonGroup, QCheckBox, QComboBox, QLineEdit, QRadioButton, QWidget
 
 from nasclustergui.core.disks import Disk
 from nasclustergui.core.i18n import _
+from nasclustergui.machines.block_devices.candidates import BlankDisk
+from nasclustergui.machines.block_devices.text import describe_device
 from nasclustergui.subsystems.gluster.dialogs.base import validation_error
+from nasclustergui.subsystems.gluster.dialogs.blank_disks import thin_lvm_checkbox
 from nasclustergui.subsystems.gluster.dialogs.disk_tree import DiskTree
 from nasclustergui.subsystems.gluster.dialogs.layout_summary import NoteList
 from nasclustergui.subsystems.gluster.disk_replacement.dialogs.disk_slot import DiskSlot
@@ -17,7 +20,7 @@ from nasclustergui.subsystems.gluster.disk_replacement.dialogs.panels import Des
 from nasclustergui.subsystems.gluster.disk_replacement.remedy import BrickRemedy, remedy_label
 from nasclustergui.subsystems.gluster.disk_replacement.validation import AcceptedRisks
 from nasclustergui.subsystems.gluster.names import check_brick_path
-from nasclustergui.ui.widgets.parts import Label, box, col, label, row, set_invalid
+from nasclustergui.ui.widgets.parts import Field, Label, box, col, label, row, set_invalid
 
 REMEDIES = (BrickRemedy.RESTART, BrickRemedy.SAME_PATH, BrickRemedy.ELSEWHERE, BrickRemedy.FINISH)
 
@@ -51,6 +54,11 @@ class RemedyChoice(QWidget):
         self.rename_checkbox = QCheckBox(_("Rename the old directory"))
         self.accept_risk_checkbox = QCheckBox(_("Use it anyway"))
         self.accept_data_loss_checkbox = QCheckBox(_("Accept losing the data that only this brick holds"))
+        self.thin_box = thin_lvm_checkbox()
+        self._same_path_disks: Sequence[BlankDisk] = ()
+        self.blank_disk_box = QComboBox()
+        self.blank_disk_box.setSizeAdjustPolicy(QComboBox.SizeAdjustPolicy.AdjustToMinimumContentsLengthWithIcon)
+        self._blank_disk_field = Field(_("Blank disk to format"), self.blank_disk_box)
         self._lines = {}
         for remedy, radio in self.radios.items():
             self._lines[remedy] = box(col(radio, row((self.reason_labels[remedy], 1), margins=(24, 0, 0, 0)), gap=2))
@@ -58,16 +66,29 @@ class RemedyChoice(QWidget):
         caption.setBuddy(self.field)
         place = row(caption, (self.field, 1), gap=8)
         self._elsewhere = box(col(self.slot, place, (self.disks, 1), gap=8, margins=(24, 4, 0, 0)))
-        checks = col(self.rename_checkbox, self.accept_risk_checkbox, self.accept_data_loss_checkbox, gap=4)
+        checks = col(
+            self.thin_box, self.rename_checkbox, self.accept_risk_checkbox, self.accept_data_loss_checkbox, gap=4
+        )
         self._spacer = box(col(None))
-        self.setLayout(col(*self._lines.values(), (self._elsewhere, 1), (self._spacer, 1), self.notes, checks, gap=8))
+        self.setLayout(
+            col(
+                *self._lines.values(),
+                self._blank_disk_field,
+                (self._elsewhere, 1),
+                (self._spacer, 1),
+                self.notes,
+                checks,
+                gap=8,
+            )
+        )
         self._connect()
 
     def _connect(self) -> None:
         for radio in self.radios.values():
             radio.toggled.connect(self._on_toggled)
-        for check in (self.rename_checkbox, self.accept_risk_checkbox, self.accept_data_loss_checkbox):
+        for check in (self.thin_box, self.rename_checkbox, self.accept_risk_checkbox, self.accept_data_loss_checkbox):
             check.toggled.connect(lambda _on: self.changed.emit())
+        self.blank_disk_box.currentIndexChanged.connect(lambda _index: self.changed.emit())
         self.slot.changed.connect(self._on_disk_changed)
         self.slot.refused.connect(self.refused)
         self.disks.chosen.connect(self.slot.set_disk)
@@ -80,6 +101,15 @@ class RemedyChoice(QWidget):
         self._all_disks = tuple(disks)
         self.slot.set_disks(disks)
         self._show_disks()
+
+    def set_same_path_disks(self, disks: Sequence[BlankDisk]) -> None:
+        """Set the blank disks that can take over the brick's mount point, keeping the selection."""
+        self._same_path_disks = disks
+        selected = self.blank_disk_box.currentText()
+        with QSignalBlocker(self.blank_disk_box):
+            self.blank_disk_box.clear()
+            self.blank_disk_box.addItems([describe_device(disk.survey.find(disk.device)) for disk in disks])
+            self.blank_disk_box.setCurrentText(selected)
 
     def set_remedies(self, blockers: dict[BrickRemedy, str], selected: BrickRemedy) -> None:
         """Show the remedies in `blockers`, which maps each to why it is unavailable, or to "" if it is available."""
@@ -104,6 +134,7 @@ class RemedyChoice(QWidget):
         self.notes.show_notes(warnings.notes)
         self.notes.setVisible(bool(warnings.notes))
         for check, wanted in (
+            (self.thin_box, self.blank_disk() is not None),
             (self.rename_checkbox, warnings.needs_rename),
             (self.accept_risk_checkbox, warnings.risky_placement),
             (self.accept_data_loss_checkbox, only_copy),
@@ -117,6 +148,14 @@ class RemedyChoice(QWidget):
     def remedy(self) -> BrickRemedy:
         """Return the selected remedy, or `NOTHING`."""
         return next((remedy for remedy, radio in self.radios.items() if radio.isChecked()), BrickRemedy.NOTHING)
+
+    def blank_disk(self) -> BlankDisk | None:
+        """Return the disk that must be prepared for the selected remedy, if any."""
+        if self.remedy() is BrickRemedy.SAME_PATH and self._same_path_disks:
+            return self._same_path_disks[self.blank_disk_box.currentIndex()]
+        if self.remedy() is BrickRemedy.ELSEWHERE and isinstance(self.slot.disk, BlankDisk):
+            return self.slot.disk
+        return None
 
     def accepted_risks(self) -> AcceptedRisks:
         return AcceptedRisks(
@@ -135,7 +174,7 @@ class RemedyChoice(QWidget):
         directory = self.directory()
         if disk is None or not directory:
             return None
-        path = f"{disk.mount.rstrip('/')}/{directory}"
+        path = disk.path_of(directory)
         return None if validation_error(check_brick_path, path) else (disk, path)
 
     def destination_problem(self) -> str:
@@ -160,6 +199,7 @@ class RemedyChoice(QWidget):
     def _update_visibility(self) -> None:
         elsewhere = self.remedy() is BrickRemedy.ELSEWHERE
         self._elsewhere.setVisible(elsewhere)
+        self._blank_disk_field.setVisible(self.remedy() is BrickRemedy.SAME_PATH and bool(self._same_path_disks))
         self._spacer.setVisible(not elsewhere)
 
     def _show_disks(self) -> None:

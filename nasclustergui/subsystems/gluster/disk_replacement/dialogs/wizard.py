@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from dataclasses import replace
 from enum import StrEnum
 
 from PySide6.QtCore import QSize
@@ -14,7 +15,10 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import count
+from nasclustergui.machines.block_devices.candidates import BlankDisk
 from nasclustergui.subsystems.gluster.dialogs.base import FooterPlanDialog, message_with_hint
+from nasclustergui.subsystems.gluster.dialogs.blank_disks import prepare_blank_disks_first
+from nasclustergui.subsystems.gluster.disk_replacement.blank_disk import blank_disks_for_same_path, expected_storage
 from nasclustergui.subsystems.gluster.disk_replacement.dialogs.panels import (
     BrickDiagnosisPanel,
     DestinationWarnings,
@@ -31,6 +35,7 @@ from nasclustergui.subsystems.gluster.disk_replacement.remedy import (
     plan_remedy,
     recommend_remedy,
 )
+from nasclustergui.subsystems.gluster.layout import BrickSpec
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeType
 from nasclustergui.ui.tables.cell import CellKind
 from nasclustergui.ui.theme import manager as theme
@@ -171,9 +176,12 @@ class DiskWizard(FooterPlanDialog):
 
     def set_disks(self, disks: tuple[Disk, ...], host_of: Callable[[str], str]) -> None:
         """Set the candidate disks. `host_of` maps a node to its host name in the pool."""
+        blank_before = [disk for disk in self._disks if disk.is_blank]
         self._disks = disks
         self._host_of = host_of
         self.remedy_choice.set_disks(disks)
+        if blank_before != [disk for disk in disks if disk.is_blank]:
+            self._show_brick(keep=self.remedy_choice.remedy())
 
     def set_state(self, state: GlusterState) -> None:
         """Update the heal progress, and repeat the diagnosis if a brick's online status has changed."""
@@ -221,6 +229,7 @@ class DiskWizard(FooterPlanDialog):
         remedy = keep if offered.get(keep) == "" else self._preferred_remedy(findings, diagnosis, offered)
         if not self.remedy_choice.field.text():
             self.remedy_choice.field.setText(findings.volume.name)
+        self.remedy_choice.set_same_path_disks(blank_disks_for_same_path(diagnosis, self._disks))
         self.remedy_choice.set_remedies(offered, remedy)
         self._on_remedy_changed()
 
@@ -233,7 +242,8 @@ class DiskWizard(FooterPlanDialog):
         if diagnosis.online and diagnosis.fault is BrickFault.NONE and not no_redundancy:
             remedies[BrickRemedy.FINISH] = ""
         if diagnosis.failed or self.mode is not DiskWizardMode.FAILED or diagnosis.online is False:
-            remedies[BrickRemedy.SAME_PATH] = diagnosis.same_path_blocker
+            has_blank_disk = bool(blank_disks_for_same_path(diagnosis, self._disks))
+            remedies[BrickRemedy.SAME_PATH] = "" if has_blank_disk else diagnosis.same_path_blocker
             text = _(
                 "GlusterFS cannot replace a brick in a volume without redundancy: add a brick, then remove this one"
             )
@@ -254,7 +264,9 @@ class DiskWizard(FooterPlanDialog):
     def _on_remedy_changed(self) -> None:
         self._error_text = ""
         destination = self.remedy_choice.destination() if self.remedy_choice.remedy() is BrickRemedy.ELSEWHERE else None
-        if destination is not None:
+        if (blank_disk := self.remedy_choice.blank_disk()) and (diagnosis := self.diagnosis()):
+            self._expect_destination(blank_disk, destination[1] if destination else diagnosis.storage.path)
+        elif destination is not None:
             disk, path = destination
             wanted = f"{self._host_of(disk.node)}:{path}"
             if wanted != self._inspected_brick:
@@ -263,6 +275,27 @@ class DiskWizard(FooterPlanDialog):
                 self._destination_error = ""
                 self._inspect(wanted)
         self._refresh()
+
+    def _expect_destination(self, disk: BlankDisk, path: str) -> None:
+        """Use the state that a blank disk will have after its preparation, since there is nothing to inspect yet."""
+        self._inspected_brick = ""
+        self._destination = None
+        self._destination_error = ""
+        try:
+            storage = expected_storage(disk, path, thin=self.remedy_choice.thin_box.isChecked())
+        except NasError as error:
+            self._destination_error = message_with_hint(error)
+            return
+        host = self._host_of(disk.node)
+        brick = BrickSpec(host, path, disk.node, mount=disk.planned_mount, size=storage.size, free=storage.free)
+        self._destination = (brick, storage)
+
+    def _after_preparation(self, diagnosis: BrickDiagnosis) -> BrickDiagnosis:
+        """Return the diagnosis as it will be once the blank disk, if any, is mounted at the brick's path."""
+        is_same_path = self.remedy_choice.remedy() is BrickRemedy.SAME_PATH
+        if is_same_path and self.remedy_choice.blank_disk() and self._destination:
+            return replace(diagnosis, fault=BrickFault.DIRECTORY_MISSING, storage=self._destination[1])
+        return diagnosis
 
     # ---- Display
 
@@ -275,7 +308,7 @@ class DiskWizard(FooterPlanDialog):
         loses_data = False
         if diagnosis is not None and findings is not None:
             if remedy is BrickRemedy.SAME_PATH:
-                warnings = destination_warnings(findings.volume, diagnosis, diagnosis.storage)
+                warnings = destination_warnings(findings.volume, diagnosis, self._after_preparation(diagnosis).storage)
             elif remedy is BrickRemedy.ELSEWHERE and disk is not None:
                 warnings = destination_warnings(
                     findings.volume,
@@ -300,6 +333,8 @@ class DiskWizard(FooterPlanDialog):
             problem = self.remedy_choice.destination_problem() or self._destination_error
             if problem or self._destination is None:
                 return problem or _("Checking the new location")
+        elif self.remedy_choice.blank_disk() and self._destination_error:
+            return self._destination_error
         for check, text in (
             (
                 self.remedy_choice.accept_data_loss_checkbox,
@@ -339,14 +374,17 @@ class DiskWizard(FooterPlanDialog):
         accepted = self.remedy_choice.accepted_risks()
         assert diagnosis is not None
         assert findings is not None
-        return plan_remedy(
+        plan = plan_remedy(
             findings,
-            diagnosis,
+            self._after_preparation(diagnosis),
             self.remedy_choice.remedy(),
             self._cluster,
             destination=self._destination,
             accepted=accepted,
         )
+        if blank_disk := self.remedy_choice.blank_disk():
+            return prepare_blank_disks_first(plan, [blank_disk], thin=self.remedy_choice.thin_box.isChecked())
+        return plan
 
 
 def _brick_row(diagnosis: BrickDiagnosis) -> Row:

@@ -1,0 +1,84 @@
+"""The commands `node disk list`, `node disk prepare` and `node disk wipe`."""
+
+from __future__ import annotations
+
+from argparse import Namespace
+from functools import partial
+
+from nasclustergui.cluster.nodes.cli.common import report_node_errors, require_known_nodes
+from nasclustergui.console.exit_codes import Exit
+from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.plan_command import run_plan_command
+from nasclustergui.console.table import print_table
+from nasclustergui.console.terminal import print_json
+from nasclustergui.core.errors import InvalidInput, NasError
+from nasclustergui.core.i18n import _
+from nasclustergui.core.job import Job
+from nasclustergui.core.parallel import gather
+from nasclustergui.core.units import DASH, size
+from nasclustergui.machines.block_devices.model import BlockDevice, BrickDiskSpec, DiskSurvey
+from nasclustergui.machines.block_devices.plans import plan_prepare_disks, plan_wipe_disk
+from nasclustergui.machines.block_devices.text import describe_contents, state_label
+from nasclustergui.session.session import Session
+
+
+def list_disks(session: Session, options: Namespace) -> Exit:
+    """Print one line per disk, and the errors of the nodes that could not be surveyed."""
+    require_known_nodes(session, options.names)
+    readers = {name: partial(session.machines.survey_disks, name) for name in options.names or session.nodes}
+    results = run_job(Job("disks", quiet=True), partial(gather, readers))
+    errors = {name: str(result) for name, result in results.items() if isinstance(result, NasError)}
+    surveys = [result for result in results.values() if isinstance(result, DiskSurvey)]
+    disks = [(survey.node, device) for survey in surveys for device in survey.devices]
+    if options.json:
+        print_json({"disks": [_disk_data(node, device) for node, device in disks], "errors": errors})
+    else:
+        header = (_("Node"), _("Disk"), _("Size"), _("Serial number"), _("Status"), _("Contents"))
+        print_table([header, *(_disk_line(node, device) for node, device in disks)])
+    return report_node_errors(errors, options)
+
+
+def prepare(session: Session, options: Namespace) -> Exit:
+    if options.replace and not options.mount_point:
+        raise InvalidInput(_("--replace needs the failed disk's --mount-point."), field="mount_point")
+    survey = _read_survey(session, options.name)
+    mount_point = options.mount_point.rstrip("/") or options.mount_point
+    specs = [
+        BrickDiskSpec(
+            device=name,
+            mount_point=mount_point or survey.default_mount_point(survey.find(name)),
+            thin=options.thin,
+            replaces_disk=options.replace,
+        )
+        for name in options.disks
+    ]
+    return run_plan_command(session, plan_prepare_disks(survey, specs, session.profile.name), options)
+
+
+def wipe(session: Session, options: Namespace) -> Exit:
+    survey = _read_survey(session, options.name)
+    return run_plan_command(session, plan_wipe_disk(survey, options.disk, session.profile.name), options)
+
+
+def _read_survey(session: Session, node: str) -> DiskSurvey:
+    require_known_nodes(session, [node], field="name")
+    return run_job(Job("disks", quiet=True), partial(session.machines.survey_disks, node))
+
+
+def _disk_line(node: str, device: BlockDevice) -> tuple[str, ...]:
+    status = state_label(device.state)
+    return (node, device.path, size(device.size), device.serial or DASH, status, describe_contents(device))
+
+
+def _disk_data(node: str, device: BlockDevice) -> dict[str, object]:
+    return {
+        "node": node,
+        "device": device.path,
+        "size": device.size,
+        "model": device.model,
+        "serial": device.serial,
+        "wwn": device.wwn,
+        "links": list(device.links),
+        "state": device.state.value,
+        "evidence": [{"kind": finding.kind.value, "detail": finding.detail} for finding in device.evidence],
+    }

@@ -1,0 +1,49 @@
+"""Replace a failed disk with a blank one, which the same plan prepares."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+from dataclasses import replace
+
+from nasclustergui.core.disks import Disk
+from nasclustergui.machines.block_devices.candidates import BlankDisk
+from nasclustergui.machines.block_devices.commands import filesystem_device
+from nasclustergui.machines.block_devices.model import THIN_USABLE_PERCENT
+from nasclustergui.machines.block_devices.steps import resolve_spec
+from nasclustergui.subsystems.gluster.disk_replacement.model import (
+    BrickDiagnosis,
+    BrickFault,
+    BrickStorage,
+    DirectoryState,
+    MountEntry,
+)
+
+
+def blank_disks_for_same_path(diagnosis: BrickDiagnosis, disks: Iterable[Disk]) -> list[BlankDisk]:
+    """Return the blank disks that could take over the mount point of a brick whose disk is not mounted."""
+    storage = diagnosis.storage
+    if diagnosis.fault is not BrickFault.NOT_MOUNTED or storage.fstab_mount in ("", storage.path):
+        return []
+    return [
+        replace(disk, planned_mount=storage.fstab_mount)
+        for disk in disks
+        if isinstance(disk, BlankDisk) and disk.node == storage.node and disk.usable
+    ]
+
+
+def expected_storage(disk: BlankDisk, path: str, *, thin: bool) -> BrickStorage:
+    """Return the state that the path will have once the disk is prepared. Raises InvalidInput.
+
+    The step that creates the brick directory checks it against the node.
+    """
+    device, preparation = resolve_spec(disk.survey, disk.spec(thin=thin))
+    usable_bytes = disk.size * THIN_USABLE_PERCENT // 100 if thin else disk.size
+    return BrickStorage(
+        node=disk.node,
+        path=path,
+        directory=DirectoryState.ABSENT,
+        mount=MountEntry(device=filesystem_device(device, preparation), point=disk.planned_mount, filesystem="xfs"),
+        fstab_mount=disk.planned_mount,
+        size=usable_bytes,
+        free=usable_bytes,
+    )

@@ -1,0 +1,15 @@
+"""Example plans for preparing and wiping disks."""
+
+from collections.abc import Iterator
+
+from nasclustergui.core.plan import Plan
+from nasclustergui.machines.block_devices.model import BrickDiskSpec
+from nasclustergui.machines.block_devices.plans import plan_prepare_disks, plan_wipe_disk
+from tests.support.disk_surveys import disk_output, survey_of
+
+
+def examples() -> Iterator[Plan]:
+    survey = survey_of(disk_output("sdb"), disk_output("sdc", "data"), "@thin")
+    yield plan_prepare_disks(survey, [BrickDiskSpec("sdb", "/bricks/sdb")], "lab")
+    yield plan_prepare_disks(survey, [BrickDiskSpec("sdb", "/bricks/sdb", thin=True)], "lab")
+    yield plan_wipe_disk(survey, "sdc", "lab")
