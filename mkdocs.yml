@@ -72,6 +72,7 @@ nav:
       - Operations:
           - user/operations/nodes.md
           - user/operations/add-node.md
+          - user/operations/add-service.md
           - user/operations/remove-node.md
           - user/operations/reboot-check.md
           - user/operations/maintenance.md
@@ -134,6 +135,7 @@ nav:
       - Betrieb:
           - de/operations/nodes.md
           - de/operations/add-node.md
+          - de/operations/add-service.md
           - de/operations/remove-node.md
           - de/operations/reboot-check.md
           - de/operations/maintenance.md

@@ -79,6 +79,7 @@ def build_parser(json: bool = False, argv: Container[str] | None = None) -> argp
     certificates = commands.add_parser("certificates", help=_("list, renew and issue etcd's certificates"))
     if argv is None or "certificates" in argv:
         import_module("nasclustergui.subsystems.etcd.certificates.cli.parser").add_commands(certificates)
+    _add_service_arguments(commands.add_parser("add-service", help=_("install and set up a service on the cluster")))
     _add_drift_arguments(commands.add_parser("drift", help=_("show, enforce, adopt or ignore configuration drift")))
     _add_discovery_arguments(
         commands.add_parser("discovery", help=_("list cluster services that run on the nodes but are not checked"))
@@ -137,6 +138,14 @@ def _add_drift_arguments(parser: argparse.ArgumentParser) -> None:
         exclusive.add_argument(f"--{option}", metavar="ID", default="", help=help_text)
     parser.add_argument("--reason", metavar="TEXT", default="", help=_("with --ignore: the reason"))
     parser.set_defaults(handler="nasclustergui.cluster.drift.cli:drift")
+    add_common_options(parser, change=True)
+
+
+def _add_service_arguments(parser: argparse.ArgumentParser) -> None:
+    parser.add_argument("service", metavar="SERVICE", help=_("haproxy, keepalived, docker or etcd"))
+    nodes = _("the nodes that are to run it; --dry-run shows the default")
+    parser.add_argument("nodes", nargs="*", metavar="NODE", default=[], help=nodes)
+    parser.set_defaults(handler="nasclustergui.cluster.add_service.cli:add_service")
     add_common_options(parser, change=True)
 
 
@@ -200,7 +209,7 @@ def _add_audit_commands(parser: argparse.ArgumentParser) -> None:
 
 
 def _add_profile_commands(parser: argparse.ArgumentParser) -> None:
-    metavar = "check|list|discover|route|trust|endpoint|role|node"
+    metavar = "check|list|discover|route|trust|endpoint|role|node|balancer"
     subcommands = parser.add_subparsers(dest="operation", required=True, metavar=metavar)
     _add_profile_discover_arguments(
         subcommands.add_parser("discover", help=_("discover a cluster's nodes and services from one address"))
@@ -219,6 +228,8 @@ def _add_profile_commands(parser: argparse.ArgumentParser) -> None:
     add_positionals(role, ("NODE", _("the node's name in the profile")), ("manager|worker|edge", roles_help))
     node = subcommands.add_parser("node", help=_("remove a node that has left the cluster from the profile"))
     add_positionals(node, ("remove", _("the action")), ("NODE", _("the node's name in the profile")))
+    balancer = subcommands.add_parser("balancer", help=_("list a node as an HAProxy node in the profile"))
+    add_positionals(balancer, ("add", _("the action")), ("NODE", _("the node's name in the profile")))
     for action in (
         check,
         route,
@@ -226,6 +237,7 @@ def _add_profile_commands(parser: argparse.ArgumentParser) -> None:
         endpoint,
         role,
         node,
+        balancer,
         subcommands.add_parser("list", help=_("list all profiles")),
     ):
         add_common_options(action, change=False)

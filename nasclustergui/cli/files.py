@@ -74,7 +74,7 @@ def _format_entry(entry: dict[str, Any]) -> str:
 
 
 def profile(options: Namespace) -> Exit:
-    if options.operation in ("endpoint", "role", "node"):
+    if options.operation in ("endpoint", "role", "node", "balancer"):
         profile_edit.edit_profile_file(
             selected_profile_file(options.cluster), parse_profile_edit((options.operation, *options.words))
         )

@@ -140,6 +140,10 @@ def with_role(profile: Profile, node: str, role: str) -> Profile:
     return replace(profile, nodes=nodes)
 
 
+def with_balancer(profile: Profile, node: str) -> Profile:
+    return profile if node in profile.balancers else replace(profile, balancers=(*profile.balancers, node))
+
+
 def with_node(profile: Profile, node: NodeProfile) -> Profile:
     return replace(profile, nodes=(*profile.nodes, node))
 

@@ -28,10 +28,11 @@ class ServiceDefinition:
     def port_rules(self, peers: Sequence[str], clients: Sequence[str] = ()) -> tuple[PortRule, ...]:
         """Return the firewall rules for these addresses or networks. Without `clients`, clients may be anywhere."""
         client_sources = (*peers, *clients) if clients else ()
-        rules = [replace(rule, sources=client_sources) for rule in self.client_ports]
-        if peers:
-            rules += [replace(rule, sources=tuple(peers)) for rule in self.peer_ports]
-        return tuple(rules)
+        return (*(replace(rule, sources=client_sources) for rule in self.client_ports), *self.peer_rules(peers))
+
+    def peer_rules(self, peers: Sequence[str]) -> tuple[PortRule, ...]:
+        """Return the firewall rules for the peer ports alone."""
+        return tuple(replace(rule, sources=tuple(peers)) for rule in self.peer_ports) if peers else ()
 
 
 GLUSTERFS = ServiceDefinition(

@@ -11,7 +11,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.profile import Profile, with_endpoint, with_role, without_endpoint, without_node
+from nasclustergui.core.profile import Profile, with_balancer, with_endpoint, with_role, without_endpoint, without_node
 
 ProfileEdit = Callable[[Profile], Profile]
 
@@ -68,6 +68,8 @@ def parse_profile_edit(arguments: tuple[str, ...]) -> ProfileEdit:
             return lambda profile: with_endpoint(profile, url)
         case ("endpoint", "remove", url):
             return lambda profile: without_endpoint(profile, url)
+        case ("balancer", "add", node):
+            return lambda profile: with_balancer(profile, node)
         case ("role", node, role):
             return lambda profile: with_role(profile, node, role)
         case ("node", "remove", node):

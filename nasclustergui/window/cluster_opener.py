@@ -290,13 +290,16 @@ class ClusterOpener(QObject):
         self._node_to_join = node
         self.open_file(path)
 
-    def _on_plan_ended(self, _job: Job, _plan: Plan, _error: object) -> None:
-        """Reopen the cluster if the plan changed the profile's nodes."""
+    def _on_plan_ended(self, _job: Job, _plan: Plan, error: object) -> None:
+        """Reopen the cluster if the plan changed the profile's nodes, or added a service to it."""
         workspace = self.workspace
         if workspace is not None and self._profile_path is not None:
             names = {node.name for node in workspace.session.profile.nodes}
             if names != set(workspace.session.nodes):
                 self.open_file(self._profile_path)
+            elif error is None and workspace.has_new_services():
+                path = self._profile_path
+                self._leave_cluster(lambda: self._load(lambda: path, str(path)))
 
     def _close_cluster(self) -> None:
         if self._host_keys is not None:

@@ -219,7 +219,7 @@ def _cluster_menu(window: MainWindow) -> CommandGroups:
     live = partial(WindowCommand, needs=Needs.LIVE_CLUSTER)
     growth = [
         live(N_("Add node…"), action("nodes.add"), icon="plus", keywords="new host join"),
-        live(N_("Add service…"), window.add_service_requested.emit, keywords="install docker etcd haproxy"),
+        live(N_("Add service…"), window.add_service_requested.emit, keywords="install docker etcd haproxy keepalived"),
         live(N_("Discover services…"), window.discovery_requested.emit, icon="scan-search", keywords="scan detect"),
     ]
     incidents = [

@@ -6,6 +6,8 @@ from functools import partial
 
 from PySide6.QtWidgets import QWidget
 
+from nasclustergui.cluster.add_service.flow import INSTALL_ACTION
+from nasclustergui.cluster.add_service.services import INSTALLERS
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.registry import Entry, subsystem_entries
@@ -19,6 +21,7 @@ class ServicesDialog(SmallDialog):
 
     Attributes:
         page_buttons: The buttons that show the page of a service that was not found on any node, by page ID.
+        install_buttons: The buttons that install a missing service, by page ID.
     """
 
     def __init__(self, window: MainWindow) -> None:
@@ -29,8 +32,14 @@ class ServicesDialog(SmallDialog):
         super().__init__(_("Add service"), subtitle, profile, width=560, parent=window)
         self._window = window
         self.page_buttons: dict[str, Button] = {}
+        self.install_buttons: dict[str, Button] = {}
         errors = {entry.id: subsystem.absence_error(profile) for entry, subsystem in subsystem_entries()}
         lines = [self._service_row(entry, errors[entry.id]) for entry in missing]
+        self.install_button = button(
+            _("Install a service…"), icon="plus", small=True, on_click=partial(self._install, "")
+        )
+        more = Label(_("Add keepalived, or extend a service to more nodes."), "caption", "text2", wrap=True)
+        lines.append(box(row((more, 1), self.install_button, gap=10)))
         self.edit_button = button(_("Open cluster settings…"), "primary", on_click=self.accept)
         self.edit_button.clicked.connect(window.edit_cluster_requested)
         self.discover_button = button(_("Discover services…"), icon="search", on_click=self.accept)
@@ -42,13 +51,22 @@ class ServicesDialog(SmallDialog):
     def _service_row(self, entry: Entry, absence: InvalidInput | None) -> QWidget:
         """Build a service's line. `absence` says what the profile lacks for it; None if it was only not found."""
         not_found = _("Not found on any node. Its page appears as soon as it is installed on one.")
+        service = next((key for key, item in INSTALLERS.items() if item.subsystem == entry.subsystem_id), "")
         hint = Label(not_found if absence is None else absence.hint, "caption", "text2", wrap=True)
         layout = row(Icon(entry.icon, "text2", 16), (col(Label(entry.title, "strong"), hint, gap=2), 1), gap=10)
         if absence is None:
             show = button(_("Show page"), small=True, on_click=partial(self._show_page, entry.id))
             self.page_buttons[entry.id] = show
             layout.addWidget(show)
+        if service:
+            install = button(_("Install…"), small=True, on_click=partial(self._install, service))
+            self.install_buttons[entry.id] = install
+            layout.addWidget(install)
         return box(layout)
+
+    def _install(self, service: str) -> None:
+        self.accept()
+        self._window.action_requested.emit(f"{INSTALL_ACTION}:{service}")
 
     def _show_page(self, page_id: str) -> None:
         self.accept()

@@ -9,6 +9,7 @@ from functools import partial
 from PySide6.QtCore import QObject, Qt, Signal
 from PySide6.QtWidgets import QDialog
 
+from nasclustergui.cluster.add_service.flow import AddServiceFlow
 from nasclustergui.cluster.alerts.history import EventHistory
 from nasclustergui.cluster.alerts.log_links import resolve_logs_command
 from nasclustergui.cluster.alerts.page import AlertsPage, nodes_badge
@@ -56,6 +57,7 @@ class Workspace(QObject):
     """Adds a cluster's pages to the window and keeps them up to date until `close`.
 
     Attributes:
+        opened_profile: The profile for which the pages were created. Plans may change the session's.
         services: The subsystems' pages, by subsystem id.
         flows: The handlers of actions that belong to no page.
         plan_dialog: The open plan dialog, or None.
@@ -72,6 +74,7 @@ class Workspace(QObject):
         super().__init__(frame)
         self.main_window = frame
         self.session = session
+        self.opened_profile = session.profile
         self.jobs = jobs
         self.controller = ClusterController(session, jobs, self, interval_ms)
         self.polling = PollingRate(frame, tuple(self.controller.pollers.values()), self)
@@ -102,7 +105,12 @@ class Workspace(QObject):
             view.FLOW(session, jobs, frame) for view in subsystem_views.values() if hasattr(view, "FLOW")
         )
         self.discovery = DiscoveryFlow(session, frame)
-        own_flows = (NodeFlow(session, jobs, frame), IncidentFlow(session, jobs, frame), self.discovery)
+        own_flows = (
+            NodeFlow(session, jobs, frame),
+            IncidentFlow(session, jobs, frame),
+            AddServiceFlow(session, jobs, frame),
+            self.discovery,
+        )
         self.flows: tuple[Flow, ...] = (*own_flows, *subsystem_flows)
         pages = (
             self.overview,
@@ -167,6 +175,12 @@ class Workspace(QObject):
         self.controller.start()
         self.controller.watch_discovery(self.session.discovery)
         self.refresh()
+
+    def has_new_services(self) -> bool:
+        """Return whether the profile has gained HAProxy nodes or etcd, so that the cluster must be opened again."""
+        before = self.opened_profile
+        after = self.session.profile
+        return before.balancers != after.balancers or bool(after.etcd.endpoints and not before.etcd.endpoints)
 
     def jump(self) -> None:
         """Refresh all pages after the playback position has changed."""

@@ -56,7 +56,7 @@ run() {
 
 umask 077
 trap '' HUP PIPE # whole or not at all: whoever asked may be gone
-command -v keepalived >/dev/null || no "keepalived is not installed: apt install keepalived"
+command -v keepalived >/dev/null || no "keepalived is not installed: use Add service, or nasclustergui add-service keepalived"
 conf=$(config path) || exit 1
 mkdir -p "${conf%/*}"
 [ -e "$conf" ] || : >"$conf"

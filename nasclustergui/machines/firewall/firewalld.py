@@ -34,6 +34,8 @@ def parse_zones(runtime: Sequence[str], permanent: Sequence[str], default_zone: 
             accepts_all=settings["target"] == ["ACCEPT"],
         )
         zones.append(zone)
+    if not any(zone.has_interfaces for zone in zones):
+        raise ValueError("the default zone is not listed")
     return tuple(zones)
 
 

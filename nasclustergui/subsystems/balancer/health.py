@@ -159,7 +159,8 @@ def _host_problems(state: BalancerState) -> Iterator[Problem]:
         else:
             title = _("HAProxy is not installed on {node}")
             text = _("The cluster profile lists it as an HAProxy node.")
-            advice = _("Install it: apt install haproxy")
+            advice = _("Install it, or remove the node from the HAProxy nodes in the cluster settings.")
+            action = Action("service.install", f"haproxy/{host.node}", _("Install HAProxy…"))
         others = _("Clients are served by {nodes}.").format(nodes=", ".join(running_nodes))
         others = others if running_nodes and host.node not in holders_without_haproxy else ""
         text = join_sentences(text, others)

@@ -43,7 +43,7 @@ class BalancerSubsystem(Subsystem[BalancerState, "BalancerManager"]):
     def absence_error(self, profile: Profile) -> InvalidInput | None:
         if profile.balancers:
             return None
-        hint = _("List the nodes that run HAProxy in the cluster settings.")
+        hint = _("Install HAProxy with “Add service”, or list the nodes that run it in the cluster settings.")
         return InvalidInput(_("The cluster profile lists no HAProxy nodes."), hint=hint)
 
     def problems(self, state: BalancerState, unreachable: Collection[str]) -> tuple[Problem, ...]:

@@ -55,7 +55,7 @@ class Etcd(Subsystem[EtcdState, EtcdService]):
         """Return an error if the profile has no endpoints, which means that the cluster has no etcd."""
         if profile.etcd.endpoints:
             return None
-        hint = _("Add the etcd endpoints in the cluster settings.")
+        hint = _("Install etcd with “Add service”, or add its endpoints in the cluster settings.")
         return InvalidInput(_("The cluster's profile has no etcd endpoint."), hint=hint)
 
     def guard(self, cluster: Cluster, manager: EtcdService | None) -> Guard:

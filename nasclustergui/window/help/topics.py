@@ -11,6 +11,7 @@ from nasclustergui.ui.pages.page import Page
 MODULE_TOPICS = {
     "cluster.alerts": "alerts",
     "cluster.alerts.timeline_page": "alerts#timeline",
+    "cluster.add_service": "add-service",
     "cluster.audit": "audit-log",
     "cluster.discovery": "overview#unchecked-services",
     "cluster.drift": "drift",

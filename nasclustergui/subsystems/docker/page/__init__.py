@@ -294,6 +294,8 @@ class DockerPage(ServicePage):
             return create.text, partial(objects.press, kind)
         if not state.swarm_id and any(engine.is_usable for engine in state.engines):
             return _("Create swarm…"), partial(self.body.start_action, CreateSwarmDialog)
+        if not any(engine.is_usable or engine.error for engine in state.engines):
+            return _("Install Docker…"), partial(self.command.emit, "service.install:docker")
         return _("Refresh"), partial(self.command.emit, "docker.read")
 
     # ---- Actions

@@ -52,7 +52,7 @@ class DockerTable(ActionTable):
             text = _("Not read: {nodes}").format(nodes=summarize_names(unread))
         elif not has_usable_engine:
             title = _("Docker is not installed on any node")
-            text = _("Install it on the nodes that should run containers: apt install docker.io")
+            text = _("Install it on the nodes that should run containers.")
         elif not self.state.swarm_id:
             title = _("No swarm yet")
             text = _(

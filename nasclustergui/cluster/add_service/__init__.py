@@ -1,0 +1,1 @@
+"""Install and set up a service on an existing cluster."""

@@ -1,0 +1,19 @@
+"""The `add-service` command."""
+
+from __future__ import annotations
+
+from argparse import Namespace
+from functools import partial
+
+from nasclustergui.cluster.add_service.plans import plan_add_service
+from nasclustergui.cluster.add_service.read import read_service_facts
+from nasclustergui.console.exit_codes import Exit
+from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.plan_command import run_plan_command
+from nasclustergui.core.job import Job
+from nasclustergui.session.session import Session
+
+
+def add_service(session: Session, options: Namespace) -> Exit:
+    facts = run_job(Job("read", quiet=True), partial(read_service_facts, session, options.service, options.nodes))
+    return run_plan_command(session, plan_add_service(facts), options)

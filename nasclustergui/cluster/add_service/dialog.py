@@ -1,0 +1,115 @@
+"""The dialog for choosing a service and the nodes to install it on."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from PySide6.QtCore import QSize
+from PySide6.QtWidgets import QCheckBox, QComboBox, QWidget
+
+from nasclustergui.cluster.add_service.plans import plan_add_service
+from nasclustergui.cluster.add_service.read import read_service_facts
+from nasclustergui.cluster.add_service.services import INSTALLERS
+from nasclustergui.core.errors import NasError
+from nasclustergui.core.i18n import _
+from nasclustergui.core.job import Job
+from nasclustergui.core.plan import Plan
+from nasclustergui.core.profile import Profile
+from nasclustergui.session.session import Session
+from nasclustergui.ui.dialogs.form import ValidatingDialog
+from nasclustergui.ui.jobs.background_reader import BackgroundReader
+from nasclustergui.ui.widgets.parts import Field, Label, box, col
+from nasclustergui.ui.widgets.scrolling import FormScrollArea
+
+_SIZE = QSize(600, 500)
+
+
+class InstallServiceDialog(ValidatingDialog):
+    """Reads the nodes when it is accepted, and stays open with the reason if no plan is possible."""
+
+    def __init__(
+        self, profile: Profile, reader: BackgroundReader[Session], parent: QWidget, *, service: str = "", node: str = ""
+    ) -> None:
+        about = _("Installs it from the nodes' package sources and opens its ports in an active firewall.")
+        super().__init__(title=_("Install a service"), description=about, profile=profile, size=_SIZE, parent=parent)
+        self._cluster_profile = profile
+        self._reader = reader
+        self._reading: Job | None = None
+        self._plan: Plan | None = None
+        self.service = QComboBox()
+        for key, installer in INSTALLERS.items():
+            self.service.addItem(installer.service.title, key)
+        self.service.setCurrentIndex(max(0, self.service.findData(service)))
+        self._summary = Label("", "caption", "text2", wrap=True)
+        self.error = Label("", "body", "critical", wrap=True)
+        self.nodes = {entry.name: QCheckBox(entry.name.replace("&", "&&")) for entry in profile.nodes}
+        self._node_list = FormScrollArea(box(col(*self.nodes.values(), None, gap=6)))
+        heading = Label(_("Nodes"), "strong")
+        self.build_layout(Field(_("Service"), self.service), self._summary, heading, (self._node_list, 1), self.error)
+        self.service.currentIndexChanged.connect(self._on_service_changed)
+        for choice in self.nodes.values():
+            choice.toggled.connect(self._on_edited)
+        self._on_service_changed()
+        if node:
+            self._select_nodes([node])
+
+    def validation_error(self) -> str:
+        if self._reading is not None:
+            return _("Checking the nodes…")
+        if not self._selected_nodes():
+            return _("Select at least one node.")
+        return self._cluster_profile.recording_notice
+
+    def make_plan(self) -> Plan:
+        assert self._plan is not None
+        return self._plan
+
+    def accept(self) -> None:
+        if self.validation_error():
+            return
+        service = self.service.currentData()
+        nodes = self._selected_nodes()
+
+        def read_and_plan(session: Session, job: Job) -> Plan:
+            return plan_add_service(read_service_facts(session, service, nodes, job))
+
+        self.error.set_text("")
+        self._set_reading(self._reader.read(self, read_and_plan, self._on_planned, self._on_failed))
+
+    def reject(self) -> None:
+        if self._reading is not None:
+            self._reading.cancel()
+        super().reject()
+
+    def _on_planned(self, plan: Plan) -> None:
+        self._plan = plan
+        self._set_reading(None)
+        if self.isVisible():
+            super().accept()
+
+    def _on_failed(self, error: NasError) -> None:
+        self._set_reading(None)
+        self.error.set_text(error.with_hint)
+
+    def _set_reading(self, job: Job | None) -> None:
+        self._reading = job
+        self.service.setEnabled(job is None)
+        self._node_list.setEnabled(job is None)
+        self.refresh()
+
+    def _on_service_changed(self) -> None:
+        installer = INSTALLERS[self.service.currentData()]
+        self._summary.set_text(_(installer.summary))
+        self._select_nodes(installer.default_nodes(self._cluster_profile))
+        self._on_edited()
+
+    def _on_edited(self) -> None:
+        self.error.set_text("")
+        self.refresh()
+
+    def _select_nodes(self, names: Collection[str]) -> None:
+        for name, choice in self.nodes.items():
+            choice.setChecked(name in names)
+
+    def _selected_nodes(self) -> list[str]:
+        return [name for name, choice in self.nodes.items() if choice.isChecked()]

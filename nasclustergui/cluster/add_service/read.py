@@ -1,0 +1,69 @@
+"""Read what the nodes already have of a service."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from functools import partial
+
+from nasclustergui.cluster.add_service.installer import ServiceInstaller
+from nasclustergui.cluster.add_service.model import ServiceFacts, ServiceNodeFacts
+from nasclustergui.cluster.add_service.services import find_installer
+from nasclustergui.core.errors import InvalidInput, NasError
+from nasclustergui.core.i18n import _
+from nasclustergui.core.job import Job
+from nasclustergui.core.parallel import gather
+from nasclustergui.machines.firewall.facts import read_firewall
+from nasclustergui.machines.packages import read_packages
+from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
+from nasclustergui.remote.node import Node
+from nasclustergui.session.session import Session
+
+_ADDRESS_AND_UNITS = """for unit; do
+  systemctl -q is-active "$unit" && systemctl -q is-enabled "$unit" && echo "@running $unit"
+done
+set -- $SSH_CONNECTION
+echo "@address ${3:?}"
+echo @end"""
+
+
+def read_service_facts(session: Session, service: str, nodes: Sequence[str], job: Job) -> ServiceFacts:
+    """Read the facts for adding the service to these nodes, or to its default nodes if none are given.
+
+    The session learns to read them again before the plan runs. Raises NasError.
+    """
+    installer = find_installer(service)
+    profile = session.profile
+    if profile.recording_notice:
+        raise InvalidInput(profile.recording_notice)
+    selected = tuple(dict.fromkeys(nodes)) or installer.default_nodes(profile)
+    for name in selected:
+        if profile.node(name) is None:
+            raise InvalidInput(_("The profile has no node “{node}”.").format(node=name), field="nodes")
+    session.plan_input_readers[ServiceFacts] = lambda old, replanner: read_service_facts(
+        session, old.service, old.selected, replanner.job
+    )
+    results = gather({name: partial(_read_node, session.nodes[name], installer) for name in session.nodes}, job)
+    readable = []
+    for name, result in results.items():
+        if not isinstance(result, NasError):
+            readable.append(result)
+        elif name in selected or installer.needs_all_nodes:
+            raise result
+    facts = ServiceFacts(profile, installer.service.key, selected, tuple(readable))
+    return replace(facts, details=installer.read_details(session.nodes, facts, job))
+
+
+def _read_node(node: Node, installer: ServiceInstaller, job: Job) -> ServiceNodeFacts:
+    command = replace(shell(_ADDRESS_AND_UNITS, *installer.units), root=False)  # sudo would hide SSH_CONNECTION
+    result = node.run(command, job)
+    tags = parse_tagged_lines(result)
+    if not tags:
+        raise unexpected_output_error(node.name, result)
+    return ServiceNodeFacts(
+        name=node.name,
+        address=tags["address"][0],
+        packages=read_packages(node, installer.packages, job),
+        firewall=read_firewall(node, job),
+        running_units=frozenset(tags.get("running", ())),
+    )

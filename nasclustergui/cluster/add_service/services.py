@@ -1,0 +1,78 @@
+"""The services that can be added. Another one needs a `ServiceInstaller` and an entry in INSTALLERS."""
+
+from __future__ import annotations
+
+from nasclustergui.cluster.add_service.etcd import EtcdInstaller
+from nasclustergui.cluster.add_service.installer import ServiceInstaller, start_steps
+from nasclustergui.cluster.add_service.model import ServiceFacts
+from nasclustergui.core.command import Command
+from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import N_, _
+from nasclustergui.core.plan import Consequence, Step
+from nasclustergui.core.profile import Profile
+from nasclustergui.machines.firewall.model import FirewallKind
+from nasclustergui.machines.service_catalog import DOCKER, HAPROXY, KEEPALIVED
+from nasclustergui.session.profile_driver import verified_in_profile
+from nasclustergui.subsystem import LifecycleSteps
+
+
+class HaproxyInstaller(ServiceInstaller):
+    service = HAPROXY
+    subsystem = "balancer"
+    summary = N_("Distributes client connections across the nodes. You can then create load balancers.")
+
+    def default_nodes(self, profile: Profile) -> tuple[str, ...]:
+        return profile.balancers or super().default_nodes(profile)[:2]
+
+    def setup_steps(self, facts: ServiceFacts) -> LifecycleSteps:
+        new_nodes = [name for name in facts.selected if name not in facts.profile.balancers]
+        consequences = []
+        if new_nodes and facts.profile.balancers:
+            text = _("Copy the configuration to the new nodes on the Load balancer page.")
+            consequences.append(Consequence(Severity.WARN, _("Existing load balancers are not copied"), text))
+        if any(node.firewall.kind is not FirewallKind.NONE for node in facts.selected_nodes):
+            text = _("Open the port of each load balancer when you create it.")
+            consequences.append(Consequence(Severity.INFO, _("A firewall is active"), text))
+        steps = (*start_steps(facts, HAPROXY), *map(_add_balancer_to_profile, new_nodes))
+        return LifecycleSteps(steps, tuple(consequences))
+
+
+class KeepalivedInstaller(HaproxyInstaller):
+    """Virtual IPs follow HAProxy, so it is set up as well. keepalived itself cannot start without a virtual IP."""
+
+    service = KEEPALIVED
+    required = (HAPROXY,)
+    summary = N_("Moves virtual IPs between HAProxy nodes, and includes HAProxy. It starts with the first virtual IP.")
+
+
+class DockerInstaller(ServiceInstaller):
+    service = DOCKER
+    subsystem = "docker"
+    summary = N_("Runs containers. You can then create a swarm, or join the nodes to the existing one.")
+
+    def setup_steps(self, facts: ServiceFacts) -> LifecycleSteps:
+        text = _("Published container ports bypass the firewall, and other forwarded traffic may be dropped.")
+        warning = Consequence(Severity.WARN, _("Docker adds its own packet filter rules"), text)
+        return LifecycleSteps(start_steps(facts, DOCKER), (warning,))
+
+
+INSTALLERS = {
+    installer.service.key: installer
+    for installer in (HaproxyInstaller(), KeepalivedInstaller(), DockerInstaller(), EtcdInstaller())
+}
+
+
+def find_installer(service: str) -> ServiceInstaller:
+    """Return the installer for a service's name in any letter case. Raises InvalidInput."""
+    if service.lower() not in INSTALLERS:
+        text = _("“{service}” cannot be installed.").format(service=service)
+        hint = _("Choose one of these services: {services}.").format(services=", ".join(INSTALLERS))
+        raise InvalidInput(text, field="service", hint=hint)
+    return INSTALLERS[service.lower()]
+
+
+def _add_balancer_to_profile(node: str) -> Step:
+    title = _("List {node} as an HAProxy node in the profile").format(node=node)
+    command = Command(("nasclustergui", "profile", "balancer", "add", node), root=False)
+    return verified_in_profile(Step(title, node="", command=command, driver="profile"))
