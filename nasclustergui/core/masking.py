@@ -184,6 +184,8 @@ def is_secret_name(name: str) -> bool:
 
 @lru_cache(8192)
 def _is_secret_name(name: str) -> bool:
+    if name == "ETCD_INITIAL_CLUSTER_TOKEN":  # It only tells clusters apart, and grants no access.
+        return False
     if _SECRET_SUFFIX.search(name) and not _HARMLESS_KEY.search(name):
         return True
     word_ends = [match.end() for match in _SECRET_WORD.finditer(name)]
