@@ -62,6 +62,7 @@ nav:
           - user/configuration/node-roles.md
           - user/configuration/coordination.md
           - user/configuration/access-control.md
+          - user/configuration/certificates.md
       - Monitoring:
           - user/monitoring/prometheus.md
           - user/monitoring/alerts.md
@@ -125,6 +126,7 @@ nav:
           - de/configuration/node-roles.md
           - de/configuration/coordination.md
           - de/configuration/access-control.md
+          - de/configuration/certificates.md
       - Überwachung:
           - de/monitoring/prometheus.md
           - de/monitoring/alerts.md

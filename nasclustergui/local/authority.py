@@ -112,7 +112,7 @@ class StoredAuthority:
         if self.exists() and self.certificate().public_key != certificates.read_certificate(certificate).public_key:
             text = _("{folder} already contains another CA.").format(folder=self.folder)
             raise InvalidInput(text, hint=_("Move that folder elsewhere first."))
-        passphrase = _ask_passphrase(key_file, credentials) if certificates.is_encrypted(key) else None
+        passphrase = passphrase_if_encrypted(str(key_file), credentials)
         certificates.check_authority(certificate, key, passphrase)
         if passphrase is None:
             key = certificates.encrypt_key(key, self._choose_passphrase(credentials))
@@ -162,6 +162,13 @@ def save_pem(path: str | Path, content: bytes) -> None:
 def missing_authority_error() -> InvalidInput:
     hint = _("Import it from your backup: nasclustergui certificates import-ca CERTIFICATE KEY")
     return InvalidInput(_("The cluster's CA is not stored on this workstation."), hint=hint)
+
+
+def passphrase_if_encrypted(key_file: str, credentials: Credentials | None) -> Secret | None:
+    """Return the passphrase of any CA's key, or None if it needs none. May prompt. Raises InvalidInput."""
+    if not certificates.is_encrypted(read_file(key_file, field="ca_key")):
+        return None
+    return _ask_passphrase(Path(key_file), credentials or Credentials())
 
 
 def _ask_passphrase(key_file: Path, credentials: Credentials) -> Secret:

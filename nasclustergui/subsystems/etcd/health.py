@@ -264,7 +264,10 @@ def _version_problems(state: EtcdState) -> Iterator[Problem]:
 def _certificate_problems(state: EtcdState) -> Iterator[Problem]:
     """Report certificates that have expired or expire within two weeks."""
     text = _("Once it has expired, clients, nodes and members that verify it can no longer connect.")
-    todo = (_("Replace it with a new certificate from the same CA, then restart the services that use it."),)
+    todo = (
+        _("Renew it in the list of certificates, or with “nasclustergui certificates renew”."),
+        _("If its CA is managed elsewhere, replace it with a new certificate from that CA."),
+    )
     action = Action("config.access", "certificates", _("Open certificates"))
     for owner, expires_at in state.certificates:
         seconds_left = expires_at - state.read_at

@@ -6,12 +6,14 @@ used.
 
 from __future__ import annotations
 
+import os
 import platform
 import threading
 from collections.abc import Callable, Mapping
 from contextlib import suppress
+from dataclasses import replace
 from functools import cached_property
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from nasclustergui.core.cluster_lock import LockStatus
 from nasclustergui.core.command import Command, Result, Secret
@@ -19,6 +21,7 @@ from nasclustergui.core.errors import Cancelled, InvalidInput, NasError, StoreEr
 from nasclustergui.core.events import Event
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
+from nasclustergui.core.parallel import gather
 from nasclustergui.core.plan import Plan, Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.profile import EtcdProfile, Profile
@@ -31,6 +34,7 @@ from nasclustergui.subsystems.etcd.model import EtcdState
 if TYPE_CHECKING:
     from nasclustergui.remote.etcd.client import EtcdClient
     from nasclustergui.remote.etcd.users import SecondaryLogin
+    from nasclustergui.subsystems.etcd.access.read import CertificateExpiryCache, ExpiryTimes
     from nasclustergui.subsystems.etcd.cluster_lock.lock import ClusterLock, LockObserver
     from nasclustergui.subsystems.etcd.coordination.holdings import Holdings
     from nasclustergui.subsystems.etcd.manager import EtcdManager
@@ -53,6 +57,8 @@ class EtcdService(Manager[EtcdState]):
         self._connection: tuple[EtcdClient, EtcdManager] | None = None
         # An optional login as another etcd user, for operations that require root. It outlives a recreated client.
         self._second_login: SecondaryLogin | None = None
+        self._expiry_cache: CertificateExpiryCache | None = None
+        self._loaded_file_times: tuple[float, ...] = ()
 
     def read(self, job: Job) -> EtcdState:
         """Read the state of etcd. Raises StoreError, or InvalidInput for an invalid endpoint or file."""
@@ -66,6 +72,28 @@ class EtcdService(Manager[EtcdState]):
         self.guard.refresh(state.has_leader, job)
         return state
 
+    def read_once(self, job: Job) -> EtcdState:
+        """Also read the certificates' expiry times, which a window reads in the background."""
+        if self._cluster.live or self._cluster.playback is not None:
+            return self.read(job)
+        self.manager()  # Any password prompt comes first, and only once.
+        tasks: dict[str, Callable[[Job], Any]] = {"state": self.read, "expiry": self._read_expiry_times}
+        results = gather(tasks, job)
+        state = results.get("state", Cancelled())
+        if not isinstance(state, EtcdState):
+            raise state
+        expiry_times = results.get("expiry")
+        return replace(state, certificates=expiry_times) if isinstance(expiry_times, tuple) else state
+
+    def _read_expiry_times(self, job: Job) -> ExpiryTimes:
+        from nasclustergui.subsystems.etcd.access.read import read_expiry_times
+
+        return read_expiry_times(self.etcd_client(), self._cluster.nodes, job, probe_all=self._cluster.live)
+
+    def expire(self) -> None:
+        if self._expiry_cache is not None:
+            self._expiry_cache.expire()
+
     @recorded
     def _read(self, job: Job) -> EtcdState:
         if self._needs_reconnect:
@@ -74,9 +102,24 @@ class EtcdService(Manager[EtcdState]):
             state = self.manager().read(job)
         except NasError as error:
             self._record_login_result(isinstance(error, StoreError) and error.login_failed)
+            self._reconnect_if_renewed()
             raise
+        if not all(member.healthy for member in state.members):
+            self._reconnect_if_renewed()
         self._record_login_result(state.login_refused)
         return state
+
+    def _reconnect_if_renewed(self) -> None:
+        """Load renewed certificates after a failure. A working client is kept, since it may hold locks."""
+        if self._certificate_file_times() != self._loaded_file_times:
+            self._needs_reconnect = True
+
+    def _certificate_file_times(self) -> tuple[float, ...]:
+        etcd = self._cluster.profile.etcd
+        try:
+            return tuple(os.path.getmtime(path) for path in (etcd.ca, etcd.cert) if path)
+        except (OSError, ValueError):
+            return ()
 
     def store(self) -> Store:
         return self.manager().store
@@ -101,6 +144,7 @@ class EtcdService(Manager[EtcdState]):
         profile = self._cluster.profile
         password = self._get_password(profile)
         self._has_password = password is not None
+        self._loaded_file_times = self._certificate_file_times()
         client = self._create_client(profile.etcd, password)
         self._second_login = self._second_login or SecondaryLogin(self._create_client)
         manager = EtcdManager(
@@ -108,7 +152,7 @@ class EtcdService(Manager[EtcdState]):
             node_names_by_host=profile.hosts,
             nodes=cluster.nodes,
             login=self._second_login,
-            certificates=self._certificate_check(client),
+            certificates=self._certificate_check(),
         )
         if cluster.live and cluster.playback is None:  # the watches end when the client is closed
             manager.watch(self._on_change)
@@ -117,16 +161,17 @@ class EtcdService(Manager[EtcdState]):
             client.recorder.start(lambda job: read_tabs_for_recording(manager.store, job))
         return client, manager
 
-    def _certificate_check(self, client: EtcdClient) -> Callable[[], tuple[tuple[str, float], ...]]:
+    def _certificate_check(self) -> Callable[[], ExpiryTimes]:
         """Return a function that gives the certificates' expiry times, which are read in the background.
 
-        A one-off command would exit before the first result, so it gets a function that returns nothing.
+        A one-off command would exit before the first result and uses `read_once`.
         """
         if not self._cluster.live:
             return lambda: ()
-        from nasclustergui.subsystems.etcd.access.read import CertificateExpiryCache, read_expiry_times
+        from nasclustergui.subsystems.etcd.access.read import CertificateExpiryCache
 
-        return CertificateExpiryCache(lambda: read_expiry_times(client))
+        self._expiry_cache = CertificateExpiryCache(lambda: self._read_expiry_times(Job("certificates", quiet=True)))
+        return self._expiry_cache
 
     def _create_client(self, profile: EtcdProfile, password: Secret | None) -> EtcdClient:
         """Create a client for etcd, or one that replays the open recording."""

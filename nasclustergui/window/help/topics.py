@@ -29,6 +29,7 @@ MODULE_TOPICS = {
     "subsystems.docker.dialogs.stack": "stacks",
     "subsystems.etcd": "keys",
     "subsystems.etcd.access": "access-control",
+    "subsystems.etcd.certificates": "certificates",
     "subsystems.etcd.changes": "history",
     "subsystems.etcd.coordination": "coordination",
     "subsystems.etcd.members": "members",

@@ -11,7 +11,6 @@ from dataclasses import replace
 from functools import partial
 from typing import Any
 
-from nasclustergui.cluster.membership.cli.leave import ask_ca_passphrase
 from nasclustergui.cluster.membership.join import preflight
 from nasclustergui.cluster.membership.join.client_certificate import CertificateAuthority, with_issued_certificate
 from nasclustergui.cluster.membership.join.model import JoinFinding, JoinReport, check_title
@@ -208,14 +207,17 @@ def _inspect_node(session: Session, options: Namespace) -> JoinReport:
 
 
 def _heartbeat_login(report: JoinReport, options: Namespace) -> HeartbeatLogin:
-    """Return the heartbeat's login, with a newly issued certificate if the options name a CA."""
+    """Return the heartbeat's login, with a newly issued certificate if the options name a CA or one is stored."""
     if not options.ca_cert and not options.ca_key:
-        return _login_on_node(report, options)
+        login = _login_on_node(report, options)
+        stored = report.facts.stored_authority
+        lacks_certificate = report.facts.certificate_required and not login.cert
+        return with_issued_certificate(login, stored) if stored and lacks_certificate else login
     if options.cert or options.key:
         raise InvalidInput(
             _("Specify either a certificate with its key or a CA with its key, not both."), field="certificates"
         )
-    authority = CertificateAuthority(options.ca_cert, options.ca_key, ask_ca_passphrase(options.ca_key))
+    authority = CertificateAuthority(options.ca_cert, options.ca_key)
     return with_issued_certificate(_login_on_node(report, options), authority)
 
 

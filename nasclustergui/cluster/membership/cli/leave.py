@@ -20,17 +20,20 @@ from nasclustergui.cluster.membership.leave.read import (
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_job
 from nasclustergui.console.plan_command import run_plan_command
-from nasclustergui.console.terminal import ask_secret, print_note
-from nasclustergui.core.command import Secret
+from nasclustergui.console.terminal import print_note
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.prompts import LoginPrompt, PromptKind
-from nasclustergui.local.certificates import is_encrypted
+from nasclustergui.core.profile import Profile
 from nasclustergui.session.session import Session
 from nasclustergui.subsystem import LifecycleEvent
-from nasclustergui.subsystems.etcd.node_roles.certificates import CertificateChoice, CertificateSource, read_local_file
+from nasclustergui.subsystems.etcd.node_roles.certificates import (
+    CertificateChoice,
+    CertificateSource,
+    default_choice,
+    with_passphrase,
+)
 from nasclustergui.subsystems.etcd.node_roles.model import PromotionCandidate
 from nasclustergui.subsystems.etcd.node_roles.plans import DemotionCandidate, plan_demote, plan_promote
 from nasclustergui.subsystems.etcd.node_roles.read import read_candidate, read_demotion_candidate, read_role
@@ -66,7 +69,7 @@ def remove(session: Session, options: Namespace) -> Exit:
 
 def promote(session: Session, options: Namespace) -> Exit:
     """Check the node and etcd, print the blocking findings, and promote the node."""
-    choice = _certificate_choice(options)
+    choice = with_passphrase(_certificate_choice(options, session.profile), session.credentials)
 
     def read_facts(job: Job) -> tuple[PromotionCandidate, str]:
         facts = read_candidate(
@@ -92,7 +95,7 @@ def demote(session: Session, options: Namespace) -> Exit:
     return run_plan_command(session, plan_demote(facts, session.profile), options)
 
 
-def _certificate_choice(options: Namespace) -> CertificateChoice:
+def _certificate_choice(options: Namespace, profile: Profile) -> CertificateChoice:
     """Return the source of the certificates. Raises InvalidInput for conflicting options."""
     files = bool(options.cert or options.key or options.peer_cert or options.peer_key)
     issue = bool(options.ca_cert or options.ca_key)
@@ -111,19 +114,5 @@ def _certificate_choice(options: Namespace) -> CertificateChoice:
             peer_key=options.peer_key,
         )
     if issue:
-        return CertificateChoice(
-            CertificateSource.ISSUE,
-            ca=options.ca_cert,
-            ca_key=options.ca_key,
-            passphrase=ask_ca_passphrase(options.ca_key),
-        )
-    return CertificateChoice()
-
-
-def ask_ca_passphrase(ca_key: str) -> Secret | None:
-    """Prompt for the CA key's passphrase if it has one."""
-    if not ca_key or not is_encrypted(read_local_file(ca_key, "ca_key", _("The CA key"))):
-        return None
-    text = _("Passphrase for {file}").format(file=ca_key)
-    answer = ask_secret(LoginPrompt(PromptKind.PASSPHRASE, text, ca_key))
-    return answer.secret if answer is not None else None
+        return CertificateChoice(CertificateSource.ISSUE, ca=options.ca_cert, ca_key=options.ca_key)
+    return default_choice(profile)

@@ -252,7 +252,11 @@ def missing_certificate_finding() -> JoinFinding:
 
 def _check_login(facts: JoinFacts) -> Iterator[JoinFinding]:
     login_error = facts.login_error
-    if facts.certificate_required and not facts.heartbeat_login.cert:
+    lacks_certificate = facts.certificate_required and not facts.heartbeat_login.cert
+    if lacks_certificate and facts.stored_authority:
+        fix = _("The join issues one with the stored CA.")
+        yield JoinFinding(JoinCheck.ETCD, Severity.INFO, missing_certificate_finding().text, planned_fix=fix)
+    elif lacks_certificate:
         yield missing_certificate_finding()
     elif login_error is None:
         text = _("The heartbeat's etcd login will be tested later")

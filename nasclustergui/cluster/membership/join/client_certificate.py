@@ -11,7 +11,8 @@ from dataclasses import dataclass, field, fields, replace
 from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.core.profile import EtcdProfile
+from nasclustergui.core.profile import EtcdProfile, Profile
+from nasclustergui.local.credentials import Credentials
 from nasclustergui.local.files import read_file
 from nasclustergui.machines.heartbeat.files import CERTIFICATE_PATH, KEY_PATH
 from nasclustergui.machines.heartbeat.model import HeartbeatLogin
@@ -43,18 +44,26 @@ class ClientCertificate:
     expires_at: float
 
 
+def find_stored_authority(profile: Profile) -> CertificateAuthority | None:
+    choice = certificates.default_choice(profile)
+    return CertificateAuthority(choice.ca, choice.ca_key) if choice.ca else None
+
+
 def with_issued_certificate(login: HeartbeatLogin, authority: CertificateAuthority) -> LoginWithNewCertificate:
     values = {login_field.name: getattr(login, login_field.name) for login_field in fields(HeartbeatLogin)}
     return replace(LoginWithNewCertificate(**values), cert=CERTIFICATE_PATH, key=KEY_PATH, authority=authority)
 
 
-def issue_certificate_for(login: HeartbeatLogin, node: str, etcd: EtcdProfile) -> ClientCertificate | None:
+def issue_certificate_for(
+    login: HeartbeatLogin, node: str, etcd: EtcdProfile, credentials: Credentials | None = None
+) -> ClientCertificate | None:
     """Issue a certificate if the login needs one, valid for as long as the profile's client certificate.
 
     Raises InvalidInput.
     """
     if not isinstance(login, LoginWithNewCertificate):
         return None
+    from nasclustergui.local.authority import passphrase_if_encrypted
     from nasclustergui.local.certificates import is_signed_by, issue_certificate, read_certificate  # slow to import
 
     authority = login.authority
@@ -72,8 +81,9 @@ def issue_certificate_for(login: HeartbeatLogin, node: str, etcd: EtcdProfile) -
     with suppress(InvalidInput):
         example = read_certificate(profile_certificate)
         lifetime = example.not_after - example.not_before
+    passphrase = authority.passphrase or passphrase_if_encrypted(authority.key, credentials)
     issued = issue_certificate(
-        ca, ca_key, node, (node,), seconds=lifetime, usages=("clientAuth",), passphrase=authority.passphrase
+        ca, ca_key, node, (node,), seconds=lifetime, usages=("clientAuth",), passphrase=passphrase
     )
     expires_at = read_certificate(issued.certificate).not_after
     return ClientCertificate(issued.certificate.decode(), issued.key.decode(), expires_at)

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from enum import StrEnum
 from urllib.parse import urlsplit
 
+from nasclustergui.cluster.membership.join.client_certificate import CertificateAuthority
 from nasclustergui.core.disks import Disk
 from nasclustergui.core.errors import NodeError
 from nasclustergui.core.events import Severity
@@ -146,6 +147,7 @@ class JoinFacts:
     etcd_users: tuple[frozenset[str], frozenset[str]] | None = None
     lifecycle_steps: LifecycleSteps = field(default_factory=LifecycleSteps)
     certificate_required: bool = False
+    stored_authority: CertificateAuthority | None = None
     glusterd_enabled: bool | None = None
 
     @property

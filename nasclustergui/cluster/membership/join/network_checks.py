@@ -68,7 +68,10 @@ def check_names(facts: JoinFacts, machine: MachineInspection) -> Iterator[JoinFi
         text = _("Cannot check how {node} resolves {name}").format(node=node, name=facts.name)
         yield JoinFinding(JoinCheck.NAMES, Severity.WARN, text, reason)
     has_wrong_address = any(True for _finding in _wrong_addresses(facts))
-    if not (missing_on_machine or missing_on_nodes or has_wrong_address) and facts.resolved_by_nodes:
+    if (
+        not (missing_on_machine or missing_on_nodes or has_wrong_address or facts.node_errors)
+        and facts.resolved_by_nodes
+    ):
         text = _("The machine resolves all nodes, and all nodes resolve {name} to {address}")
         yield JoinFinding(JoinCheck.NAMES, Severity.OK, text.format(name=facts.name, address=facts.address))
 

@@ -19,7 +19,11 @@ from pathlib import Path
 from typing import Any
 
 from nasclustergui.cluster.membership.join.checks import CHECK_FUNCTIONS, missing_certificate_finding, run_checks
-from nasclustergui.cluster.membership.join.client_certificate import ClientCertificate, issue_certificate_for
+from nasclustergui.cluster.membership.join.client_certificate import (
+    ClientCertificate,
+    find_stored_authority,
+    issue_certificate_for,
+)
 from nasclustergui.cluster.membership.join.model import JoinCheck, JoinFacts, JoinFinding, JoinReport
 from nasclustergui.cluster.membership.join.network_checks import (
     is_address,
@@ -207,7 +211,7 @@ def dedicated_login(facts: JoinFacts) -> HeartbeatLogin:
 
 def prepare_join(session: Session, report: JoinReport, login: HeartbeatLogin, job: Job) -> Plan:
     """Test the etcd login and return the join plan. Raises InvalidInput."""
-    issued_certificate = issue_certificate_for(login, report.facts.name, session.profile.etcd)
+    issued_certificate = issue_certificate_for(login, report.facts.name, session.profile.etcd, session.credentials)
     if (needs_login(report.facts) or issued_certificate) and not report.obstacles_with(login):
         verify_login(session, report.facts, login, job, issued_certificate=issued_certificate)
     stamp = time.strftime("%Y%m%d-%H%M%S")
@@ -223,7 +227,7 @@ def prepare_join(session: Session, report: JoinReport, login: HeartbeatLogin, jo
 
 def prepare_heartbeat(session: Session, report: JoinReport, login: HeartbeatLogin, job: Job) -> Plan:
     """Test the etcd login and return the plan that installs or updates the heartbeat. Raises InvalidInput."""
-    issued_certificate = issue_certificate_for(login, report.facts.name, session.profile.etcd)
+    issued_certificate = issue_certificate_for(login, report.facts.name, session.profile.etcd, session.credentials)
     verify_login(session, report.facts, login, job, issued_certificate=issued_certificate)
     return plan_heartbeat(
         report.facts,
@@ -366,7 +370,12 @@ def _read_machine(session: Session, facts: JoinFacts, target: Node, job: Job) ->
     clock = {facts.name: succeeded.pop("clock")} if "clock" in succeeded else {}
     facts = replace(facts, clock_offsets=dict(facts.clock_offsets) | clock, **succeeded)
     login, send_ca = _find_login(session.profile, facts)
-    return replace(facts, heartbeat_login=login, needs_ca_certificate=send_ca)
+    return replace(
+        facts,
+        heartbeat_login=login,
+        needs_ca_certificate=send_ca,
+        stored_authority=find_stored_authority(session.profile),
+    )
 
 
 def _glusterd_enabled(target: Node, job: Job) -> bool | None:

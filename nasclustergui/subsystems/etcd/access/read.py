@@ -6,15 +6,26 @@ import threading
 import time
 from collections.abc import Callable
 from dataclasses import dataclass
+from functools import partial
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import Cancelled, NasError, StoreError
 from nasclustergui.core.job import Job
+from nasclustergui.core.parallel import gather
 from nasclustergui.local.certificates import Certificate
 from nasclustergui.remote.etcd import users as etcd_users
-from nasclustergui.remote.etcd.certs import EndpointTls, ProfileCertificate, endpoint_states, own_files
+from nasclustergui.remote.etcd.certs import (
+    EndpointTls,
+    ProfileCertificate,
+    endpoint_states,
+    own_files,
+    served_certificate,
+)
 from nasclustergui.remote.etcd.client import EtcdClient
+from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystems.etcd.access.model import AccessState, EtcdRole, EtcdUser
+from nasclustergui.subsystems.etcd.certificates.model import CertificateInventory, CertificateUse
+from nasclustergui.subsystems.etcd.certificates.read import read_node_files
 from nasclustergui.subsystems.etcd.store import Store
 
 
@@ -79,16 +90,41 @@ EXPIRY_CHECK_INTERVAL = 3600.0
 ExpiryTimes = tuple[tuple[str, float], ...]
 
 
-def read_expiry_times(client: EtcdClient) -> ExpiryTimes:
-    """Return (endpoint URL or file path, expiry as Unix time) for each readable certificate.
+def read_expiry_times(client: EtcdClient, nodes: Nodes, job: Job, *, probe_all: bool) -> ExpiryTimes:
+    """Return (endpoint URL or file, expiry as Unix time) for each readable certificate, without its copies on nodes.
 
-    May block for seconds. Raises InvalidInput if a file in the profile is unusable.
+    It takes one command per node. etcd logs every probe as a rejected connection, so without `probe_all` an endpoint
+    is probed only if no node has told its certificate. Raises InvalidInput if a file in the profile is unusable.
     """
-    certificates: list[tuple[str, Certificate | None]] = [
-        (source.url, source.certificate) for source in endpoint_states(client)
-    ]
-    certificates += [(source.path, source.certificate) for source in own_files(client)]
-    return tuple((location, certificate.not_after) for location, certificate in certificates if certificate is not None)
+    if not any(endpoint.tls for endpoint in client.endpoints):
+        return ()
+    inventory = read_node_files(nodes, job)
+    if probe_all:
+        found = {source.url: source.certificate for source in endpoint_states(client)}
+    else:
+        found = _endpoint_certificates(client, nodes, inventory, job)
+    found |= {file.path: file.certificate for file in own_files(client)}
+    certificates = {owner: certificate for owner, certificate in found.items() if certificate is not None}
+    for file in inventory.files:
+        listed = {(certificate.public_key, certificate.not_after) for certificate in certificates.values()}
+        if file.certificate and (file.certificate.public_key, file.certificate.not_after) not in listed:
+            certificates[f"{file.node}:{file.path}"] = file.certificate
+    return tuple((owner, certificate.not_after) for owner, certificate in certificates.items())
+
+
+def _endpoint_certificates(
+    client: EtcdClient, nodes: Nodes, inventory: CertificateInventory, job: Job
+) -> dict[str, Certificate | None]:
+    by_node = {file.node: file.certificate for file in inventory.files if file.use is CertificateUse.MEMBER}
+    by_url = {member.client_url: by_node.get(member.node) for member in inventory.members}
+    offline_hosts = {nodes[name].host for name in nodes if name not in nodes.online_names()}
+
+    def read(url: str, _job: Job) -> Certificate | None:
+        return by_url.get(url) or served_certificate(url)
+
+    urls = [endpoint.url for endpoint in client.endpoints if endpoint.tls and endpoint.host not in offline_hosts]
+    results = gather({url: partial(read, url) for url in urls}, job)
+    return {url: result for url, result in results.items() if isinstance(result, Certificate)}
 
 
 class CertificateExpiryCache:
@@ -109,6 +145,10 @@ class CertificateExpiryCache:
             self._thread = threading.Thread(target=self._run, name="etcd-certificates", daemon=True)
             self._thread.start()
         return self._expiry_times
+
+    def expire(self) -> None:
+        """Check again at the next call."""
+        self._next_check = 0.0
 
     def _run(self) -> None:
         try:

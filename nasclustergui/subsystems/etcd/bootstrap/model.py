@@ -22,6 +22,10 @@ WORKER_FILES = HeartbeatLogin(ca=files.CA_PATH, cert=files.CERTIFICATE_PATH, key
 DROP_IN_PATH = "/etc/systemd/system/etcd.service.d/nascluster.conf"
 
 
+def has_setup_token(settings: Mapping[str, str]) -> bool:
+    return settings.get("ETCD_INITIAL_CLUSTER_TOKEN", "").startswith(TOKEN_PREFIX)
+
+
 def required_packages(role: NodeRole) -> tuple[str, ...]:
     """Return the Debian packages that a node needs before the steps run."""
     return ("etcd-server", "etcd-client") if role == NodeRole.MANAGER else ("etcd-client",)
@@ -69,7 +73,7 @@ class EtcdNodeFacts:
     @property
     def is_configured(self) -> bool:
         """Whether it has the settings of a cluster that the application created."""
-        return self.installation.file_settings.get("ETCD_INITIAL_CLUSTER_TOKEN", "").startswith(TOKEN_PREFIX)
+        return has_setup_token(self.installation.file_settings)
 
     @property
     def has_started(self) -> bool:

@@ -155,7 +155,6 @@ def _preparation_steps(node: EtcdNodeFacts, settings: EtcdSettings) -> Iterator[
 
 
 def _initial_settings(facts: BootstrapFacts, spec: EtcdNodeSpec) -> dict[str, str]:
-    # The token comes first, so that even a truncated file is recognized as the application's.
     return {
         "ETCD_INITIAL_CLUSTER_TOKEN": TOKEN_PREFIX + cluster_folder_name(facts.profile.name),
         "ETCD_INITIAL_CLUSTER": ",".join(f"{node.spec.name}={node.spec.peer_url}" for node in facts.managers),

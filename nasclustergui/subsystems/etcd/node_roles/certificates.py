@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Iterator, Mapping, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from enum import StrEnum
 from pathlib import PurePosixPath
 from typing import TYPE_CHECKING
@@ -14,8 +14,10 @@ from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
+from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import duration
 from nasclustergui.local import files
+from nasclustergui.local.credentials import Credentials
 from nasclustergui.subsystems.etcd.node_roles.model import CertificateFiles, FileUpload, PreflightFinding
 from nasclustergui.subsystems.etcd.node_roles.settings import EtcdSettings, KeyPairPaths, ca_file_for, ca_files
 
@@ -64,6 +66,25 @@ class CertificateContext:
         """Return the CA certificate that the members trust for this pair."""
         path = ca_file_for(self.settings, pair.purpose)
         return self.template_files.contents.get(self.template_paths.get(path, path), b"")
+
+
+def default_choice(profile: Profile) -> CertificateChoice:
+    """Choose the CA that is stored on this workstation if there is one, and otherwise the files on the node."""
+    from nasclustergui.local.authority import StoredAuthority
+
+    stored = StoredAuthority.of(profile)
+    if not stored.exists():
+        return CertificateChoice()
+    return CertificateChoice(CertificateSource.ISSUE, ca=str(stored.certificate_file), ca_key=str(stored.key_file))
+
+
+def with_passphrase(choice: CertificateChoice, credentials: Credentials | None) -> CertificateChoice:
+    """Add the CA key's passphrase from the environment, the keyring or a prompt. Raises InvalidInput."""
+    from nasclustergui.local.authority import passphrase_if_encrypted
+
+    if not choice.ca_key:
+        return choice
+    return replace(choice, passphrase=passphrase_if_encrypted(choice.ca_key, credentials))
 
 
 def provide_certificates(

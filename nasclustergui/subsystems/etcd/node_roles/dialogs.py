@@ -307,6 +307,11 @@ class CertificateForm(QWidget):
             edit.textChanged.connect(self._on_text)
         self._update_visibility()
 
+    def preselect(self, choice: CertificateChoice) -> None:
+        self.ca.edit.setText(choice.ca)
+        self.ca_key.edit.setText(choice.ca_key)
+        self.source_buttons[choice.source].setChecked(True)
+
     def source(self) -> CertificateSource:
         return next(source for source, option in self.source_buttons.items() if option.isChecked())
 

@@ -17,6 +17,8 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.profile import NodeRole, Profile
 from nasclustergui.session.touched import system_paths
+from nasclustergui.subsystems.etcd.bootstrap.model import has_setup_token
+from nasclustergui.subsystems.etcd.bootstrap.steps import write_drop_in
 from nasclustergui.subsystems.etcd.members.plans import MEMBERS_RESOURCE
 from nasclustergui.subsystems.etcd.members.quorum import QuorumAssessment, assess_remove
 from nasclustergui.subsystems.etcd.model import EtcdState, Member, QuorumCounts
@@ -109,6 +111,8 @@ def _preparation_steps(candidate: PromotionCandidate) -> Iterator[Step]:
         yield steps.upload_file(node, upload, user)
     if candidate.inaccessible_paths:
         yield from steps.grant_file_access(node, candidate.inaccessible_paths, user)
+    if has_setup_token(candidate.settings):
+        yield write_drop_in(node)
     if dict(installation.file_settings) != dict(candidate.settings):
         yield steps.write_settings(node, candidate.settings)
 

@@ -15,7 +15,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
-from nasclustergui.subsystems.etcd.node_roles.certificates import CertificateChoice
+from nasclustergui.subsystems.etcd.node_roles.certificates import CertificateChoice, default_choice, with_passphrase
 from nasclustergui.subsystems.etcd.node_roles.dialogs import DemoteDialog, OnDone, OnFailed, PromoteDialog
 from nasclustergui.subsystems.etcd.node_roles.model import PromotionCandidate
 from nasclustergui.subsystems.etcd.node_roles.plans import DemotionCandidate, plan_demote, plan_promote
@@ -57,8 +57,11 @@ class NodeRolesFlow(Flow):
 
     def promote(self, node: str) -> PromoteDialog:
         roles: dict[str, str] = {}
+        default = default_choice(self._session.profile)
 
         def work(choice: CertificateChoice, store: Store, job: Job) -> PromotionCandidate:
+            if choice == default:
+                choice = with_passphrase(choice, self._session.credentials)
             candidate = read_candidate(store, node, job, choice)
             roles[node] = read_role(store, node, job)
             return candidate
@@ -72,6 +75,7 @@ class NodeRolesFlow(Flow):
         dialog = PromoteDialog(
             node=node, inspect=inspect, plan=plan, profile=self._session.profile, parent=self._window
         )
+        dialog.form.preselect(default)
         dialog.undo_requested.connect(lambda: self.demote(node))
         self._open(dialog)
         return dialog

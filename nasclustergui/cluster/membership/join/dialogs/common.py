@@ -420,6 +420,11 @@ class HeartbeatLoginForm(QWidget):
         self.password.setPlaceholderText(_("unchanged") if login.keep_password else "")
         if self._login_works:
             self.status_label.set_text(_("etcd accepts the existing credentials."))
+        elif lacks_certificate and facts.stored_authority:
+            self.status_label.set_text(_("The stored CA issues the client certificate that etcd requires."))
+            self.ca_certificate.edit.setText(facts.stored_authority.certificate_path)
+            self.ca_key.edit.setText(facts.stored_authority.key)
+            self.issue_certificate_box.setChecked(True)
         elif lacks_certificate:
             self.status_label.set_text(
                 _("etcd requires a client certificate. Issue one, or specify one that is on the node.")

@@ -15,6 +15,7 @@ from nasclustergui.remote.etcd.users import Permission
 from nasclustergui.subsystems.etcd.access import model
 from nasclustergui.subsystems.etcd.access.model import ROOT, AccessState, EtcdUser
 from nasclustergui.subsystems.etcd.access.read import TlsState
+from nasclustergui.subsystems.etcd.certificates.model import CertificateInventory
 from nasclustergui.subsystems.etcd.health import (
     EXPIRY_WARNING_DAYS,
     SECONDS_PER_DAY,
@@ -159,6 +160,24 @@ def certificate_rows(tls: TlsState, names: Mapping[str, str], *, stale: bool = F
     shown = [_endpoint_row(entry, names, now) for entry in tls.endpoints] + [
         _file_row(entry, now) for entry in tls.files
     ]
+    return build_rows(certificate_columns(now, stale=stale), shown, lambda entry: entry.key, stale)
+
+
+def node_file_rows(inventory: CertificateInventory, *, stale: bool = False) -> list[Row]:
+    """Return a row for each certificate file on a node, and for each node that could not be read."""
+    now = wall_time()
+    shown = []
+    for file in inventory.files:
+        if not file.node:
+            continue
+        status: tuple[str, str] = (DisplayState.CRITICAL, _("Not readable"))
+        if file.certificate is not None:
+            status = _validity_status(file.certificate, now)[:2]
+        head = Cell(file.node, CellKind.NAME, "file-text", file.use.label, tip=file.path)
+        shown.append(CertificateRow(f"{file.node}:{file.path}", head, (*status, file.path), file.certificate))
+    for node, error in inventory.errors.items():
+        head = Cell(node, CellKind.NAME, "file-text")
+        shown.append(CertificateRow(node, head, (DisplayState.UNKNOWN, _("Unknown"), error), None))
     return build_rows(certificate_columns(now, stale=stale), shown, lambda entry: entry.key, stale)
 
 

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable
 
 from PySide6.QtCore import QSize
@@ -10,15 +9,15 @@ from PySide6.QtWidgets import QLineEdit, QWidget
 
 from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import NasError
-from nasclustergui.core.i18n import N_, _, join_sentences
+from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
-from nasclustergui.core.units import short_time
 from nasclustergui.subsystems.etcd.access import dialogs, plans
 from nasclustergui.subsystems.etcd.access.model import ROOT, AccessState, EtcdUser
 from nasclustergui.subsystems.etcd.access.plans import plan_disable_auth
-from nasclustergui.subsystems.etcd.access.read import TlsState, read_access, read_tls_state
+from nasclustergui.subsystems.etcd.access.read import TlsState, read_access
 from nasclustergui.subsystems.etcd.access.view import rows
+from nasclustergui.subsystems.etcd.access.view.certificates import CertificatesPane
 from nasclustergui.subsystems.etcd.dialogs.password_fields import password_edit
 from nasclustergui.subsystems.etcd.page.section import EtcdReader, EtcdSection
 from nasclustergui.subsystems.etcd.page.table_pane import TablePane
@@ -44,7 +43,6 @@ from nasclustergui.ui.widgets.parts import (
 )
 
 REFRESH_INTERVAL_MS = 10_000
-CERTIFICATE_REFRESH_INTERVAL = 300.0  # seconds; certificates rarely change
 _VIEW_IDS = ("users", "roles", "certificates")
 
 
@@ -53,8 +51,6 @@ class AccessSection(EtcdSection):
 
     def __init__(self, reader: EtcdReader, parent: QWidget | None = None) -> None:
         super().__init__(reader, parent)
-        self.tls: TlsState | None = None
-        self._tls_read_at = 0.0
         self.header = AccessHeader(self)
         self._make_views()
         self.stack = ContentStack(box(col(self.header, Separator(), (self._switcher, 1), gap=0)), _("Reading etcd…"))
@@ -97,17 +93,15 @@ class AccessSection(EtcdSection):
             empty=("shield", no_data_text, ""),
             row_buttons=role_buttons,
         )
-        self.recheck_button = tool_button(_("Check again"), "refresh-cw", self.read_certificates)
-        empty = ("shield", _("No certificates read yet"), _("The certificates are being read from the endpoints."))
-        tree = build_table(_("etcd certificates"), rows.certificate_columns(0.0), flat=True)
-        self.certificates = TablePane(self.reader, tree, empty)
+        self.certificates = CertificatesPane(self.reader)
+        self.certificates.plan_proposed.connect(self.plan_proposed)
         self._views = (self.users, self.roles, self.certificates)
         self._switcher = ViewSwitcher(
             _("Access views"),
             [
                 View(_("Users"), self.users, [self.add_button, *self.user_buttons]),
                 View(_("Roles"), self.roles, [self.add_role_button, *role_buttons]),
-                View(_("Certificates"), self.certificates, [self.recheck_button]),
+                View(_("Certificates"), self.certificates, self.certificates.buttons),
             ],
         )
         self.view_selector = self._switcher.selector
@@ -122,11 +116,14 @@ class AccessSection(EtcdSection):
         """The users and roles as last read, or None before the first read."""
         return self.access_query.value
 
+    @property
+    def tls(self) -> TlsState | None:
+        return self.certificates.tls
+
     # ---- Called by the page
 
     def on_shown(self) -> None:
-        if time.monotonic() - self._tls_read_at > CERTIFICATE_REFRESH_INTERVAL or not self._tls_read_at:
-            self.read_certificates()
+        self.certificates.read_endpoints_if_outdated()
 
     def set_filter(self, text: str) -> None:
         for view in self._views:
@@ -151,7 +148,13 @@ class AccessSection(EtcdSection):
         access = self.access
         stale = self.access_query.error is not None
         if access is None:
+            if self.reader.profile.etcd.ca:  # An expired certificate has to be renewed while etcd is unavailable.
+                self.header.hide()
+                self.users.show_rows([])
+                self.roles.show_rows([])
+                self.stack.show_content()
             return
+        self.header.show()
         if not stale:
             self.stack.show_content()
         self.header.show_access(access, self._refresh_error())
@@ -167,25 +170,6 @@ class AccessSection(EtcdSection):
             )
         self.users.show_rows(build_rows(rows.user_columns(access), access.users, lambda user: user.name, stale))
         self.roles.show_rows(rows.role_rows(access, stale=stale))
-        self._show_certificates()
-
-    def _show_certificates(self, error: NasError | None = None) -> None:
-        tls = self.tls
-        names = {node.host: node.name for node in self.reader.profile.nodes}
-        shown = rows.certificate_rows(tls, names, stale=error is not None) if tls is not None else []
-        checked_text = _("Checked at {time}.").format(time=short_time(tls.read_at)) if tls is not None else ""
-        self.certificates.show_rows(
-            shown, join_sentences(error.with_hint, checked_text) if error is not None else checked_text
-        )
-
-    def read_certificates(self) -> None:
-        """Read the certificates of the endpoints."""
-        self._tls_read_at = time.monotonic()
-        self.reader.read(self, read_tls_state, self._on_tls_read, self._show_certificates)
-
-    def _on_tls_read(self, tls: TlsState) -> None:
-        self.tls = tls
-        self._show_certificates()
 
     def _refresh_error(self) -> str:
         error = self.access_query.error

@@ -11,6 +11,28 @@ from nasclustergui.core.i18n import _
 def add_commands(parser: argparse.ArgumentParser) -> None:
     parsers = parser.add_subparsers(dest="kind", required=True, metavar="COMMAND")
     group = CommandGroup(parsers, "nasclustergui.subsystems.etcd.certificates.cli", add_common_options)
+    group.add_command("list", _("list the certificates of the nodes and this workstation"), "run:list_certificates")
+    renew = group.add_command("renew", _("renew the certificates, one node at a time"), "run:renew", change=True)
+    renew.add_argument(
+        "nodes", nargs="*", metavar="NODE", help=_("only these nodes (default: all, and this workstation)")
+    )
+    renew.add_argument(
+        "--ca", action="store_true", help=_("also renew the CA certificate and restart the etcd members")
+    )
+    group.add_command(
+        "add-admin",
+        _("create a profile and a certificate for another administrator"),
+        "run:add_administrator",
+        {"name": _("the name in the certificate"), "folder": _("the folder to create")},
+        change=True,
+    )
+    group.add_command(
+        "import-ca",
+        _("store an existing CA on this workstation, such as from a backup"),
+        "run:import_authority",
+        {"certificate": _("the certificate file"), "key": _("the private key of that certificate")},
+        change=True,
+    )
     _add_step_commands(group)
 
 

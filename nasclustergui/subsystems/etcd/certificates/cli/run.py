@@ -2,17 +2,99 @@
 
 from __future__ import annotations
 
+import math
 from argparse import Namespace
+from functools import partial
+from typing import Any
 
 from nasclustergui.console.exit_codes import Exit
+from nasclustergui.console.job_runner import run_query
 from nasclustergui.console.plan_command import run_plan_command
+from nasclustergui.console.table import print_result
+from nasclustergui.console.terminal import print_note
+from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
-from nasclustergui.core.plan import Step
+from nasclustergui.core.plan import Step, location_label
 from nasclustergui.core.profile import Profile
+from nasclustergui.core.units import DASH
+from nasclustergui.local.authority import StoredAuthority, missing_authority_error
 from nasclustergui.machines.heartbeat.model import HeartbeatLogin
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.etcd.certificates import plans, steps
+from nasclustergui.subsystems.etcd.certificates.model import CertificateFile, CertificateInventory
+from nasclustergui.subsystems.etcd.certificates.read import read_inventory
+from nasclustergui.subsystems.etcd.certificates.renewal import plan_renew
+from nasclustergui.subsystems.etcd.health import days_until_expiry, expiry_severity
+from nasclustergui.subsystems.etcd.node_roles.certificates import format_time
+
+
+def list_certificates(session: Session, options: Namespace) -> Exit:
+    """List the files. Fails if one is unknown, unreadable or about to expire."""
+    inventory = _read_inventory(session)
+    folder = str(StoredAuthority.of(session.profile).folder) if inventory.authority else None
+    data = {
+        "certificates": [_file_data(file) for file in inventory.files],
+        "errors": dict(inventory.errors),
+        "ca_folder": folder,
+    }
+    header = (_("Location"), _("Type"), _("Valid until"), _("Days left"), _("File"))
+    print_result(options, data, [header, *map(_file_row, inventory.files)], _("No certificates were found."))
+    if not options.json:
+        for error in inventory.errors.values():
+            print_note(error)
+        print_note(
+            _("The CA is stored in {folder}.").format(folder=folder) if folder else str(missing_authority_error())
+        )
+    all_valid = all(
+        file.certificate and expiry_severity(file.certificate, wall_time()) != "critical" for file in inventory.files
+    )
+    return Exit.OK if all_valid and not inventory.errors else Exit.FAILED
+
+
+def _file_data(file: CertificateFile) -> dict[str, Any]:
+    certificate = file.certificate
+    return {
+        "node": file.node or None,
+        "path": file.path,
+        "use": file.use.value,
+        "subject": certificate.subject if certificate else None,
+        "issuer": certificate.issuer if certificate else None,
+        "expires": certificate.not_after if certificate else None,
+    }
+
+
+def _file_row(file: CertificateFile) -> tuple[str, ...]:
+    validity = (_("Not readable"), DASH)
+    if certificate := file.certificate:
+        validity = (format_time(certificate.not_after), str(math.floor(days_until_expiry(certificate, wall_time()))))
+    return (location_label(file.node), file.use.label, *validity, file.path)
+
+
+def renew(session: Session, options: Namespace) -> Exit:
+    plan = plan_renew(_read_inventory(session), session.profile, options.nodes, include_ca=options.ca)
+    if options.yes and not options.json:  # Nobody has seen the plan, which may leave out some certificates.
+        for consequence in plan.consequences:
+            if consequence.severity >= Severity.WARN:
+                print_note(f"{consequence.title}. {consequence.text}")
+    return run_plan_command(session, plan, options)
+
+
+def add_administrator(session: Session, options: Namespace) -> Exit:
+    return run_plan_command(
+        session, plans.plan_add_administrator(session.profile, options.name, options.folder), options
+    )
+
+
+def import_authority(session: Session, options: Namespace) -> Exit:
+    return run_plan_command(
+        session, plans.plan_import_authority(session.profile, options.certificate, options.key), options
+    )
+
+
+def _read_inventory(session: Session) -> CertificateInventory:
+    return run_query(session, _("Read certificates"), partial(read_inventory, session.nodes, session.profile))
 
 
 def run_step(session: Session, options: Namespace) -> Exit:

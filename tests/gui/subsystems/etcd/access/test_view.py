@@ -196,6 +196,6 @@ def test_certificate_rows_show_problems(section: AccessSection) -> None:
         ("The profile's CA file", "Not readable"),
     ]
     section.access_query._on_value(replace(ACCESS, admin_user=""))
-    section._on_tls_read(found)
+    section.certificates._on_tls_read(found)
     section.select("certificates")
     assert section.certificates.tree.isVisible()

@@ -1,0 +1,104 @@
+"""The certificates of the endpoints, the profile and the nodes, with the actions that need the CA."""
+
+from __future__ import annotations
+
+import time
+
+from nasclustergui.core.errors import NasError
+from nasclustergui.core.i18n import _, join_sentences
+from nasclustergui.core.job import Job
+from nasclustergui.core.units import short_time
+from nasclustergui.local.authority import missing_authority_error
+from nasclustergui.subsystems.etcd.access.read import TlsState, read_tls_state
+from nasclustergui.subsystems.etcd.access.view import rows
+from nasclustergui.subsystems.etcd.certificates import dialogs
+from nasclustergui.subsystems.etcd.certificates.model import CertificateInventory
+from nasclustergui.subsystems.etcd.certificates.read import read_inventory
+from nasclustergui.subsystems.etcd.page.section import EtcdReader
+from nasclustergui.subsystems.etcd.page.table_pane import TablePane
+from nasclustergui.subsystems.etcd.store import Store
+from nasclustergui.ui.pages.section import build_table, tool_button
+
+REFRESH_INTERVAL = 300.0  # seconds; certificates rarely change
+
+
+class CertificatesPane(TablePane):
+    def __init__(self, reader: EtcdReader) -> None:
+        empty = ("shield", _("No certificates read yet"), _("The certificates are being read from the endpoints."))
+        super().__init__(reader, build_table(_("etcd certificates"), rows.certificate_columns(0.0), flat=True), empty)
+        self.tls: TlsState | None = None
+        self._tls_error: NasError | None = None
+        self._tls_read_at = 0.0
+        self.renew_button = tool_button(_("Renew…"), "key-round", self.renew)
+        self.administrator_button = tool_button(_("Add administrator…"), "user-plus", self.add_administrator)
+        self.import_button = tool_button(_("Import CA…"), "shield", self.import_authority)
+        self.recheck_button = tool_button(_("Check again"), "refresh-cw", self.check_again)
+        self.buttons = [self.renew_button, self.administrator_button, self.import_button, self.recheck_button]
+        self.inventory_query = self.add_query(self._read_inventory, self._show)
+        reader.changed.connect(self._on_cluster_changed)
+        self._show()
+
+    def on_shown(self) -> None:
+        self.read_endpoints_if_outdated()
+
+    def read_endpoints_if_outdated(self) -> None:
+        if not self._tls_read_at or time.monotonic() - self._tls_read_at > REFRESH_INTERVAL:
+            self._tls_read_at = time.monotonic()
+            self.reader.read(self, read_tls_state, self._on_tls_read, self._on_tls_failed)
+
+    def check_again(self) -> None:
+        self.inventory_query.refresh()
+        self._on_cluster_changed()
+
+    def renew(self) -> None:
+        """Open the renewal dialog with freshly read files, or ask for the CA if it is not stored."""
+
+        def open_dialog(inventory: CertificateInventory) -> None:
+            if inventory.authority is None:
+                self.import_authority()
+            else:
+                self.open_plan_dialog(dialogs.RenewCertificatesDialog(inventory, self.reader.profile, self.window()))
+
+        self.run_query(self._read_inventory, open_dialog, self.report_error)
+
+    def add_administrator(self) -> None:
+        self.open_plan_dialog(dialogs.AddAdministratorDialog(self.reader.profile, self.window()))
+
+    def import_authority(self) -> None:
+        self.open_plan_dialog(dialogs.ImportAuthorityDialog(self.reader.profile, self.window()))
+
+    def _read_inventory(self, store: Store, job: Job) -> CertificateInventory:
+        return read_inventory(store.nodes, self.reader.profile, job)
+
+    def _on_cluster_changed(self) -> None:
+        self._tls_read_at = 0.0
+        if self.isVisible():
+            self.read_endpoints_if_outdated()
+
+    def _on_tls_read(self, tls: TlsState) -> None:
+        self.tls = tls
+        self._tls_error = None
+        self._show()
+
+    def _on_tls_failed(self, error: NasError) -> None:
+        self._tls_error = error
+        self._show()
+
+    def _show(self) -> None:
+        inventory = self.inventory_query.value
+        inventory_error = self.inventory_query.error
+        notes = [error.with_hint for error in (self._tls_error, inventory_error) if error is not None]
+        shown = []
+        if self.tls is not None:
+            names = {node.host: node.name for node in self.reader.profile.nodes}
+            shown += rows.certificate_rows(self.tls, names, stale=self._tls_error is not None)
+            notes.append(_("Checked at {time}.").format(time=short_time(self.tls.read_at)))
+        if inventory is not None:
+            shown += rows.node_file_rows(inventory, stale=inventory_error is not None)
+        self.show_rows(shown, join_sentences(*notes))
+        blocker = self.reader.profile.recording_notice
+        self.import_button.set_enabled(not blocker, blocker)
+        if inventory is not None and inventory.authority is None:
+            blocker = str(missing_authority_error())
+        for control in (self.renew_button, self.administrator_button):
+            control.set_enabled(not blocker, blocker)

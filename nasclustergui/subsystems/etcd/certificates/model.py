@@ -1,0 +1,64 @@
+"""The certificate files that etcd, the heartbeats and this workstation use."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from enum import StrEnum
+
+from nasclustergui.core.i18n import _
+from nasclustergui.local.certificates import Certificate
+from nasclustergui.machines.heartbeat.model import HeartbeatLogin
+
+
+class CertificateUse(StrEnum):
+    MEMBER = "member"
+    PEER = "peer"  # Only if a member has a separate certificate for its peers.
+    HEARTBEAT = "heartbeat"
+    WORKSTATION = "workstation"
+    CA = "ca"  # A copy of the CA certificate.
+
+    @property
+    def label(self) -> str:
+        return {
+            CertificateUse.MEMBER: _("etcd member"),
+            CertificateUse.PEER: _("etcd peer"),
+            CertificateUse.HEARTBEAT: _("Heartbeat"),
+            CertificateUse.WORKSTATION: _("Client certificate"),
+            CertificateUse.CA: _("CA certificate"),
+        }[self]
+
+
+@dataclass(frozen=True)
+class CertificateFile:
+    """A file on a node or, if `node` is empty, on this workstation. `certificate` is None if it is unreadable."""
+
+    node: str
+    path: str
+    use: CertificateUse
+    certificate: Certificate | None
+
+
+@dataclass(frozen=True)
+class RunningMember:
+    """A running etcd with TLS. `login` names the files with which etcdctl can query it on its node."""
+
+    node: str
+    client_url: str
+    login: HeartbeatLogin
+    is_ready: bool  # It serves clients only once it has joined its cluster.
+
+
+@dataclass(frozen=True)
+class CertificateInventory:
+    """The certificate files of a cluster.
+
+    Attributes:
+        errors: Why a node's files are unknown, by node.
+        authority: The certificate of the CA that is stored on this workstation, if any.
+    """
+
+    files: tuple[CertificateFile, ...] = ()
+    members: tuple[RunningMember, ...] = ()
+    errors: Mapping[str, str] = field(default_factory=dict)
+    authority: Certificate | None = None

@@ -1,0 +1,139 @@
+"""Reads the certificate files with one command per node. It works while etcd is unavailable."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from functools import partial
+
+from nasclustergui.core.command import Result
+from nasclustergui.core.errors import InvalidInput, NasError
+from nasclustergui.core.i18n import _
+from nasclustergui.core.job import Job
+from nasclustergui.core.parallel import gather
+from nasclustergui.core.profile import EtcdProfile, Profile
+from nasclustergui.local.authority import StoredAuthority
+from nasclustergui.local.certificates import Certificate, read_certificate
+from nasclustergui.local.files import read_file
+from nasclustergui.machines.certificates import PRINT_CERTIFICATES
+from nasclustergui.machines.heartbeat.files import SETTINGS_PATH
+from nasclustergui.machines.heartbeat.model import HeartbeatLogin
+from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
+from nasclustergui.remote.node import Node, Nodes
+from nasclustergui.subsystems.etcd.certificates.model import (
+    CertificateFile,
+    CertificateInventory,
+    CertificateUse,
+    RunningMember,
+)
+from nasclustergui.subsystems.etcd.node_roles.settings import ENVIRONMENT_FILE
+
+# Prints the relevant settings as "@NAME VALUE", each followed by the certificates in the file that it names.
+_SCRIPT = rf"""pid=0
+for property in $(systemctl show etcd.service -p MainPID -p ActiveState 2> /dev/null); do
+    case $property in MainPID=*) pid=${{property#*=}} ;; *) echo "@state ${{property#*=}}" ;; esac
+done
+{{
+    if [ "$pid" != 0 ]; then
+        tr '\0' '\n' < "/proc/$pid/environ"
+        tr '\0' ' ' < "/proc/$pid/cmdline" | sed -E 's/ --?([a-z-]+)/\nETCD_\U\1/g'
+    else
+        cat -- "$1"
+    fi
+    echo; cat -- "$2"
+}} 2> /dev/null | sed -nE "s/[\"'\r]//g; s/^(ETCD_[A-Z_-]*(FILE|URLS)|ETCDCTL_(CA)?CERT)[= ]/\1 /p" |
+while read -r name value; do
+    printf '@%s %s\n' "$name" "$value"
+    case $name in *CERT* | *TRUSTED*) {PRINT_CERTIFICATES} -- "$value" 2> /dev/null; echo ;; esac
+done
+echo @end
+"""
+_COMMAND = replace(shell(_SCRIPT, ENVIRONMENT_FILE, SETTINGS_PATH, timeout=8.0), recorded=False, only_reads=True)
+_SETTING_PATTERN = re.compile(r"^@(\S+) (.+)\n([^@]*)", re.MULTILINE)
+# A file with several uses is listed under the first.
+_USES = {
+    "ETCD_CERT_FILE": CertificateUse.MEMBER,
+    "ETCD_PEER_CERT_FILE": CertificateUse.PEER,
+    "ETCDCTL_CERT": CertificateUse.HEARTBEAT,
+    "ETCD_TRUSTED_CA_FILE": CertificateUse.CA,
+    "ETCD_PEER_TRUSTED_CA_FILE": CertificateUse.CA,
+    "ETCDCTL_CACERT": CertificateUse.CA,
+}
+
+
+def read_inventory(nodes: Nodes, profile: Profile, job: Job) -> CertificateInventory:
+    """Read the files of all nodes and of this workstation, and the stored CA. Raises InvalidInput for a recording."""
+    if profile.recording_notice:
+        raise InvalidInput(_("A recording does not contain the nodes' certificate files."))
+    inventory = read_node_files(nodes, job)
+    authority = StoredAuthority.of(profile)
+    return replace(
+        inventory,
+        files=(*inventory.files, *read_workstation_files(profile.etcd)),
+        authority=authority.certificate() if authority.exists() else None,
+    )
+
+
+def read_node_files(nodes: Nodes, job: Job) -> CertificateInventory:
+    results = gather({name: partial(_read_node, nodes[name]) for name in nodes}, job)
+    readings = [result for result in results.values() if not isinstance(result, NasError)]
+    return CertificateInventory(
+        files=tuple(file for reading in readings for file in reading.files),
+        members=tuple(member for reading in readings for member in reading.members),
+        errors={name: str(result) for name, result in results.items() if isinstance(result, NasError)},
+    )
+
+
+def read_workstation_files(etcd: EtcdProfile) -> Iterator[CertificateFile]:
+    for use, path in ((CertificateUse.WORKSTATION, etcd.cert), (CertificateUse.CA, etcd.ca)):
+        if not path:
+            continue
+        try:
+            certificate = read_certificate(read_file(path))
+        except InvalidInput:
+            certificate = None
+        yield CertificateFile("", path, use, certificate)
+
+
+def _read_node(node: Node, job: Job) -> CertificateInventory:
+    return parse_node_files(node.name, node.run(_COMMAND, job))
+
+
+def parse_node_files(node: str, result: Result) -> CertificateInventory:
+    """Parse one node's output. Raises NasError if its certificates cannot be determined."""
+    if not parse_tagged_lines(result):
+        raise unexpected_output_error(node, result)
+    settings = {}
+    contents = {}
+    for name, value, pem in _SETTING_PATTERN.findall(result.stdout):
+        settings[name.replace("-", "_")] = value
+        if pem.strip():
+            contents[value] = pem
+    if "ETCD_CONFIG_FILE" in settings:
+        raise NasError(_("etcd on {node} uses a YAML configuration file, which is not read.").format(node=node))
+    files: dict[str, CertificateFile] = {}
+    for name, use in _USES.items():
+        if (path := settings.get(name)) and path not in files:
+            files[path] = CertificateFile(node, path, use, _parse_certificate(contents.get(path, "")))
+    return CertificateInventory(tuple(files.values()), tuple(_running_member(node, settings)))
+
+
+def _parse_certificate(pem: str) -> Certificate | None:
+    try:
+        return read_certificate(pem.encode(errors="replace"))
+    except InvalidInput:
+        return None
+
+
+def _running_member(node: str, settings: Mapping[str, str]) -> Iterator[RunningMember]:
+    if settings.get("state") not in ("active", "activating") or "ETCD_CERT_FILE" not in settings:
+        return
+    prefix = "ETCD_PEER_" if "ETCD_PEER_CERT_FILE" in settings else "ETCD_"  # A peer certificate is also a client's.
+    login = HeartbeatLogin(
+        ca=settings.get("ETCD_TRUSTED_CA_FILE", ""),
+        cert=settings[f"{prefix}CERT_FILE"],
+        key=settings.get(f"{prefix}KEY_FILE", ""),
+    )
+    url = settings.get("ETCD_ADVERTISE_CLIENT_URLS", "").split(",")[0]
+    yield RunningMember(node, url, login, is_ready=settings["state"] == "active")

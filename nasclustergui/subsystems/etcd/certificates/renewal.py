@@ -1,0 +1,177 @@
+"""The plan that renews certificates node by node.
+
+etcd loads its own certificate for every new connection, so members are restarted only for a new CA certificate.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+
+from nasclustergui.core.clock import wall_time
+from nasclustergui.core.command import Command
+from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _
+from nasclustergui.core.plan import Consequence, Plan, Risk, Step, location_label
+from nasclustergui.core.postcondition import command_succeeds, unit_is_active
+from nasclustergui.core.profile import Profile
+from nasclustergui.local.authority import CERTIFICATE_LIFETIME, missing_authority_error
+from nasclustergui.local.certificates import Certificate, is_signed_by
+from nasclustergui.remote.etcd.endpoint import parse_endpoint
+from nasclustergui.subsystems.etcd.certificates import steps
+from nasclustergui.subsystems.etcd.certificates.model import (
+    CertificateFile,
+    CertificateInventory,
+    CertificateUse,
+    RunningMember,
+)
+from nasclustergui.subsystems.etcd.certificates.plans import CERTIFICATES_RESOURCE, require_nodes
+from nasclustergui.subsystems.etcd.commands.node_etcdctl import etcdctl_script
+from nasclustergui.subsystems.etcd.members.plans import MEMBERS_RESOURCE
+from nasclustergui.subsystems.etcd.node_roles.certificates import format_time
+from nasclustergui.subsystems.etcd.node_roles.steps import ETCD_UNIT
+from nasclustergui.subsystems.etcd.store import etcd_plan, sort_by_severity
+
+_ALL_HEALTHY = "etcdctl endpoint health --cluster"
+_RESTART_TIMEOUT = 120.0
+_FAULT_TOLERANT_SIZE = 3
+
+
+def plan_renew(
+    inventory: CertificateInventory, profile: Profile, nodes: Sequence[str] = (), *, include_ca: bool = False
+) -> Plan:
+    """Plan renewing the certificates of `nodes`, or of all nodes and this workstation. Raises InvalidInput."""
+    require_nodes(profile, nodes)
+    authority = inventory.authority
+    if authority is None:
+        raise missing_authority_error()
+    own_files = [file for file in inventory.files if _belongs_to(file, authority)]
+    ca_expiry = min([authority.not_after, *_ca_copy_expiries(own_files, authority)])
+    ca_has_expired = ca_expiry <= wall_time()
+    _check_scope(inventory, nodes, include_ca=include_ca, ca_has_expired=ca_has_expired)
+    selected = [
+        file
+        for file in inventory.files
+        if (not nodes or file.node in nodes) and (include_ca or file.use is not CertificateUse.CA)
+    ]
+    files = [file for file in selected if file in own_files]
+    if not files:
+        raise InvalidInput(_("No certificate of the stored CA was found."))
+
+    plan_steps = [steps.extend_authority(profile)] if include_ca else []
+    plan_steps += [_renewal_step(file, inventory, profile) for file in files if file.node]
+    if include_ca:
+        plan_steps += _restart_steps(inventory.members, keep_quorum=not ca_has_expired)
+    # This workstation comes last, so that its expiry alert remains until everything else is done.
+    plan_steps += [steps.renew_file(file.path) for file in files if not file.node]
+
+    consequences = [_skipped_file(file) for file in selected if file not in files]
+    if not nodes:
+        for node, error in inventory.errors.items():
+            consequences.append(Consequence(Severity.WARN, _("{node} is left out").format(node=node), error))
+    if include_ca:
+        consequences += _ca_consequences(inventory, profile, ca_has_expired=ca_has_expired)
+    else:
+        consequences += _certificate_consequences(ca_expiry)
+    return etcd_plan(
+        profile.name,
+        plan_steps,
+        sort_by_severity(consequences),
+        undo_text=_("Replaced files are kept with the suffix {suffix}.").format(suffix=".old"),
+        cancel_text=_("Old and new certificates work together. Renew again to finish."),
+        title=_("Renew certificates"),
+        icon="key-round",
+        touches=(CERTIFICATES_RESOURCE, MEMBERS_RESOURCE),
+        seconds=float(len(plan_steps)),
+    )
+
+
+def _belongs_to(file: CertificateFile, authority: Certificate) -> bool:
+    if file.certificate is None:
+        return False
+    if file.use is CertificateUse.CA:
+        return is_signed_by(authority.pem, file.certificate.pem)
+    return is_signed_by(file.certificate.pem, authority.pem)
+
+
+def _ca_copy_expiries(files: Sequence[CertificateFile], authority: Certificate) -> Iterator[float]:
+    for file in files:
+        if file.certificate is not None and file.certificate.public_key == authority.public_key:
+            yield file.certificate.not_after
+
+
+def _check_scope(
+    inventory: CertificateInventory, nodes: Sequence[str], *, include_ca: bool, ca_has_expired: bool
+) -> None:
+    if include_ca and nodes:
+        raise InvalidInput(_("The CA certificate can only be renewed on all nodes together."))
+    if ca_has_expired and not include_ca:
+        raise InvalidInput(_("The CA certificate has expired."), hint=_renew_ca_hint())
+    for node, error in inventory.errors.items():
+        if include_ca or node in nodes:
+            raise InvalidInput(_("The certificates of {node} cannot be read.").format(node=node), hint=error)
+
+
+def _renewal_step(file: CertificateFile, inventory: CertificateInventory, profile: Profile) -> Step:
+    step = steps.renew_file(file.path, file.node)
+    member = next((member for member in inventory.members if member.node == file.node and member.is_ready), None)
+    if member is None or file.use is not CertificateUse.MEMBER:
+        return step
+    # The advertised URL may be in a network that this workstation cannot reach.
+    endpoints = [url for url in profile.etcd.endpoints if profile.hosts.get(parse_endpoint(url).host) == file.node]
+    return step.verified_by(steps.is_served(file.node, file.path, endpoints[0] if endpoints else member.client_url))
+
+
+def _restart_steps(members: Sequence[RunningMember], *, keep_quorum: bool) -> Iterator[Step]:
+    """Restart the members, each only while all are healthy. With an expired CA, none is until most were restarted."""
+    for member in members:
+        if keep_quorum:
+            yield _wait_for_all_members(member)
+        options = () if keep_quorum else ("--no-block",)
+        restart = Step(
+            title=_("Restart etcd on {node}").format(node=member.node),
+            node=member.node,
+            command=Command(("systemctl", "restart", *options, ETCD_UNIT), timeout=_RESTART_TIMEOUT),
+            driver="nodes",
+            risk=Risk.CAUTION,
+        )
+        yield restart.verified_by(unit_is_active(ETCD_UNIT)) if keep_quorum else restart
+    if members:
+        yield _wait_for_all_members(members[0])
+
+
+def _wait_for_all_members(member: RunningMember) -> Step:
+    wait = etcdctl_script(f"retry {_ALL_HEALTHY}", endpoints=[member.client_url], files=member.login)
+    check = etcdctl_script(_ALL_HEALTHY, endpoints=[member.client_url], files=member.login)
+    step = Step(title=_("Wait until all etcd members are healthy"), node=member.node, command=wait, driver="nodes")
+    return step.verified_by(command_succeeds(_("All etcd members are healthy"), check))
+
+
+def _skipped_file(file: CertificateFile) -> Consequence:
+    title = _("{file} on {node} is not renewed").format(file=file.path, node=location_label(file.node))
+    reason = _("It belongs to another CA.") if file.certificate else _("It is missing or contains no certificate.")
+    return Consequence(Severity.WARN, title, reason)
+
+
+def _certificate_consequences(ca_expiry: float) -> Iterator[Consequence]:
+    text = _("Each certificate keeps its key and names, and is used from the next connection on.")
+    yield Consequence(Severity.OK, _("etcd is not restarted"), text)
+    if ca_expiry < wall_time() + CERTIFICATE_LIFETIME:
+        title = _("The certificates expire with the CA, on {time}").format(time=format_time(ca_expiry))
+        yield Consequence(Severity.WARN, title, _renew_ca_hint())
+
+
+def _ca_consequences(
+    inventory: CertificateInventory, profile: Profile, *, ca_has_expired: bool
+) -> Iterator[Consequence]:
+    if ca_has_expired or len(inventory.members) < _FAULT_TOLERANT_SIZE:
+        yield Consequence(Severity.WARN, _("etcd is unavailable while its members restart"))
+    else:
+        text = _("A member is restarted only while all members are healthy, so quorum is kept.")
+        yield Consequence(Severity.INFO, _("The etcd members are restarted one at a time"), text)
+    yield Consequence(Severity.INFO, _("Other administrators need the new CA certificate before the old one expires"))
+    yield steps.backup_reminder(profile)
+
+
+def _renew_ca_hint() -> str:
+    return _("Also renew the CA certificate (--ca on the command line).")
