@@ -32,6 +32,7 @@ nav:
       - Storage:
           - user/storage/volumes.md
           - user/storage/layout.md
+          - user/storage/prepare-disk.md
           - user/storage/create-volume.md
           - user/storage/expand-volume.md
           - user/storage/shrink-volume.md
@@ -96,6 +97,7 @@ nav:
       - Speicher:
           - de/storage/volumes.md
           - de/storage/layout.md
+          - de/storage/prepare-disk.md
           - de/storage/create-volume.md
           - de/storage/expand-volume.md
           - de/storage/shrink-volume.md
