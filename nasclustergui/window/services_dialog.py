@@ -50,9 +50,14 @@ class ServicesDialog(SmallDialog):
 
     def _service_row(self, entry: Entry, absence: InvalidInput | None) -> QWidget:
         """Build a service's line. `absence` says what the profile lacks for it; None if it was only not found."""
-        not_found = _("Not found on any node. Its page appears as soon as it is installed on one.")
         service = next((key for key, item in INSTALLERS.items() if item.subsystem == entry.subsystem_id), "")
-        hint = Label(not_found if absence is None else absence.hint, "caption", "text2", wrap=True)
+        if absence is None:
+            text = _("Not found on any node. Its page appears as soon as it is installed on one.")
+        elif service:
+            text = _("Install it, or add an existing installation in the cluster settings.")
+        else:
+            text = absence.with_hint
+        hint = Label(text, "caption", "text2", wrap=True)
         layout = row(Icon(entry.icon, "text2", 16), (col(Label(entry.title, "strong"), hint, gap=2), 1), gap=10)
         if absence is None:
             show = button(_("Show page"), small=True, on_click=partial(self._show_page, entry.id))

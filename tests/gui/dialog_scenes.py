@@ -12,6 +12,7 @@ from unittest.mock import Mock
 
 from PySide6.QtWidgets import QDialog, QWidget
 
+from nasclustergui.cluster.add_service.dialog import InstallServiceDialog
 from nasclustergui.cluster.membership.join.dialogs.add_node import AddNodeDialog
 from nasclustergui.cluster.membership.join.dialogs.join_node import JoinDialog
 from nasclustergui.cluster.membership.join.model import JoinCheck, JoinReport
@@ -76,6 +77,7 @@ def unreachable_dialogs(opener: ClusterOpener, folder: Path) -> Iterator[QDialog
     """Yield the dialogs, not yet opened. Files are written to `folder`."""
     window = opener.main_window
     yield ServicesDialog(window)
+    yield InstallServiceDialog(PROFILE, BackgroundReader(), window, service="keepalived")
     yield ShortcutsDialog(window)
     yield from _prompt_dialogs(window)
     changed = _changed_key_error(folder)

@@ -96,9 +96,9 @@ def test_docker_nodes_that_are_added_one_by_one_can_form_a_swarm(cluster: Lab) -
 @pytest.mark.long
 def test_unknown_names_are_refused(cluster: Lab) -> None:
     run = CommandLine(cluster)
-    assert "haproxy, keepalived, docker, etcd" in run("add-service ceph", Exit.USAGE)
-    assert "node9" in run("add-service docker node9", Exit.USAGE)
-    assert "node9" in run("profile balancer add node9", Exit.USAGE)
+    assert "haproxy, keepalived, docker, etcd" in run("add-service ceph", Exit.INVALID)
+    assert "node9" in run("add-service docker node9", Exit.INVALID)
+    assert "node9" in run("profile balancer add node9", Exit.INVALID)
 
 
 @pytest.mark.long
@@ -110,4 +110,4 @@ def test_etcd_is_created_and_all_nodes_register(cluster: Lab, monkeypatch: pytes
     assert [node.role for node in profile.nodes] == ["manager", "manager", "manager", "worker"]
     assert "worker" in run("etcd get /cluster/nodes/node4/role")
     assert run.data("add-service etcd --yes --ensure")["changed"] is False
-    assert "promote" in run("add-service etcd node4 --yes", Exit.USAGE)
+    assert "promote" in run("add-service etcd node4 --yes", Exit.INVALID)

@@ -35,7 +35,7 @@ class Scaling(Subsystem[ScalingState, "ScalingManager"]):
         """Return why scaling is unavailable, if it is: the engines need etcd to elect a leader."""
         if profile.etcd.endpoints:
             return None
-        hint = _("Install etcd with “Add service”, or add its endpoints in the cluster settings.")
+        hint = _("Install etcd, or add its endpoints in the cluster settings.")
         return InvalidInput(_("Scaling requires etcd."), hint=hint)
 
     def problems(self, state: ScalingState, unreachable: Collection[str]) -> tuple[Problem, ...]:

@@ -28,7 +28,7 @@ EXPECTED_PROBLEMS = {
     "all servers are down": (Severity.CRITICAL, "Load balancer web-ui has no available server", "balancer.show:web-ui"),
     "a balancer is silent": (Severity.WARN, "The status of HAProxy on node2 is unknown", "balancer.read"),
     "HAProxy runs nowhere": (Severity.CRITICAL, "HAProxy is not running on node1", "balancer.start:node1"),
-    "HAProxy is not installed": (Severity.WARN, "HAProxy is not installed on node1", "balancer.read"),
+    "HAProxy is not installed": (Severity.WARN, "HAProxy is not installed on node1", "service.install:haproxy/node1"),
     "a configuration is on trial": (
         Severity.WARN,
         "A new HAProxy configuration is pending confirmation until",

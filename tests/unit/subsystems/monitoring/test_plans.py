@@ -6,6 +6,7 @@ import pytest
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.plan import Plan, Risk
+from nasclustergui.machines.packages import is_package_command
 from nasclustergui.subsystems.monitoring import commands
 from nasclustergui.subsystems.monitoring.model import (
     ALERTMANAGER,
@@ -54,7 +55,13 @@ def federated(*numbers: int) -> tuple[ScrapeTarget, ...]:
 
 def script_steps(plan: Plan) -> list[tuple[str, str, str]]:
     """Return the node, script name and first argument of each step that runs a script."""
-    return [(step.node, *step.command.argv[3:5]) for step in plan.steps if step.command.argv[0] == "bash"]
+    scripts = []
+    for step in plan.steps:
+        if is_package_command(step.command):
+            scripts.append((step.node, "install", step.command.argv[6]))
+        elif step.command.argv[0] == "bash":
+            scripts.append((step.node, *step.command.argv[3:5]))
+    return scripts
 
 
 def test_unmanaged_components_are_left_alone() -> None:
