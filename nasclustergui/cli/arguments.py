@@ -80,6 +80,7 @@ def build_parser(json: bool = False, argv: Container[str] | None = None) -> argp
     if argv is None or "certificates" in argv:
         import_module("nasclustergui.subsystems.etcd.certificates.cli.parser").add_commands(certificates)
     _add_service_arguments(commands.add_parser("add-service", help=_("install and set up a service on the cluster")))
+    _add_setup_arguments(commands.add_parser("setup", help=_("set up a cluster on freshly installed machines")))
     _add_drift_arguments(commands.add_parser("drift", help=_("show, enforce, adopt or ignore configuration drift")))
     _add_discovery_arguments(
         commands.add_parser("discovery", help=_("list cluster services that run on the nodes but are not checked"))
@@ -124,6 +125,18 @@ def _allow_global_options(parser: CommandParser, global_options: Mapping[str, st
         add_global_options(parser)
         for subparser in set(parser.commands.choices.values()):
             _allow_global_options(subparser, global_options)
+
+
+def _add_setup_arguments(parser: argparse.ArgumentParser) -> None:
+    source = parser.add_mutually_exclusive_group(required=True)
+    source.add_argument("file", nargs="?", metavar="FILE", help=_("the description of the cluster, a TOML file"))
+    source.add_argument("--example", action="store_true", help=_("print an example of a description"))
+    parser.add_argument("--check", action="store_true", help=_("only check the machines and their disks"))
+    trust = _("accept the host key with this verified fingerprint; may be repeated")
+    parser.add_argument("--trust", action="append", metavar="FINGERPRINT", default=[], help=trust)
+    password = _("read the SSH and sudo password from this file, or from standard input for -")
+    parser.add_argument("--password-file", metavar="FILE", default="", help=password)
+    add_common_options(parser, change=True)
 
 
 def _add_drift_arguments(parser: argparse.ArgumentParser) -> None:
@@ -209,7 +222,7 @@ def _add_audit_commands(parser: argparse.ArgumentParser) -> None:
 
 
 def _add_profile_commands(parser: argparse.ArgumentParser) -> None:
-    metavar = "check|list|discover|route|trust|endpoint|role|node|balancer"
+    metavar = "check|list|discover|route|trust|endpoint|role|node|merge|balancer"
     subcommands = parser.add_subparsers(dest="operation", required=True, metavar=metavar)
     _add_profile_discover_arguments(
         subcommands.add_parser("discover", help=_("discover a cluster's nodes and services from one address"))
@@ -238,6 +251,9 @@ def _add_profile_commands(parser: argparse.ArgumentParser) -> None:
         role,
         node,
         balancer,
+        subcommands.add_parser(
+            "merge", help=_("save the profile on standard input, or add its nodes to the stored one")
+        ),
         subcommands.add_parser("list", help=_("list all profiles")),
     ):
         add_common_options(action, change=False)

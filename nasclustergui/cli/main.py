@@ -77,7 +77,7 @@ def _find_handler(options: Namespace) -> Callable[[Namespace], int]:
     """Return the command's function, importing only the module that it needs."""
     if options.at and not options.recording:
         raise InvalidInput(_("--at requires --recording."), field="at")
-    if options.recording and options.command in ("audit", "profile"):
+    if options.recording and options.command in ("audit", "profile", "setup"):
         text = _("“{command}” works on this workstation's files and cannot be used with a recording.").format(
             command=options.command
         )
@@ -97,8 +97,12 @@ def _handler_name(options: Namespace) -> str:
         return "cli.check:check" if options.check else "cli.session:status"
     if options.command == "audit":
         return "cli.files:audit"
+    if options.command == "setup":
+        return "cluster.setup.cli:setup"
     if options.command != "profile":
         return "cli.session:run_handler"
+    if options.operation == "merge":
+        return "cluster.setup.cli:merge_profile"
     if options.operation == "discover":
         return "cluster.discovery.cli.profile:discover"
     if options.operation in ("route", "trust"):

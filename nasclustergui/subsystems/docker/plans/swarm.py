@@ -78,15 +78,10 @@ def plan_init(state: DockerState, node: str, address: str, cluster: str) -> Plan
 def plan_join(state: DockerState, nodes: Collection[str], as_manager: bool, cluster: str) -> Plan:
     """Plan joining nodes as managers or workers. A node that is still in another swarm leaves it first."""
     address = require_engine(state, command_node(state)).address
-    role = "worker"
     steps: list[Step] = []
     consequences: list[Consequence] = []
-    title = _("Join {node} as a worker")
     if as_manager:
-        title = _("Join {node} as a manager")
-        role = "manager"
         consequences.append(fault_tolerance_note(state.manager_count + len(nodes)))
-    undo_command = None if as_manager else _LEAVE  # a manager that simply leaves would still count towards quorum
     for node in nodes:
         engine = require_engine(state, node)
         if engine.id in state.members_by_id:
@@ -97,22 +92,27 @@ def plan_join(state: DockerState, nodes: Collection[str], as_manager: bool, clus
             consequences.append(
                 warning(_("{node} leaves its current swarm and discards that swarm's data").format(node=node))
             )
-        steps.append(
-            _membership_step(
-                role,
-                title=title.format(node=node),
-                node=node,
-                command=join_swarm(address, role),
-                target_node=node,
-                undo_command=undo_command,
-            )
-        )
+        steps.append(join_step(node, address, as_manager=as_manager))
     if not steps:
         raise InvalidInput(_("Select the nodes to join."), field="nodes")
     consequences.append(info(_("Services may start tasks on these nodes immediately")))
     title = _("Join {nodes} to the swarm").format(nodes=", ".join(nodes))
     return docker_plan(
         title, cluster, _SWARM_RESOURCE, steps, consequences=consequences, undo=_("Remove the nodes from the swarm.")
+    )
+
+
+def join_step(node: str, address: str, *, as_manager: bool) -> Step:
+    """Build the step that joins a node to the swarm that has a manager at `address`."""
+    role = "manager" if as_manager else "worker"
+    title = _("Join {node} as a manager") if as_manager else _("Join {node} as a worker")
+    return _membership_step(
+        role,
+        title=title.format(node=node),
+        node=node,
+        command=join_swarm(address, role),
+        target_node=node,
+        undo_command=None if as_manager else _LEAVE,  # a manager that simply leaves would still count towards quorum
     )
 
 

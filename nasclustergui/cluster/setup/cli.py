@@ -1,0 +1,161 @@
+"""The commands `setup` and `profile merge`."""
+
+from __future__ import annotations
+
+import shlex
+import sys
+from argparse import Namespace
+from collections.abc import Callable
+from contextlib import closing
+from functools import partial
+from pathlib import Path
+from typing import Any, TypeVar
+
+from nasclustergui.cluster.setup.checks.model import CheckReport, check_title
+from nasclustergui.cluster.setup.checks.read import check_machines
+from nasclustergui.cluster.setup.description_file import example_description, read_description
+from nasclustergui.cluster.setup.login import SetupCredentials, log_in
+from nasclustergui.cluster.setup.login_keys import key_steps
+from nasclustergui.cluster.setup.plans import plan_setup
+from nasclustergui.cluster.setup.profile import save_merged_profile
+from nasclustergui.cluster.setup.read import read_setup_facts
+from nasclustergui.cluster.setup.session import SetupSession
+from nasclustergui.console.ensure import print_unchanged
+from nasclustergui.console.exit_codes import Exit, exit_code
+from nasclustergui.console.host_keys import confirm_host_key
+from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.plan_command import run_plan_command
+from nasclustergui.console.terminal import (
+    ask_secret,
+    error_data,
+    print_json,
+    print_line,
+    print_note,
+    read_password_file,
+)
+from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NasError
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _, join_sentences
+from nasclustergui.core.job import Job
+from nasclustergui.core.plan import Plan
+from nasclustergui.core.prompts import LoginPrompt, PromptAnswer, PromptHandler, PromptKind
+from nasclustergui.core.text import decode_text
+from nasclustergui.local.profile_toml import parse_profile
+from nasclustergui.local.secret_store import SecretStore, StoredCredentials
+
+T = TypeVar("T")
+
+
+def setup(options: Namespace) -> Exit:
+    """Check the machines of a description, then plan and run what is still missing."""
+    if options.example:
+        _print_example(options)
+        return Exit.OK
+    description = read_description(Path(options.file))
+    if options.cluster not in ("", description.name):
+        raise InvalidInput(_("The description names the cluster. Leave out --cluster."), field="cluster")
+    credentials = SetupCredentials(StoredCredentials(SecretStore(), _prompt_handler(options.password_file)))
+    with closing(SetupSession(description, credentials)) as session:
+        print_note(_("Checking the machines…"))
+        confirm = partial(confirm_host_key, fingerprints=options.trust)
+        login_errors = _read(partial(log_in, session.description, session.nodes, credentials, confirm_host_key=confirm))
+        members = [node.name for node in session.existing_profile.nodes] if session.existing_profile else []
+        report = _read(lambda job: check_machines(session.description, session.nodes, job, login_errors, members))
+        _print_findings(report, options)
+        try:
+            for error in login_errors.values():
+                raise error
+            plan = _read(partial(_plan, session, credentials, report))
+        except AlreadyInEffect as unchanged:
+            return print_unchanged(options, str(unchanged), findings=_findings_data(report))
+        except NasError as obstacle:
+            if not options.json:
+                raise
+            print_json(error_data(obstacle) | {"changed": False, "findings": _findings_data(report)})
+            return exit_code(obstacle)
+        if options.check:
+            return print_unchanged(options, _("The machines are ready."), findings=_findings_data(report))
+        return _run(session, plan, options)
+
+
+def merge_profile(options: Namespace) -> Exit:
+    """Save the profile on standard input, or add its nodes to the stored profile of the same name."""
+    file = save_merged_profile(parse_profile(decode_text(sys.stdin.buffer.read()), "-"))
+    if options.json:
+        print_json({"file": str(file)})
+    else:
+        print_line(_("Saved as {file}.").format(file=file))
+    return Exit.OK
+
+
+def _print_example(options: Namespace) -> None:
+    if options.json:
+        print_json({"example": example_description()})
+    else:
+        print_line(example_description().removesuffix("\n"), exact=True)
+
+
+def _prompt_handler(password_file: str) -> PromptHandler:
+    """Answer the prompts for the SSH and sudo password from the file, if there is one, and others at the terminal."""
+    password = read_password_file(password_file) if password_file else None
+
+    def ask(prompt: LoginPrompt) -> PromptAnswer | None:
+        if password is None or prompt.kind not in (PromptKind.PASSWORD, PromptKind.SUDO_PASSWORD):
+            return ask_secret(prompt)
+        return None if prompt.is_retry else PromptAnswer(password)
+
+    return ask
+
+
+def _read(task: Callable[[Job], T]) -> T:
+    return run_job(Job("setup", quiet=True), task)
+
+
+def _plan(session: SetupSession, credentials: SetupCredentials, report: CheckReport, job: Job) -> Plan:
+    return plan_setup(read_setup_facts(session, report, job, key_steps(session, credentials)))
+
+
+def _run(session: SetupSession, plan: Plan, options: Namespace) -> Exit:
+    status = run_plan_command(session, plan, options)
+    if options.dry_run or options.script:
+        return status
+    if status is not Exit.OK:
+        print_note(plan.cancel_effect)
+        return status
+    if options.yes:  # The plan was not shown, and it tells the user to back up the CA key.
+        for consequence in plan.consequences:
+            if consequence.severity >= Severity.WARN:
+                print_note(f"- {join_sentences(consequence.title, consequence.text)}")
+    command = shlex.join(("nasclustergui", "--cluster", plan.cluster, "status"))
+    print_note(_("To see the state of the cluster, run: {command}").format(command=command))
+    return status
+
+
+def _print_findings(report: CheckReport, options: Namespace) -> None:
+    """Print all findings as the result of --check. Otherwise, note only those that need attention."""
+    is_result = options.check and not (options.json or options.script)
+    for finding in report.findings:
+        needs_attention = finding.blocks or finding.severity >= Severity.UNKNOWN
+        label = _("Warning") if needs_attention else _("OK")
+        if finding.blocks:
+            label = _("Error")
+        subject = ", ".join(filter(None, (finding.node, check_title(finding.check))))
+        line = f"[{label}] {subject}: {join_sentences(finding.text, finding.remedy)}"
+        if is_result:
+            print_line(line)
+        elif needs_attention:
+            print_note(line)
+
+
+def _findings_data(report: CheckReport) -> list[dict[str, Any]]:
+    return [
+        {
+            "node": finding.node,
+            "check": finding.check.value,
+            "severity": finding.severity.name.lower(),
+            "text": finding.text,
+            "remedy": finding.remedy,
+            "blocks": finding.blocks,
+        }
+        for finding in report.findings
+    ]

@@ -1,0 +1,143 @@
+"""What the setup knows about the machines before it plans."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from enum import StrEnum
+
+from nasclustergui.cluster.setup.checks.model import CheckReport
+from nasclustergui.cluster.setup.description import ClusterDescription, MachineDescription, ServicesDescription
+from nasclustergui.core.plan import Step
+from nasclustergui.core.profile import NodeRole, Profile
+from nasclustergui.machines.block_devices.model import DiskSurvey
+from nasclustergui.machines.firewall.model import FirewallFacts
+from nasclustergui.machines.packages import PackageFacts
+from nasclustergui.subsystems.balancer.model import BalancerState
+from nasclustergui.subsystems.docker.model import DockerState
+from nasclustergui.subsystems.etcd.bootstrap.model import BootstrapFacts
+from nasclustergui.subsystems.logs.collect.model import LogCollectionState
+from nasclustergui.subsystems.monitoring.model import MonitoringState
+
+PROFILE_DRIVER = "profile-merge"
+# On each node: one line for each `SetupPart` and each disk that is complete. Later runs leave these alone.
+COMPLETED_FILE = "/var/lib/nascluster/setup-completed"
+
+
+class SetupPart(StrEnum):
+    """A part of the setup that can be chosen by itself. The values are stored in `COMPLETED_FILE`."""
+
+    BASE = "base"  # names, time, etcd, heartbeat and the GlusterFS pool
+    VOLUME = "volume"
+    VIRTUAL_IP = "virtual-ip"
+    SWARM = "swarm"
+    PROMETHEUS = "prometheus"
+    LOGS = "logs"
+
+
+def chosen_parts(services: ServicesDescription, role: NodeRole) -> tuple[SetupPart, ...]:
+    """Return the parts that concern a machine with this role."""
+    choices = {
+        SetupPart.BASE: True,
+        SetupPart.VOLUME: bool(services.volume) and role is not NodeRole.EDGE,
+        SetupPart.VIRTUAL_IP: bool(services.virtual_ip),
+        SetupPart.SWARM: services.swarm,
+        SetupPart.PROMETHEUS: services.prometheus,
+        SetupPart.LOGS: services.logs,
+    }
+    return tuple(part for part, is_chosen in choices.items() if is_chosen)
+
+
+def disk_entry(disk: str) -> str:
+    """Return the line in `COMPLETED_FILE` for a disk, named as in the description."""
+    return f"disk {disk}"
+
+
+@dataclass(frozen=True)
+class SystemFacts:
+    """The output of resources/setup/facts.sh.
+
+    Attributes:
+        completed: The lines of `COMPLETED_FILE`.
+        hostnames: The current host name and the one for the next boot.
+        hosts: The (address, name) pairs in /etc/hosts, in lower case.
+        peer_uuids: The other members of its GlusterFS pool.
+    """
+
+    completed: frozenset[str] = frozenset()
+    hostnames: frozenset[str] = frozenset()
+    hosts: frozenset[tuple[str, str]] = frozenset()
+    installed_units: frozenset[str] = frozenset()
+    enabled_units: frozenset[str] = frozenset()
+    active_units: frozenset[str] = frozenset()
+    gluster_uuid: str = ""
+    peer_uuids: frozenset[str] = frozenset()
+    volumes: frozenset[str] = frozenset()
+    never_started_volumes: frozenset[str] = frozenset()
+
+    def runs(self, unit: str) -> bool:
+        """Return whether the unit is running and starts at boot."""
+        return unit in self.active_units and unit in self.enabled_units
+
+
+@dataclass(frozen=True)
+class MachineFacts:
+    """One machine. Without a storage network, `storage_address` equals `address`."""
+
+    description: MachineDescription
+    chosen: tuple[SetupPart, ...]
+    address: str
+    storage_address: str
+    system: SystemFacts
+    packages: PackageFacts
+    firewall: FirewallFacts
+    disks: DiskSurvey
+
+    @property
+    def name(self) -> str:
+        return self.description.name
+
+    @property
+    def is_manager(self) -> bool:
+        return self.description.role is NodeRole.MANAGER
+
+    @property
+    def is_storage(self) -> bool:
+        return self.description.role is not NodeRole.EDGE
+
+    @property
+    def pending(self) -> tuple[SetupPart, ...]:
+        """The chosen parts that no run has completed on this machine."""
+        return tuple(part for part in self.chosen if part not in self.system.completed)
+
+    @property
+    def pending_disks(self) -> tuple[str, ...]:
+        return tuple(disk for disk in self.description.disks if disk_entry(disk) not in self.system.completed)
+
+
+@dataclass(frozen=True)
+class SetupFacts:
+    """The input of `plan_setup`. The state of a service is None unless its part is pending on some machine.
+
+    Attributes:
+        existing_profile: The stored profile, or None for a new cluster.
+        key_steps: The steps that install the user's SSH key on machines that needed the password.
+    """
+
+    description: ClusterDescription
+    report: CheckReport
+    machines: tuple[MachineFacts, ...]
+    existing_profile: Profile | None = None
+    key_steps: tuple[Step, ...] = ()
+    etcd: BootstrapFacts | None = None
+    balancer: BalancerState | None = None
+    docker: DockerState | None = None
+    monitoring: MonitoringState | None = None
+    logs: LogCollectionState | None = None
+
+    @property
+    def storage_machines(self) -> tuple[MachineFacts, ...]:
+        return tuple(machine for machine in self.machines if machine.is_storage)
+
+    def pending(self, part: SetupPart) -> tuple[MachineFacts, ...]:
+        """Return the machines on which the part is not complete."""
+        return tuple(machine for machine in self.machines if part in machine.pending)

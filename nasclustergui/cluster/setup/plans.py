@@ -1,0 +1,163 @@
+"""The plan that turns freshly installed machines into a cluster. No I/O. See docs/design/setup.md."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from nasclustergui.cluster.setup.checks.ownership import ownership_steps
+from nasclustergui.cluster.setup.model import (
+    COMPLETED_FILE,
+    PROFILE_DRIVER,
+    MachineFacts,
+    SetupFacts,
+    SetupPart,
+    disk_entry,
+)
+from nasclustergui.cluster.setup.profile import described_profile, merge_profiles
+from nasclustergui.cluster.setup.steps.balancer import balancer_steps
+from nasclustergui.cluster.setup.steps.disks import disk_specs
+from nasclustergui.cluster.setup.steps.firewall import firewall_consequences, open_ports_steps
+from nasclustergui.cluster.setup.steps.gluster import glusterd_steps, pool_steps, volume_steps
+from nasclustergui.cluster.setup.steps.monitoring import log_steps, prometheus_steps
+from nasclustergui.cluster.setup.steps.names import name_steps
+from nasclustergui.cluster.setup.steps.packages import package_steps
+from nasclustergui.cluster.setup.steps.swarm import docker_steps, swarm_steps
+from nasclustergui.cluster.setup.steps.time_sync import time_steps, time_warnings
+from nasclustergui.core.command import Command
+from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _
+from nasclustergui.core.plan import SHOW_STDIN, Consequence, Plan, Step, in_parallel
+from nasclustergui.core.postcondition import Postcondition, command_succeeds
+from nasclustergui.local.profile_toml import format_profile
+from nasclustergui.machines.block_devices.steps import brick_disk_consequences, brick_disk_steps
+from nasclustergui.machines.scripts import shell
+from nasclustergui.subsystems.etcd.bootstrap.model import BootstrapSteps
+from nasclustergui.subsystems.etcd.bootstrap.plans import bootstrap_steps
+
+# What is recorded as complete must survive a power cut, so it is flushed first.
+_RECORD = r"""file=$1 && shift
+sync -f /etc /usr /var/lib && mkdir -p "${file%/*}" && printf '%s\n' "$@" >> "$file" && sync "$file"
+"""
+_IS_RECORDED = 'file=$1 && shift; for entry do grep -qxF -- "$entry" "$file" || exit 1; done'
+
+
+def plan_setup(facts: SetupFacts) -> Plan:
+    """Plan what is still missing for the described cluster.
+
+    Raises:
+        AlreadyInEffect: Earlier runs have completed everything.
+        InvalidInput: The description cannot be carried out, for example because a disk is not blank.
+    """
+    name = facts.description.name
+    _reject_unknown_members(facts)
+    completion = in_parallel("completion", _completion_steps(facts))
+    if not completion and not facts.key_steps:
+        raise AlreadyInEffect(_("Cluster {name} has already been set up. Nothing was changed.").format(name=name))
+    preparation = [step for machine in facts.machines for step in _machine_steps(facts, machine)]
+    etcd = bootstrap_steps(facts.etcd) if facts.etcd else BootstrapSteps((), (), ())
+    services = [plan(facts) for plan in (volume_steps, balancer_steps, swarm_steps, prometheus_steps, log_steps)]
+    steps = (
+        *_profile_steps(facts),
+        *etcd.authority_steps,
+        *facts.key_steps,
+        *in_parallel("machines", (*ownership_steps(facts.description, facts.report), *preparation)),
+        *etcd.steps,
+        *pool_steps(facts),
+        *(_with_shown_input(step) for service in services for step in service.steps),
+        *completion,
+    )
+    consequences = (
+        *_machine_consequences(facts),
+        *etcd.consequences,
+        *(consequence for service in services for consequence in service.consequences),
+    )
+    exists = any(machine.system.completed for machine in facts.machines)
+    title = _("Extend cluster {name}") if exists else _("Set up cluster {name}")
+    return Plan(
+        title=title.format(name=name),
+        cluster=name,
+        steps=steps,
+        consequences=tuple(sorted(dict.fromkeys(consequences), key=lambda consequence: -consequence.severity)),
+        undo=_("The setup cannot be undone as a whole. Nodes, volumes and services can be removed one by one."),
+        touches=("node", "gluster", "etcd", "balancer", "docker", "monitoring"),
+        cancel_effect=_("Completed steps are kept. Run the setup again to continue."),
+        icon="plus",
+        takes_cluster_lock=exists,
+    )
+
+
+def _reject_unknown_members(facts: SetupFacts) -> None:
+    """Refuse machines that an earlier run completed, but that the profile does not list."""
+    profile = facts.existing_profile
+    for machine in facts.machines:
+        if SetupPart.BASE in machine.pending:
+            continue
+        if profile is None:
+            text = _("{node} has already been set up, but this workstation has no profile of its cluster.")
+            hint = _("Run the setup where the cluster was created, or ask its administrator for a profile.")
+            raise InvalidInput(text.format(node=machine.name), field="nodes", hint=hint)
+        if profile.node(machine.name) is None:
+            text = _("{node} was set up earlier, but is no longer in the cluster's profile.")
+            hint = _("Remove it from the description, or bring it back with “nasclustergui node add”.")
+            raise InvalidInput(text.format(node=machine.name), field="nodes", hint=hint)
+
+
+def _profile_steps(facts: SetupFacts) -> Iterator[Step]:
+    profile = described_profile(facts.description, facts.existing_profile)
+    existing = facts.existing_profile
+    if existing is None or merge_profiles(existing, profile) != existing:
+        command = Command(("nasclustergui", "profile", "merge"), root=False, stdin=format_profile(profile).encode())
+        step = Step(_("Save the profile"), node="", command=command, driver=PROFILE_DRIVER, args=SHOW_STDIN)
+        yield step.verified_by(Postcondition(_("The profile lists all nodes"), "merged", timeout=2.0))
+
+
+def _machine_steps(facts: SetupFacts, machine: MachineFacts) -> Iterator[Step]:
+    """Yield the steps that depend on no other machine."""
+    yield from name_steps(facts, machine)
+    yield from open_ports_steps(facts, machine)
+    yield from package_steps(facts, machine)
+    yield from brick_disk_steps(machine.disks, disk_specs(facts, machine))
+    if SetupPart.BASE in machine.pending:
+        yield from time_steps(machine, facts.description.time_servers)
+        yield from glusterd_steps(machine)
+    yield from docker_steps(machine)
+
+
+def _with_shown_input(step: Step) -> Step:
+    """Show a generated configuration file in the plan, which makes the step exportable.
+
+    An edited file (`file_change`) or a VRRP password may be the administrator's secret, and stays hidden.
+    """
+    stdin = step.command.stdin
+    if not stdin or step.file_change or step.command.has_secret or b"auth_pass" in stdin:
+        return step
+    return replace(step, args={**step.args, **SHOW_STDIN})
+
+
+def _completion_steps(facts: SetupFacts) -> Iterator[Step]:
+    for machine in facts.machines:
+        if entries := (*(part.value for part in machine.pending), *map(disk_entry, machine.pending_disks)):
+            record = shell(_RECORD, COMPLETED_FILE, *entries, timeout=300.0)
+            step = Step(_("Record what has been set up"), machine.name, record, "nodes", bookkeeping=True)
+            expected = _("{file} lists what has been set up").format(file=COMPLETED_FILE)
+            yield step.verified_by(command_succeeds(expected, shell(_IS_RECORDED, COMPLETED_FILE, *entries)))
+
+
+def _machine_consequences(facts: SetupFacts) -> Iterator[Consequence]:
+    new_machines = facts.pending(SetupPart.BASE)
+    for machine in facts.machines:
+        yield from brick_disk_consequences(machine.disks, disk_specs(facts, machine))
+        yield from firewall_consequences(facts, machine)
+    for machine in new_machines:
+        yield from time_warnings(machine, facts.description.time_servers)
+    if not new_machines or facts.existing_profile is None:
+        return
+    described = {machine.name for machine in facts.machines}
+    if omitted := [node.name for node in facts.existing_profile.nodes if node.name not in described]:
+        title = _("Not in the description: {nodes}").format(nodes=", ".join(omitted))
+        text = _("They stay in the cluster, but /etc/hosts and the firewalls are not updated for them.")
+        yield Consequence(Severity.WARN, title, text)
+    if len(new_machines) < len(facts.machines) and any(machine.pending_disks for machine in new_machines):
+        yield Consequence(Severity.OK, _("Its disks become available for bricks"), _("Existing volumes are unchanged."))

@@ -1,0 +1,127 @@
+"""Read the facts that the setup plans from. Nothing is changed. Call these functions in a worker thread."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from dataclasses import replace
+from functools import partial
+from typing import Any, TypeVar
+
+from nasclustergui.cluster.setup.checks.model import CheckReport
+from nasclustergui.cluster.setup.description import MachineDescription
+from nasclustergui.cluster.setup.model import (
+    COMPLETED_FILE,
+    MachineFacts,
+    SetupFacts,
+    SetupPart,
+    SystemFacts,
+    chosen_parts,
+)
+from nasclustergui.cluster.setup.session import SetupSession
+from nasclustergui.cluster.setup.steps.packages import ALL_PACKAGES
+from nasclustergui.core.command import Result
+from nasclustergui.core.errors import NasError
+from nasclustergui.core.job import Job
+from nasclustergui.core.parallel import gather
+from nasclustergui.core.plan import Step
+from nasclustergui.core.resources import resource_text
+from nasclustergui.machines.block_devices.model import DiskSurvey
+from nasclustergui.machines.block_devices.read import read_survey
+from nasclustergui.machines.packages import read_packages
+from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
+from nasclustergui.subsystems.balancer.subsystem import BALANCER
+from nasclustergui.subsystems.docker.subsystem import DOCKER
+from nasclustergui.subsystems.etcd.bootstrap.model import EtcdNodeSpec
+from nasclustergui.subsystems.etcd.bootstrap.read import read_bootstrap_facts
+from nasclustergui.subsystems.logs.collect.read import read_log_collection
+from nasclustergui.subsystems.monitoring.subsystem import MONITORING
+
+T = TypeVar("T")
+
+
+def read_setup_facts(
+    session: SetupSession, report: CheckReport, job: Job, key_steps: Sequence[Step] = ()
+) -> SetupFacts:
+    """Read all machines in parallel. Raises the obstacles of the report, or the first error of a machine."""
+    report.raise_obstacles()
+    description = session.description
+    tasks = {machine.name: partial(_read_machine, session, report, machine) for machine in description.machines}
+    facts = SetupFacts(
+        description,
+        report,
+        machines=tuple(_gather_all(tasks, job).values()),
+        existing_profile=session.existing_profile,
+        key_steps=tuple(key_steps),
+    )
+    return _with_services(facts, session, job)
+
+
+def _read_machine(session: SetupSession, report: CheckReport, machine: MachineDescription, job: Job) -> MachineFacts:
+    node = session.nodes[machine.name]
+    survey = report.machines[machine.name]
+    command = shell(resource_text("setup", "facts.sh"), COMPLETED_FILE).as_read_only()
+    return MachineFacts(
+        description=machine,
+        chosen=chosen_parts(session.description.services, machine.role),
+        address=survey.address,
+        storage_address=survey.storage_address or survey.address,
+        system=parse_system_facts(machine.name, node.run(command, job)),
+        packages=read_packages(node, ALL_PACKAGES, job),
+        firewall=survey.firewall,
+        disks=read_survey(node, job) if machine.disks else DiskSurvey(machine.name),
+    )
+
+
+def parse_system_facts(node: str, result: Result) -> SystemFacts:
+    tags = parse_tagged_lines(result)
+    if not tags:
+        raise unexpected_output_error(node, result)
+
+    def values(tag: str) -> frozenset[str]:
+        return frozenset(tags.get(tag, ()))
+
+    host_lines = (line.lower().split() for line in values("hosts"))
+    return SystemFacts(
+        completed=values("completed"),
+        hostnames=values("hostname"),
+        hosts=frozenset((words[0], name) for words in host_lines for name in words[1:]),
+        installed_units=values("installed"),
+        enabled_units=values("enabled"),
+        active_units=values("active"),
+        gluster_uuid=min(values("uuid"), default=""),
+        peer_uuids=values("peer"),
+        volumes=values("volume"),
+        never_started_volumes=values("never-started"),
+    )
+
+
+def _with_services(facts: SetupFacts, session: SetupSession, job: Job) -> SetupFacts:
+    specs = [EtcdNodeSpec(machine.name, machine.address, machine.description.role) for machine in facts.machines]
+    readers: dict[SetupPart, Callable[[Job], Any]] = {
+        SetupPart.BASE: partial(read_bootstrap_facts, session.nodes, session.profile, specs),
+        SetupPart.VIRTUAL_IP: lambda inner: session.of(BALANCER).read(inner),
+        SetupPart.SWARM: lambda inner: session.of(DOCKER).read(inner),
+        SetupPart.PROMETHEUS: lambda inner: session.of(MONITORING).read(inner),
+        SetupPart.LOGS: partial(read_log_collection, session.nodes),
+    }
+    session.expire()
+    states = _gather_all({part: read for part, read in readers.items() if facts.pending(part)}, job)
+    session.expire()  # Otherwise the managers remember that a service is missing while the plan installs it.
+    return replace(
+        facts,
+        etcd=states.get(SetupPart.BASE),
+        balancer=states.get(SetupPart.VIRTUAL_IP),
+        docker=states.get(SetupPart.SWARM),
+        monitoring=states.get(SetupPart.PROMETHEUS),
+        logs=states.get(SetupPart.LOGS),
+    )
+
+
+def _gather_all(tasks: Mapping[str, Callable[[Job], T]], job: Job) -> dict[str, T]:
+    """Run the tasks in parallel, and raise the first error."""
+    results = {}
+    for name, result in gather(tasks, job).items():
+        if isinstance(result, NasError):
+            raise result
+        results[name] = result
+    return results

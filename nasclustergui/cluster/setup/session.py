@@ -1,0 +1,67 @@
+"""The session of a cluster that is being set up, whose profile may not have been saved yet."""
+
+from __future__ import annotations
+
+from nasclustergui.cluster.setup.description import ClusterDescription
+from nasclustergui.cluster.setup.model import PROFILE_DRIVER
+from nasclustergui.cluster.setup.profile import (
+    described_profile,
+    find_profile_file,
+    merge_profiles,
+    save_merged_profile,
+    with_current_roles,
+)
+from nasclustergui.core.command import Command, Result
+from nasclustergui.core.i18n import _
+from nasclustergui.core.job import Job
+from nasclustergui.core.plan import Step
+from nasclustergui.core.postcondition import Postcondition
+from nasclustergui.local import profiles
+from nasclustergui.local.credentials import Credentials
+from nasclustergui.local.profile_toml import parse_profile
+from nasclustergui.session.session import Session
+
+
+class SetupSession(Session):
+    """A session with all machines of a description. `file` is set as soon as the plan has saved the profile.
+
+    Attributes:
+        description: The description, with the current roles of the nodes that are already in the cluster.
+        existing_profile: The cluster's profile as it was stored before, or None for a new cluster.
+    """
+
+    def __init__(self, description: ClusterDescription, credentials: Credentials | None = None) -> None:
+        """Raises NameTaken if the name belongs to another cluster, and InvalidInput if its profile is unreadable."""
+        file = find_profile_file(description.name)
+        existing = profiles.load_profile(file) if file else None
+        self.existing_profile = existing
+        self.description = with_current_roles(description, existing) if existing else description
+        profile = described_profile(self.description, existing)
+        super().__init__(merge_profiles(existing, profile) if existing else profile, credentials)
+        self.file = file
+        self.drivers.builtin[PROFILE_DRIVER] = ProfileMergeDriver(self)
+
+
+class ProfileMergeDriver:
+    """Runs the step `nasclustergui profile merge`, whose input is a profile."""
+
+    runs_locally = True
+
+    def __init__(self, session: Session) -> None:
+        self._session = session
+
+    def check(self, step: Step, job: Job) -> None:
+        """Do nothing: merging itself refuses the profile of another cluster."""
+
+    def run(self, node: str, command: Command, job: Job) -> Result:
+        self._session.file = save_merged_profile(parse_profile(command.stdin.decode(), ""))
+        return Result(0, _("Saved as {file}.").format(file=self._session.file))
+
+    def follow(self, step: Step, job: Job) -> None:
+        """Do nothing: saving starts no background work."""
+
+    def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
+        stored = self._session.stored_profile()
+        if merge_profiles(stored, parse_profile(step.command.stdin.decode(), "")) == stored:
+            return ""
+        return _("{file} has been changed in the meantime.").format(file=self._session.file)

@@ -1,0 +1,51 @@
+"""The ports that each machine needs, and the steps that open them in an active firewall."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from nasclustergui.cluster.setup.model import MachineFacts, SetupFacts, SetupPart
+from nasclustergui.cluster.setup.steps.balancer import BACKEND_PORT, FRONTEND_PORT
+from nasclustergui.cluster.setup.steps.monitoring import log_collector
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _
+from nasclustergui.core.plan import Consequence, Step
+from nasclustergui.machines import service_catalog as catalog
+from nasclustergui.machines.firewall.model import PortRule
+from nasclustergui.machines.firewall.steps import firewall_steps, firewall_warnings
+
+_FRONTEND = replace(catalog.HAPROXY, client_ports=(PortRule(FRONTEND_PORT),))
+_BACKEND = replace(catalog.HAPROXY, peer_ports=(PortRule(BACKEND_PORT),))
+
+
+def open_ports_steps(facts: SetupFacts, machine: MachineFacts) -> tuple[Step, ...]:
+    return firewall_steps(machine.name, machine.firewall, port_rules(facts, machine))
+
+
+def firewall_consequences(facts: SetupFacts, machine: MachineFacts) -> Iterator[Consequence]:
+    yield from firewall_warnings(machine.name, machine.firewall, port_rules(facts, machine))
+    if SetupPart.BASE in machine.pending and machine.is_storage and open_ports_steps(facts, machine):
+        text = _("Whoever can reach them can mount a volume, unless its option auth.allow restricts that.")
+        yield Consequence(Severity.WARN, _("The ports of GlusterFS are opened to all addresses"), text)
+
+
+def port_rules(facts: SetupFacts, machine: MachineFacts) -> Iterator[PortRule]:
+    """Yield the machine's rules. A service that is already set up there is only opened to the new nodes."""
+    services = (
+        (SetupPart.BASE, catalog.GLUSTERFS, machine.is_storage),
+        (SetupPart.BASE, catalog.ETCD, machine.is_manager),
+        (SetupPart.VIRTUAL_IP, catalog.KEEPALIVED, machine.is_manager),
+        (SetupPart.VIRTUAL_IP, _FRONTEND, machine.is_manager),
+        (SetupPart.VIRTUAL_IP, _BACKEND, True),
+        (SetupPart.SWARM, catalog.DOCKER, True),
+        (SetupPart.PROMETHEUS, catalog.PROMETHEUS, True),
+        (SetupPart.LOGS, catalog.RSYSLOG, machine.name == log_collector(facts)),
+    )
+    for part, service, runs_here in services:
+        if not runs_here:
+            continue
+        if part in machine.pending:
+            yield from service.port_rules([other.address for other in facts.machines])
+        else:
+            yield from replace(service, client_ports=()).port_rules([other.address for other in facts.pending(part)])

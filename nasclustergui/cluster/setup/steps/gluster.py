@@ -1,0 +1,107 @@
+"""Steps that form the GlusterFS pool and create the first volume.
+
+Peers and bricks are named by IP address, so that clients need no name resolution.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from nasclustergui.cluster.setup.model import MachineFacts, SetupFacts, SetupPart
+from nasclustergui.cluster.setup.steps.disks import brick_filesystems
+from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.i18n import _
+from nasclustergui.core.plan import Step
+from nasclustergui.core.postcondition import command_succeeds, unit_is_active, unit_is_enabled
+from nasclustergui.machines.scripts import shell
+from nasclustergui.subsystem import LifecycleSteps
+from nasclustergui.subsystems.gluster.layout import VolumeSpec
+from nasclustergui.subsystems.gluster.model import GlusterState, Peer, PeerState, VolumeType
+from nasclustergui.subsystems.gluster.peers.commands import START_SCRIPT
+from nasclustergui.subsystems.gluster.placement import arrange_disks, brick_on_disk
+from nasclustergui.subsystems.gluster.plans.steps import start_step
+from nasclustergui.subsystems.gluster.postconditions import bricks_respond
+from nasclustergui.subsystems.gluster.volumes.plans.create import plan_create_volume
+
+REPLICA = 3
+# Waits for $1 connected peers. `peer probe` returns before the handshake is complete.
+_WAIT_FOR_PEERS = """for try in $(seq 300); do
+  status=$(gluster --mode=script --timeout=10 peer status)
+  [ "$(echo "$status" | grep -cF 'Peer in Cluster (Connected)')" -lt "$1" ] || exit 0
+  sleep 0.2
+done
+echo "$status" >&2
+exit 1"""
+_PROBE = 'gluster --mode=script --timeout=60 peer probe "$2" || exit 1\n' + _WAIT_FOR_PEERS
+_TIMEOUT = 180.0
+
+
+def glusterd_steps(machine: MachineFacts) -> Iterator[Step]:
+    if machine.is_storage and not machine.system.runs("glusterd"):
+        command = shell("systemctl enable glusterd || exit 1\n" + START_SCRIPT, timeout=_TIMEOUT)
+        step = Step(_("Start glusterd"), machine.name, command, "nodes")
+        yield step.verified_by(unit_is_active("glusterd"), unit_is_enabled("glusterd"))
+
+
+def _pool_member(facts: SetupFacts) -> MachineFacts:
+    """Return the machine that runs the gluster commands: one that is in the pool, or else the first."""
+    return max(facts.storage_machines, key=lambda machine: len(machine.system.peer_uuids))
+
+
+def pool_steps(facts: SetupFacts) -> Iterator[Step]:
+    """Yield a probe for each new machine.
+
+    The GlusterFS driver may run a command on any node. That is wrong while each is still a pool of its own, so these
+    steps are plain commands.
+    """
+    member = _pool_member(facts)
+    peers = member.system.peer_uuids
+    joining = [
+        machine
+        for machine in facts.pending(SetupPart.BASE)
+        if machine.is_storage and machine is not member and machine.system.gluster_uuid not in peers
+    ]
+    for peer_count, machine in enumerate(joining, len(peers) + 1):
+        title = _("Add {host} to the pool").format(host=machine.name)
+        probe = shell(_PROBE, str(peer_count), machine.storage_address, timeout=_TIMEOUT)
+        connected = command_succeeds(
+            _("{node} is connected to all peers").format(node=machine.name),
+            shell(_WAIT_FOR_PEERS, str(peer_count), timeout=_TIMEOUT),
+            node=machine.name,
+        )
+        yield Step(title, member.name, probe, "nodes", postconditions=(connected,))
+
+
+def volume_steps(facts: SetupFacts) -> LifecycleSteps:
+    """Create and start the first volume on as many of the disks as form complete replica sets."""
+    if len(facts.pending(SetupPart.VOLUME)) < len(facts.storage_machines):
+        return LifecycleSteps()
+    name = facts.description.services.volume
+    member = _pool_member(facts)
+    if name in member.system.never_started_volumes:
+        return LifecycleSteps((start_step(name, member.name, "volume_not_started"),))
+    if name in member.system.volumes:
+        return LifecycleSteps()
+    pool = _expected_pool(facts)
+    disks = tuple(brick_filesystems(facts))
+    bricks = tuple(brick_on_disk(disk, name, pool) for group in arrange_disks(disks, REPLICA) for disk in group)
+    if not bricks:
+        text = _("Volume {volume} needs a disk on each of three machines.").format(volume=name)
+        raise InvalidInput(text, field="volume", hint=_("Add disks, or leave out the first volume."))
+    spec = VolumeSpec(name, VolumeType.REPLICATE, bricks, set_size=REPLICA)
+    plan = plan_create_volume(spec, pool, facts.description.name)
+    # A postcondition waits for the bricks, so that the exported script does not stop to ask. Cancelling keeps the
+    # volume, because its brick directories could not be used again.
+    plan = plan.verified_by(bricks_respond(name, [brick.name for brick in bricks]))
+    steps = (replace(step, follow="", undo=None, undo_text="", undo_postconditions=()) for step in plan.steps)
+    return LifecycleSteps(tuple(steps), plan.consequences)
+
+
+def _expected_pool(facts: SetupFacts) -> GlusterState:
+    """Return the state that the pool will have after the probes."""
+    peers = tuple(
+        Peer(machine.name, (machine.storage_address,), machine.name, connected=True, state=PeerState.CONNECTED)
+        for machine in facts.storage_machines
+    )
+    return GlusterState(peers=peers, queried_node=_pool_member(facts).name)

@@ -1,0 +1,49 @@
+"""Steps that set a machine's host name and make the names of all nodes resolvable on it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from nasclustergui.cluster.membership.join.postconditions import names_resolve
+from nasclustergui.cluster.setup.model import MachineFacts, SetupFacts, SetupPart
+from nasclustergui.core.command import Command
+from nasclustergui.core.i18n import _
+from nasclustergui.core.plan import Step
+from nasclustergui.core.postcondition import command_succeeds
+from nasclustergui.machines.joining.prepare import add_hosts
+from nasclustergui.machines.scripts import shell
+
+# hostnamectl needs D-Bus, which a minimal installation lacks.
+_SET_HOSTNAME = 'echo "$1" > /etc/hostname && hostname "$1"'
+# Debian's installer maps the host name to 127.0.1.1. Other names on that line are kept.
+_REMOVE_LOOPBACK_NAME = r"""set -e
+cp -p /etc/hosts /etc/hosts.new
+awk -v name="$1" '$1 ~ /^127\./ {
+  for (i = 2; i <= NF; i++) if (tolower($i) == name) $i = ""
+  if ($0 ~ /^[0-9.]+ *(#|$)/) next
+} { print }' /etc/hosts > /etc/hosts.new
+mv /etc/hosts.new /etc/hosts"""
+_IS_NOT_LOOPBACK = r'''! getent ahostsv4 "$1" | grep "^127\."'''
+
+
+def name_steps(facts: SetupFacts, machine: MachineFacts) -> Iterator[Step]:
+    """Yield the steps for one machine. One that is already set up only learns the names of the new ones."""
+    node = machine.name
+    is_new = SetupPart.BASE in machine.pending
+    others = facts.machines if is_new else facts.pending(SetupPart.BASE)
+    addresses = {other.name: other.address for other in others}
+    missing = {name: address for name, address in addresses.items() if (address, name) not in machine.system.hosts}
+    if missing:
+        step = Step(_("Add the nodes to /etc/hosts"), node, add_hosts(missing), "nodes")
+        yield step.verified_by(names_resolve(node, missing))
+    if not is_new:
+        return
+    if any(address.startswith("127.") and name == node for address, name in machine.system.hosts):
+        title = _("Remove {node} from the loopback addresses in /etc/hosts").format(node=node)
+        expected = _("{node} does not resolve to a loopback address").format(node=node)
+        step = Step(title, node, shell(_REMOVE_LOOPBACK_NAME, node), "nodes")
+        yield step.verified_by(command_succeeds(expected, shell(_IS_NOT_LOOPBACK, node)))
+    if any(node not in (name, name.partition(".")[0]) for name in machine.system.hostnames):
+        step = Step(_("Set the host name to {node}").format(node=node), node, shell(_SET_HOSTNAME, node), "nodes")
+        expected = _("The host name is {node}").format(node=node)
+        yield step.verified_by(command_succeeds(expected, Command(("uname", "-n")), output=node))

@@ -1,0 +1,41 @@
+"""The step that installs a machine's packages. Prometheus and log collection install their own."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from nasclustergui.cluster.setup.model import MachineFacts, SetupFacts, SetupPart
+from nasclustergui.cluster.setup.steps.disks import disk_specs
+from nasclustergui.cluster.setup.steps.time_sync import TIMESYNCD, time_packages
+from nasclustergui.core.plan import Step
+from nasclustergui.core.profile import NodeRole
+from nasclustergui.machines.block_devices.steps import missing_packages as missing_disk_packages
+from nasclustergui.machines.packages import install_step
+from nasclustergui.machines.service_catalog import DOCKER, GLUSTERFS, HAPROXY, KEEPALIVED
+from nasclustergui.subsystems.etcd.bootstrap.model import required_packages as etcd_packages
+
+_GLUSTER_CLIENT = "glusterfs-client"  # lets an edge node mount volumes for its containers
+_BALANCER_PACKAGES = (*HAPROXY.packages, *KEEPALIVED.packages)
+ALL_PACKAGES = (
+    TIMESYNCD,
+    _GLUSTER_CLIENT,
+    *GLUSTERFS.packages,
+    *etcd_packages(NodeRole.MANAGER),
+    *_BALANCER_PACKAGES,
+    *DOCKER.packages,
+)
+
+
+def package_steps(facts: SetupFacts, machine: MachineFacts) -> Iterator[Step]:
+    needed: list[str] = []
+    if SetupPart.BASE in machine.pending:
+        needed += time_packages(machine)
+        needed += GLUSTERFS.packages if machine.is_storage else (_GLUSTER_CLIENT,)
+        needed += etcd_packages(machine.description.role)
+    if SetupPart.VIRTUAL_IP in machine.pending and machine.is_manager:
+        needed += _BALANCER_PACKAGES
+    if SetupPart.SWARM in machine.pending:
+        needed += DOCKER.packages
+    missing = (*machine.packages.missing(needed), *missing_disk_packages(machine.disks, disk_specs(facts, machine)))
+    if missing:
+        yield install_step(machine.name, tuple(dict.fromkeys(missing)))

@@ -1,0 +1,39 @@
+"""From bare Debian 13 machines to a healthy cluster by command line, and through a power cut."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from tests.lab.cluster import Lab
+from tests.lab.new_cluster import MANAGERS, Workstation
+
+pytestmark = pytest.mark.lab
+LAB = {"nodes": 4, "bare": True, "blank_disks": 1}
+EDGE = 4
+
+
+def test_new_cluster_serves_a_client_and_survives_a_power_cut(cluster: Lab, tmp_path: Path) -> None:
+    workstation = Workstation(cluster, tmp_path)
+    workstation.describe((*MANAGERS, "edge"), services={"volume": "data"})
+    planned = workstation.setup("--dry-run")
+    assert not list(tmp_path.rglob("office*"))
+
+    done = workstation.setup("--yes")
+    assert [step["title"] for step in done["steps"]] == [step["title"] for step in planned["steps"]]
+    workstation.wait_until_healthy()
+    assert "1 x 3 = 3" in cluster.sh(1, "gluster volume info data").stdout
+    assert "Set up cluster office" in workstation.run("audit", "show").stdout
+    mount = "mkdir -p /mnt/data && mount -t glusterfs nas2:/data /mnt/data"
+    cluster.sh(EDGE, f"{mount} && echo before > /mnt/data/file && umount /mnt/data")
+
+    for n in cluster.spec.numbers:
+        cluster.poweroff(n)
+    for n in cluster.spec.numbers:
+        cluster.poweron(n)
+    workstation.wait_until_healthy()
+    cluster.sh(EDGE, f"{mount} && echo after >> /mnt/data/file && umount /mnt/data")
+    for n in (1, 2, 3):
+        assert cluster.sh(n, "uname -n; cat /bricks/sdb/data/file").stdout == f"nas{n}\nbefore\nafter\n"
+    assert workstation.setup("--yes")["changed"] is False

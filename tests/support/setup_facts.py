@@ -1,0 +1,74 @@
+"""The facts of freshly installed machines, and of machines that the setup has completed."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from nasclustergui.cluster.setup.checks.model import CheckReport, MachineSurvey
+from nasclustergui.cluster.setup.description import ClusterDescription, MachineDescription, ServicesDescription
+from nasclustergui.cluster.setup.model import MachineFacts, SetupFacts, SystemFacts, chosen_parts, disk_entry
+from nasclustergui.cluster.setup.profile import described_profile
+from nasclustergui.core.profile import NodeRole
+from nasclustergui.machines.block_devices.model import BlockDevice, DiskSurvey, Evidence, EvidenceKind
+from nasclustergui.machines.firewall.model import FirewallFacts
+from nasclustergui.machines.packages import PackageFacts, PackageManager
+from nasclustergui.subsystems.balancer.model import BalancerState, HaproxyNode
+from nasclustergui.subsystems.docker.model import DockerState
+from nasclustergui.subsystems.etcd.bootstrap.model import BootstrapFacts, EtcdNodeFacts, EtcdNodeSpec
+from nasclustergui.subsystems.logs.collect.model import LogCollectionState, NodeLogSetup
+from nasclustergui.subsystems.monitoring.model import MonitoringNode, MonitoringState
+
+ALL_SERVICES = ServicesDescription("data", "10.0.0.100/24", swarm=True, prometheus=True, logs=True)
+ONLY_VOLUME = ServicesDescription("data")
+BLANK_DISK = BlockDevice("/dev/sdb", 1 << 40, serial="S1", evidence=(Evidence(EvidenceKind.ZEROS),))
+
+
+def fresh_facts(services: ServicesDescription = ONLY_VOLUME) -> SetupFacts:
+    """Return the managers nas1 to nas3, the worker nas4 and the edge node nas5."""
+    roles = (*[NodeRole.MANAGER] * 3, NodeRole.WORKER, NodeRole.EDGE)
+    nodes = tuple(
+        MachineDescription(f"nas{n}", f"10.0.0.{n}", role, disks=() if role is NodeRole.EDGE else ("/dev/sdb",))
+        for n, role in enumerate(roles, 1)
+    )
+    description = ClusterDescription("office", nodes, services=services)
+    etcd_nodes = tuple(EtcdNodeFacts(EtcdNodeSpec(node.name, node.host, node.role)) for node in nodes)
+    balancer = BalancerState(
+        hosts=tuple(HaproxyNode(node.name) for node in description.managers),
+        keepalived_configs={node.name: b"" for node in description.managers},
+        interface_addresses={node.name: {"eth0": (f"{node.host}/24",)} for node in description.managers},
+    )
+    monitoring = MonitoringState(nodes=tuple(MonitoringNode(node.name, host=node.host) for node in nodes))
+    logs = LogCollectionState(tuple(NodeLogSetup(node.name, (node.host,)) for node in nodes))
+    return SetupFacts(
+        description,
+        CheckReport(machines={node.name: MachineSurvey(node.name, node.host) for node in nodes}),
+        machines=tuple(_fresh_machine(node, services) for node in nodes),
+        etcd=BootstrapFacts(description.ssh_profile, etcd_nodes),
+        balancer=balancer if services.virtual_ip else None,
+        docker=DockerState() if services.swarm else None,
+        monitoring=monitoring if services.prometheus else None,
+        logs=logs if services.logs else None,
+    )
+
+
+def _fresh_machine(node: MachineDescription, services: ServicesDescription) -> MachineFacts:
+    return MachineFacts(
+        description=node,
+        chosen=chosen_parts(services, node.role),
+        address=node.host,
+        storage_address=node.host,
+        system=SystemFacts(hostnames=frozenset({"debian"})),
+        packages=PackageFacts(PackageManager.APT, {}),
+        firewall=FirewallFacts(),
+        disks=DiskSurvey(node.name, (BLANK_DISK,)),
+    )
+
+
+def completed_facts(*, but: str = "") -> SetupFacts:
+    """Return machines with a completion record, from which the administrator has since removed everything else."""
+    facts = fresh_facts()
+    machines = []
+    for machine in facts.machines:
+        system = replace(machine.system, completed=frozenset({*machine.chosen, disk_entry("/dev/sdb")}))
+        machines.append(machine if machine.name == but else replace(machine, system=system))
+    return SetupFacts(facts.description, CheckReport(), tuple(machines), described_profile(facts.description, None))
