@@ -102,6 +102,7 @@ TROUBLES = {
             ),
         ),
     ),
+    "a global service runs nowhere": healthy(service("gpu", mode="global", constraint="node.hostname==node9")),
     "an update stopped": _web(
         *_three, update_status=UpdateStatus("paused", "update paused due to failure"), previous_spec=_before
     ),

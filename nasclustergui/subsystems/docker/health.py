@@ -10,6 +10,7 @@ from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.subsystems.docker.bind_mounts import bind_mount_problems
 from nasclustergui.subsystems.docker.error_messages import explain_error, leaderless_advice
 from nasclustergui.subsystems.docker.model import DockerEngine, DockerState, SwarmNode, SwarmService
+from nasclustergui.subsystems.docker.placement import ineligibility_reason, satisfies_constraint, summarize_reasons
 from nasclustergui.subsystems.docker.stuck_updates import stuck_update_problems
 
 WARN = Severity.WARN
@@ -62,6 +63,16 @@ def missing_task_count(service: SwarmService) -> int:
     return max(service.desired_tasks - len(service.running), 0)
 
 
+def is_global_without_tasks(service: SwarmService) -> bool:
+    """Return whether a global service runs on no node. Docker shows it as 0/0, without an error."""
+    return service.spec.is_global and not service.spec.is_job and not service.desired_tasks
+
+
+def lacks_tasks(service: SwarmService) -> bool:
+    """Return whether fewer tasks run than intended. A service that was scaled to 0 lacks none."""
+    return missing_task_count(service) > 0 or is_global_without_tasks(service)
+
+
 def task_failure_reason(service: SwarmService) -> str:
     """Return why tasks are not running, in Docker's words: the newest error of any slot since its last task
     that ran.
@@ -82,7 +93,7 @@ def task_failure_reason(service: SwarmService) -> str:
 def describe_rescheduling(state: DockerState, member: SwarmNode) -> str:
     """Describe what happened to the tasks of a node that is down."""
     waiting = sum(not service.spec.is_global for service, _task in state.tasks_on(member.id))
-    degraded = summarize_names(service.name for service in state.services if missing_task_count(service))
+    degraded = summarize_names(service.name for service in state.services if lacks_tasks(service))
     if waiting:
         text = ngettext("{n} task is waiting to be rescheduled.", "{n} tasks are waiting to be rescheduled.", waiting)
         return text.format(n=waiting)
@@ -340,6 +351,9 @@ def _member_problems(state: DockerState, member: SwarmNode) -> Iterator[Problem]
 def service_problems(state: DockerState, service: SwarmService) -> Iterator[Problem]:
     """Report missing tasks or a paused update as one problem, with Docker's reason."""
     paused = service.update_status.state in ("paused", "rollback_paused")
+    if is_global_without_tasks(service):
+        yield _global_without_tasks_problem(state, service)
+        return
     if not missing_task_count(service) and not paused:
         yield from stuck_update_problems(service)
         return
@@ -382,6 +396,30 @@ def service_problems(state: DockerState, service: SwarmService) -> Iterator[Prob
         explained_by=explained_by,
         caused_by_nodes=tuple(member.node or member.name for member in lost_members),
         caused_by_problems=tuple(f"docker/member/{member.id}" for member in lost_members),
+    )
+
+
+def _global_without_tasks_problem(state: DockerState, service: SwarmService) -> Problem:
+    """Report a global service that runs on no node, and why each node is not eligible."""
+    spec = service.spec
+    matching = [
+        member for member in state.members if all(satisfies_constraint(item, member) for item in spec["constraint"])
+    ]
+    unavailable = [member for member in matching if not member.ready or member.availability != "active"]
+    reasons = [ineligibility_reason(spec, member, state) for member in matching or state.members]
+    has_eligible_node = not all(reasons)
+    is_starting = has_eligible_node and state.swarm_read_at - service.updated < STARTUP_GRACE_SECONDS
+    causes = [] if has_eligible_node else unavailable
+    advice = _("Check its placement constraints and restart policy, and the availability of the nodes.")
+    return Problem(
+        key=f"docker/service/{service.name}",
+        severity=BUSY if is_starting else WARN,
+        title=_("Global service {service} is not running on any node").format(service=service.name),
+        text=explain_error(task_failure_reason(service))[0] if has_eligible_node else summarize_reasons(reasons),
+        todo=(advice,),
+        action=Action("docker.service", service.name, _("Show service")),
+        subject=service.name,
+        caused_by_nodes=tuple(member.node or member.name for member in causes),
     )
 
 

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from ipaddress import ip_address, ip_network
 
@@ -71,6 +71,16 @@ def ineligibility_reason_with_tasks(spec: ServiceSpec, member: SwarmNode, assign
                 text = _("Port {port} on {node} is in use by {service}.")
                 return text.format(port=used_port[0], node=name, service=item.name)
     return ""
+
+
+def summarize_reasons(reasons: Sequence[str]) -> str:
+    """Join the first few nodes' reasons for being ineligible, and count the others."""
+    listed = " ".join(reasons[:MAX_LISTED_REASONS])
+    unlisted = len(reasons) - MAX_LISTED_REASONS
+    if unlisted <= 0:
+        return listed
+    text = ngettext("{n} other node is not eligible either.", "{n} other nodes are not eligible either.", unlisted)
+    return f"{listed} {text.format(n=count(unlisted))}"
 
 
 def satisfies_constraint(constraint: str, member: SwarmNode) -> bool:
@@ -173,13 +183,7 @@ def _service_moves(
         }
         eligible = [member for member in remaining if not reasons[member.id]]
         if not eligible:
-            unlisted = len(reasons) - MAX_LISTED_REASONS
-            reason = " ".join([*reasons.values()][:MAX_LISTED_REASONS]) or _("There is no other node.")
-            if unlisted > 0:
-                text = ngettext(
-                    "{n} other node is not eligible either.", "{n} other nodes are not eligible either.", unlisted
-                )
-                reason += " " + text.format(n=count(unlisted))
+            reason = summarize_reasons([*reasons.values()]) or _("There is no other node.")
             yield TaskMove(service.name, to_place - placed_count, (), reason)
             break
         best = min(eligible, key=lambda member: (tasks_by_node[member.id].count(spec), len(tasks_by_node[member.id])))

@@ -12,7 +12,7 @@ from nasclustergui.core.i18n import _, pgettext
 from nasclustergui.core.units import DASH, short_time
 from nasclustergui.subsystems.docker.commands import masked_value
 from nasclustergui.subsystems.docker.error_messages import explain_error
-from nasclustergui.subsystems.docker.health import missing_task_count, task_failure_reason
+from nasclustergui.subsystems.docker.health import lacks_tasks, missing_task_count, task_failure_reason
 from nasclustergui.subsystems.docker.model import Container, DockerState, SwarmNode, SwarmService
 
 JsonRow = dict[str, Any]
@@ -43,8 +43,7 @@ def list_rows(state: DockerState, kind: str) -> list[JsonRow]:
         return [_member_row(state, item) for item in state.members]
     if kind == "stack":
         degraded_by_stack = {
-            name: [item.name for item in services if missing_task_count(item)]
-            for name, services in state.stacks.items()
+            name: [item.name for item in services if lacks_tasks(item)] for name, services in state.stacks.items()
         }
         return [
             {"name": name, "services": len(state.stacks[name]), "lacking": degraded}

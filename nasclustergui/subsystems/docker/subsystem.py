@@ -162,7 +162,7 @@ class DockerSubsystem(Subsystem[DockerState, "DockerManager"]):
     def overview_tiles(self, state: DockerState | None, error: NasError | None) -> tuple[OverviewTile, ...]:
         if state is None or not state.services:
             return ()
-        healthy = sum(not health.missing_task_count(item) for item in state.services)
+        healthy = sum(not health.lacks_tasks(item) for item in state.services)
         total = len(state.services)
         tile = OverviewTile("container", _("Services"), str(healthy), _("of {total} healthy").format(total=total))
         if error is not None or not state.queried_manager:

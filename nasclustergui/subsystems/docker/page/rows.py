@@ -13,7 +13,13 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.i18n import _, language, summarize_names
 from nasclustergui.core.units import day, duration, exact_time
 from nasclustergui.subsystems.docker.error_messages import explain_error
-from nasclustergui.subsystems.docker.health import is_reachable, missing_task_count, task_failure_reason
+from nasclustergui.subsystems.docker.health import (
+    is_global_without_tasks,
+    is_reachable,
+    lacks_tasks,
+    missing_task_count,
+    task_failure_reason,
+)
 from nasclustergui.subsystems.docker.model import (
     Container,
     DockerObject,
@@ -125,9 +131,7 @@ class ServiceRowBuilder:
 
 def _stack_row(name: str, services: tuple[SwarmService, ...], children: list[Row]) -> Row:
     worst = min(children, key=lambda row: row.rank or 0)
-    text = _("{n} of {total} services").format(
-        n=sum(not missing_task_count(entry) for entry in services), total=len(services)
-    )
+    text = _("{n} of {total} services").format(n=sum(not lacks_tasks(entry) for entry in services), total=len(services))
     cells = (
         Cell(name, CellKind.NAME, "boxes", strong=True),
         Cell(text, CellKind.STATE, state=worst.cells[1].state),
@@ -146,6 +150,8 @@ def _stack_row(name: str, services: tuple[SwarmService, ...], children: list[Row
 
 def service_status(service: SwarmService) -> tuple[str, str]:
     """Return the badge state of a service and the reason for it."""
+    if is_global_without_tasks(service):
+        return DisplayState.WARNING, _("not running on any node")
     update = service.update_status
     error = task_failure_reason(service) if missing_task_count(service) or update.state.endswith("paused") else ""
     if missing_task_count(service) and error:

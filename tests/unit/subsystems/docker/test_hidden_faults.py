@@ -12,7 +12,7 @@ from nasclustergui.subsystems.docker.daemon_config import evaluate_daemon_config
 from nasclustergui.subsystems.docker.health import problems
 from nasclustergui.subsystems.docker.model import BindMount, UpdateStatus
 from nasclustergui.subsystems.docker.plans.services import plan_change
-from tests.recorded.docker_troubles import NO_NODE, healthy
+from tests.recorded.docker_troubles import NO_NODE, healthy, with_member
 from tests.support.docker_states import container, engine, service, task
 
 
@@ -130,3 +130,26 @@ def test_plan_warns_if_no_new_task_fits(nodes: int, order: str, stuck: bool) -> 
     web = service("web", *tasks, replicas_max_per_node=1, update_order=order)
     plan = plan_change(healthy(web), "web", web.spec.with_setting("image", "web:2"), "lab")
     assert any("will get stuck" in consequence.title for consequence in plan.consequences) is stuck
+
+
+def test_global_service_without_an_eligible_node_is_not_healthy() -> None:
+    (problem,) = problems(healthy(service("gpu", mode="global", constraint="node.hostname==node9")))
+    assert (problem.severity, problem.title) == (Severity.WARN, "Global service gpu is not running on any node")
+    assert "node1 does not satisfy “node.hostname==node9”." in problem.text
+    assert not problem.caused_by_nodes
+
+
+def test_global_service_whose_only_node_is_drained_names_that_node() -> None:
+    state = healthy(service("gpu", mode="global", constraint="node.hostname==node4"))
+    problem = problems(with_member(4, state, availability="drain"))[0]
+    assert (problem.text, problem.caused_by_nodes) == ("node4 is drained.", ("node4",))
+
+
+@pytest.mark.parametrize(("age", "severity"), [(1, Severity.BUSY), (600, Severity.WARN)])
+def test_new_global_service_has_time_to_get_its_tasks(age: int, severity: Severity) -> None:
+    new_service = replace(service("gpu", mode="global"), updated=healthy().swarm_read_at - age)
+    assert [problem.severity for problem in problems(healthy(new_service))] == [severity]
+
+
+def test_service_scaled_to_zero_is_no_problem() -> None:
+    assert not problems(healthy(service("web")))

@@ -48,6 +48,7 @@ INFO = Severity.INFO
 BUSY = Severity.BUSY
 OK = Severity.OK
 EXPECTED_PROBLEMS = {
+    "a global service runs nowhere": (WARN, "Global service gpu is not running on any node", "docker.service:gpu"),
     "the majority of managers is lost": (
         CRITICAL,
         "The swarm has lost quorum: 1 of 3",
