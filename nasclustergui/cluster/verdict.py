@@ -16,7 +16,7 @@ from nasclustergui.cluster.membership.leave.spare import spare_node_suggestion
 from nasclustergui.cluster.nodes.machine.health import machine_problems
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import NasError
-from nasclustergui.core.events import Action, Event, Problem, Severity, Urgency
+from nasclustergui.core.events import Action, Event, Problem, Severity, TimelineEventKind, Urgency
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.units import short_time
 from nasclustergui.machines import health as nodes_health
@@ -276,7 +276,9 @@ class HeadlineTracker:
         resolved = verdict.problem is None or not verdict.problem.quiet
         had_fault = any(not key.startswith(MAINTENANCE_KEY_PREFIX) for key, _severity, _title in before)
         if had_fault and not self._reported and resolved and verdict.severity <= Severity.INFO:
-            return (Event(at, Severity.OK, _("All problems resolved"), verdict.title),)
+            return (
+                Event(at, Severity.OK, _("All problems resolved"), verdict.title, kind=TimelineEventKind.ALL_RESOLVED),
+            )
         return ()
 
     def _report(self, problem: Problem, at: float) -> tuple[Event, ...]:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from enum import IntEnum
+from enum import IntEnum, StrEnum
 
 
 class Severity(IntEnum):
@@ -92,6 +92,23 @@ class Problem:
     planned: bool = False
 
 
+class TimelineEventKind(StrEnum):
+    """Identifies an event in every language. The values are stored in the timeline and in recordings."""
+
+    OTHER = "other"
+    ALL_RESOLVED = "all-resolved"  # The cluster's last problem has ended.
+
+
+_LEGACY_RESOLVED_TITLES = ("All problems resolved", "Alle Probleme behoben")
+
+
+def parse_event_kind(stored: object, title: str) -> TimelineEventKind:
+    """Return the kind of a stored event. Earlier releases stored none; unknown kinds count as `OTHER`."""
+    if stored is None and title in _LEGACY_RESOLVED_TITLES:
+        return TimelineEventKind.ALL_RESOLVED
+    return next((kind for kind in TimelineEventKind if kind == stored), TimelineEventKind.OTHER)
+
+
 @dataclass(frozen=True)
 class Event:
     """Something that happened. `at` is the Unix time on the workstation's clock."""
@@ -101,3 +118,4 @@ class Event:
     title: str
     text: str = ""
     subject: str = ""
+    kind: TimelineEventKind = TimelineEventKind.OTHER

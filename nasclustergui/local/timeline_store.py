@@ -11,7 +11,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import NamedTuple
 
-from nasclustergui.core.events import Event, Severity
+from nasclustergui.core.events import Event, Severity, parse_event_kind
 from nasclustergui.core.masking import mask_secrets
 from nasclustergui.local.files import read_limited, write_private
 
@@ -49,6 +49,7 @@ def write_segment(folder: Path, segment: Segment) -> None:
             "title": mask_secrets(event.title)[:MAX_TEXT_LENGTH],
             "text": mask_secrets(event.text)[:MAX_TEXT_LENGTH],
             "subject": event.subject[:MAX_TEXT_LENGTH],
+            "kind": event.kind,
         }
         for event in segment.events
     ]
@@ -89,6 +90,7 @@ def _parse_segment(content: bytes) -> Segment:
             title=str(item["title"]),
             text=str(item["text"]),
             subject=str(item["subject"]),
+            kind=parse_event_kind(item.get("kind"), item["title"]),
         )
         for item in data["events"]
     )

@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import json
 from collections.abc import Iterable, Mapping
+from itertools import zip_longest
 from typing import NamedTuple
 
 from nasclustergui.core.codec import from_plain
-from nasclustergui.core.events import Event, Severity
+from nasclustergui.core.events import Event, Severity, parse_event_kind
 from nasclustergui.core.i18n import language
 from nasclustergui.core.masking import mask_secrets
 from nasclustergui.recording.file import StreamEntry
@@ -39,6 +40,7 @@ def write_batch(batch: EventBatch) -> bytes:
     data = {
         "language": language(),
         "events": _serialize_events(batch.events),
+        "kinds": [event.kind for event in batch.events],  # Separate, since earlier releases reject longer events
         "plans": _serialize_events(batch.plan_events),
         "troubles": ages,
     }
@@ -47,7 +49,9 @@ def write_batch(batch: EventBatch) -> bytes:
 
 def read_batch(entry: StreamEntry) -> EventBatch:
     data = json.loads(entry.data)
-    events, plans = (tuple(_event(entry.at, *event) for event in data[kind]) for kind in ("events", "plans"))
+    with_kinds = zip_longest(data["events"], data.get("kinds", ()))
+    events = tuple(_event(entry.at, *event, kind=kind) for event, kind in with_kinds)
+    plans = tuple(_event(entry.at, *event) for event in data["plans"])
     problem_starts = {key: entry.at - age for key, age in data["troubles"].items()}
     return EventBatch(
         at=entry.at, events=events, problem_starts=problem_starts, plan_events=plans, language=data["language"]
@@ -68,11 +72,12 @@ def _serialize_events(events: tuple[Event, ...]) -> list[list[str]]:
     ]
 
 
-def _event(at: float, severity: str, title: str, text: str, subject: str) -> Event:
+def _event(at: float, severity: str, title: str, text: str, subject: str, *, kind: object = None) -> Event:
     return Event(
         at=at,
         severity=Severity[severity],
         title=from_plain(str, title),
         text=from_plain(str, text),
         subject=from_plain(str, subject),
+        kind=parse_event_kind(kind, title),
     )

@@ -9,8 +9,8 @@ from functools import cached_property, lru_cache
 
 from nasclustergui.cluster.alerts.event_nodes import EventNodes
 from nasclustergui.cluster.verdict import STANDALONE_NUMBER
-from nasclustergui.core.events import Event, Severity
-from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.events import Event, Severity, TimelineEventKind
+from nasclustergui.core.i18n import ngettext
 
 RELATED_SECONDS = 300.0  # events about the same node or object belong together if they are at most this far apart
 CASCADE_SECONDS = 15.0  # a critical fault that follows another one later than this is an incident of its own
@@ -71,9 +71,8 @@ def group_events(events: Sequence[Event], nodes: EventNodes) -> tuple[Incident, 
     incidents: list[_GrowingIncident] = []
     latest_by_topic: dict[object, _GrowingIncident] = {}  # by node, subject and signature
     unresolved: list[_GrowingIncident] = []  # those that have had a fault since the cluster was last healthy
-    all_resolved_title = _("All problems resolved")
     for event in reversed(events):
-        if event.title == all_resolved_title:
+        if event.kind is TimelineEventKind.ALL_RESOLVED:
             while unresolved:
                 unresolved.pop().unresolved_subjects.clear()
         signature = _signature(event)

@@ -7,7 +7,7 @@ from dataclasses import replace
 import pytest
 
 from nasclustergui.cluster.verdict import HeadlineTracker, Verdict, compute_verdict, find_problems
-from nasclustergui.core.events import Problem, Severity
+from nasclustergui.core.events import Problem, Severity, TimelineEventKind
 from nasclustergui.session.state import ClusterState
 from tests.recorded.troubles import troubles
 
@@ -51,6 +51,7 @@ def test_headline_and_its_end_are_reported_once() -> None:
     ] == ["GlusterFS is waiting for node3"]
     (over,) = lines.update(verdict_with(), 5.0)
     assert (over.severity, over.title, over.text) == (Severity.OK, "All problems resolved", "4/4 nodes online")
+    assert over.kind is TimelineEventKind.ALL_RESOLVED
     assert lines.update(verdict_with(), 6.0) == ()
     assert len(lines.update(verdict_with(HUNG), 7.0)) == 1, "it came back"
 

@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
+import json
 import os
 import stat
 import time
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
@@ -13,13 +15,15 @@ from nasclustergui.cluster.alerts.event_nodes import EventNodes
 from nasclustergui.cluster.alerts.history import _change_event
 from nasclustergui.cluster.alerts.incidents import group_events
 from nasclustergui.cluster.alerts.timeline import UnwatchedPeriod, merge_events, unwatched_periods
-from nasclustergui.core.events import Event, Severity
+from nasclustergui.core.events import Event, Severity, TimelineEventKind
 from nasclustergui.local import timeline_store
 from nasclustergui.local.audit_reader import AuditedChange
 from nasclustergui.local.timeline_store import Segment, delete_old_segments, read_segments, write_segment
+from nasclustergui.recording.event_stream import EventBatch, read_batch, write_batch
 from tests.support import cluster_scenes
 
 NODES = EventNodes(cluster_scenes.PROFILE)
+ALL_RESOLVED = Event(20, Severity.OK, "Tous les problèmes sont résolus", kind=TimelineEventKind.ALL_RESOLVED)
 POWER_CUT = (
     Event(100, Severity.WARN, "Peer node3 disconnected", subject="node3"),
     Event(101, Severity.CRITICAL, "node3 became unreachable", subject="node3"),
@@ -49,7 +53,7 @@ def test_other_faults_and_plan_results_stay_in_sight() -> None:
 
 @pytest.mark.parametrize(
     "recovery",
-    [Event(20, Severity.OK, "All problems resolved"), Event(20, Severity.OK, "HAProxy is back", subject="node3")],
+    [ALL_RESOLVED, Event(20, Severity.OK, "HAProxy is back", subject="node3")],
 )
 def test_new_fault_is_not_folded_below_one_that_is_over(recovery: Event) -> None:
     earlier = Event(10, Severity.CRITICAL, "HAProxy on node3 stopped", subject="node3")
@@ -85,7 +89,9 @@ def test_only_gaps_between_all_windows_are_unwatched() -> None:
 
 
 def test_segment_is_private_and_read_back_whole(tmp_path: Path) -> None:
-    segment = Segment("window", 0, 50.0, 9100.0, (*POWER_CUT, Event(9050, Severity.INFO, "not UTF-8: \udcff")))
+    segment = Segment(
+        "window", 0, 50.0, 9100.0, (ALL_RESOLVED, *POWER_CUT, Event(9050, Severity.INFO, "not UTF-8: \udcff"))
+    )
     write_segment(tmp_path / "cluster", segment)
     assert read_segments(tmp_path / "cluster") == (segment,)
     assert [stat.S_IMODE(path.stat().st_mode) for path in (tmp_path / "cluster").iterdir()] == [0o600]
@@ -118,3 +124,25 @@ def test_oldest_files_are_deleted(tmp_path: Path, monkeypatch: pytest.MonkeyPatc
 @pytest.mark.parametrize("outcome", ["failed", "unknown", "not in effect"])
 def test_audited_change_that_did_not_succeed_is_critical(outcome: str) -> None:
     assert _change_event(AuditedChange("1", 100.0, "Stop data", outcome=outcome)).severity is Severity.CRITICAL
+
+
+@pytest.mark.parametrize(
+    ("fields", "kind"),
+    [
+        ({"title": "All problems resolved"}, TimelineEventKind.ALL_RESOLVED),
+        ({"title": "Alle Probleme behoben"}, TimelineEventKind.ALL_RESOLVED),
+        ({"title": "Done: Stop data"}, TimelineEventKind.OTHER),
+        ({"title": "Done: Stop data", "kind": "added-later"}, TimelineEventKind.OTHER),
+    ],
+)
+def test_events_of_other_releases_get_a_kind(tmp_path: Path, fields: dict[str, str], kind: TimelineEventKind) -> None:
+    event = {"at": 1, "severity": "OK", "text": "", "subject": "", **fields}
+    stored = {"version": 1, "window": "a", "number": 0, "since": 1, "until": 2, "events": [event]}
+    (tmp_path / "a-0.json").write_text(json.dumps(stored))
+    assert read_segments(tmp_path)[0].events[0].kind is kind
+
+
+def test_recording_keeps_the_kind_of_an_event() -> None:
+    events = (Event(20, Severity.OK, "HAProxy is back"), ALL_RESOLVED)
+    entry = Mock(at=20, data=write_batch(EventBatch(20, events)))
+    assert read_batch(entry).events == events
