@@ -3,14 +3,14 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress
 from functools import partial
 from typing import Any, NamedTuple
 
 from nasclustergui.cluster.drift import node_settings
 from nasclustergui.cluster.drift.node_settings import not_compared_drift
-from nasclustergui.cluster.drift.recording import record_drift, replay_drift
+from nasclustergui.cluster.drift.recording import RecordedDrift, record_drift, replay_drift
 from nasclustergui.cluster.reboot.drift import unit_drifts
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.drift import Drift, Ignored
@@ -62,31 +62,55 @@ def read_drift(session: Session, state: ClusterState, job: Job) -> DriftReport:
     Anything that cannot be compared is reported as drift of unknown severity. During playback, a recent recorded
     comparison takes precedence.
     """
+    if session.playback is not None and (recorded := replay_drift(session.playback)) is not None:
+        return _recorded_report(session, state, recorded, job)
     report = _compare(session, state, job)
     if session.recorder is not None:
         record_drift(session.recorder, report.drifts)
-    if session.playback is None or (recorded := replay_drift(session.playback)) is None:
-        return report
-    compared = {drift.key: drift for drift in report.drifts}
+    return report
+
+
+def _recorded_report(session: Session, state: ClusterState, recorded: RecordedDrift, job: Job) -> DriftReport:
+    """Return a recorded comparison. Only the sources that had drift are compared again, to obtain their plans."""
+    sources = {drift.key.partition("/")[0] for drift in recorded.drifts}
+    tasks = {item.name: item.run for item in _comparisons(session, state) if item.source in sources}
+    answers = (answer for answer in gather(tasks, job).values() if not isinstance(answer, NasError))
+    compared = {drift.key: drift for answer in answers for drift in answer}
     drifts = (_with_plans_of(drift, compared.get(drift.key, drift)) for drift in recorded.drifts)
-    return report._replace(drifts=tuple(drifts), read_at=recorded.compared_at)
+    return DriftReport(tuple(drifts), recorded.compared_at, bool(session.profile.etcd.endpoints))
 
 
 def _with_plans_of(drift: Drift, other: Drift) -> Drift:
-    """Return the recorded drift with the planning functions of `other`, since functions cannot be recorded."""
+    """Return the recorded drift with the planning functions of `other`, since functions cannot be recorded.
+
+    If both found the same values, the texts are taken as well, because those of `other` are in the current language.
+    """
+    if drift.values == other.values:
+        drift = drift._replace(setting=other.setting, explanation=other.explanation)
     return drift._replace(enforce=other.enforce, adopt=other.adopt)
 
 
-def _compare(session: Session, state: ClusterState, job: Job) -> DriftReport:
-    tasks: dict[str, Callable[[Job], Any]] = {
-        item.name: partial(_subsystem_drift, session, state, item) for item in configured_subsystems(session.profile)
-    }
-    tasks[_("Nodes")] = lambda inner: tuple(node_settings.read_node_drift(session, inner))
+class _Comparison(NamedTuple):
+    """A part of the whole comparison. The keys of its drifts start with `source`; `name` is shown if it fails."""
+
+    source: str
+    name: str
+    run: Callable[[Job], Iterable[Drift]]
+
+
+def _comparisons(session: Session, state: ClusterState) -> Iterator[_Comparison]:
+    for subsystem in configured_subsystems(session.profile):
+        yield _Comparison(subsystem.id, subsystem.name, partial(_subsystem_drift, session, state, subsystem))
+    yield _Comparison("nodes", _("Nodes"), lambda job: tuple(node_settings.read_node_drift(session, job)))
     if session.playback is None:
         for node in state.nodes.nodes:
             if node.online:
                 name = _("Units on {node}").format(node=node.name)
-                tasks[name] = partial(unit_drifts, session.nodes[node.name], state)
+                yield _Comparison("nodes", name, partial(unit_drifts, session.nodes[node.name], state))
+
+
+def _compare(session: Session, state: ClusterState, job: Job) -> DriftReport:
+    tasks: dict[str, Callable[[Job], Any]] = {item.name: item.run for item in _comparisons(session, state)}
     results = gather({**tasks, KEY_PREFIX: lambda inner: shared_settings.read(session, KEY_PREFIX, inner)}, job)
     stored_settings = results.pop(KEY_PREFIX)
     ignored = (

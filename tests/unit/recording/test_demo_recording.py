@@ -7,6 +7,7 @@ import socket
 from collections.abc import Iterator
 from contextlib import closing
 from pathlib import Path
+from unittest.mock import patch
 
 import pytest
 
@@ -160,7 +161,11 @@ def test_every_page_has_content_at_the_opening_moment(session: Session) -> None:
     assert state.of(SCALING).decisions
     query = session.of(MONITORING).recorded_queries()[0]
     assert session.of(MONITORING).run_query(query, 900, Job("query")).series
-    assert {drift.setting for drift in read_drift(session, state, Job("compare")).drifts} == {"Time zone"}
+    with patch.object(type(MONITORING), "drifts") as compare_monitoring:
+        drifts = read_drift(session, state, Job("compare")).drifts
+    compare_monitoring.assert_not_called()  # it had no drift, so its plans are not needed
+    assert {drift.setting for drift in drifts} == {"Time zone"}
+    assert all(drift.enforce and drift.adopt for drift in drifts)
     assert list(playback.stream(AUDIT, 0.0, playback.clock.now()))
     session.machines.details.read_all(["nas1"], Job("read"))
     machine = session.machines.details.latest("nas1")
