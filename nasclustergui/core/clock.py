@@ -66,6 +66,11 @@ def collect_response_times() -> Iterator[list[float]]:
         _response_times.reset(token)
 
 
+def response_time() -> float:
+    """Return when the data just read was current: now, or the oldest time that `collect_response_times` has seen."""
+    return min(_response_times.get() or (), default=wall_time())
+
+
 def is_playback() -> bool:
     return _playback_clock is not None
 

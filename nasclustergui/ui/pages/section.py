@@ -236,8 +236,12 @@ class PolledQuery(QObject, Generic[T]):
         self.at = min(self._response_times, default=now)
         self.error = None
         self._show()
-        if self._stack is not None and now - self.at > DATED_AFTER:
+        if self._stack is None:
+            return
+        if now - self.at > DATED_AFTER:
             self._stack.show_age_banner(self.at)
+        else:
+            self._stack.hide_age_banner()
 
     def _on_failed(self, error: NasError) -> None:
         self.error = error

@@ -74,7 +74,8 @@ class ContentStack(QWidget):
         """Show the loading placeholder even if there is content, because that is no longer valid."""
         self._has_content = False
         self._error = None
-        self._hide_banners()
+        self._hide_error_banner()
+        self.hide_age_banner()
         self.show_loading()
 
     def show_empty(self, icon: str, title: str, text: str, buttons: Sequence[QWidget] = ()) -> None:
@@ -90,6 +91,7 @@ class ContentStack(QWidget):
     def show_failed(self, error: BaseException, read_at: float | None = None) -> None:
         """Show an error. Existing content stays, below a banner that gives its age (`read_at`, a Unix time)."""
         self._error = error
+        self.hide_age_banner()
         if not self._has_content:
             if self._failed is None:
                 self._failed = ErrorPlaceholder()
@@ -109,7 +111,7 @@ class ContentStack(QWidget):
         self._error_banner.show()
 
     def show_age_banner(self, at: float) -> None:
-        """During playback, show a banner saying that the content dates from that Unix time."""
+        """During playback, show a banner saying that the content dates from that Unix time, until it is hidden."""
         text = _("The recording has no newer data up to the time shown.")
         if self._age_banner is None:
             self._age_banner = Banner(DisplayState.INFO, title="")
@@ -117,13 +119,16 @@ class ContentStack(QWidget):
         self._age_banner.set_message(DisplayState.INFO, _("As of {time}").format(time=short_time(at)), text)
         self._age_banner.show()
 
-    def _hide_banners(self) -> None:
-        for banner in (self._error_banner, self._age_banner):
-            if banner is not None:
-                banner.hide()
+    def hide_age_banner(self) -> None:
+        if self._age_banner is not None:
+            self._age_banner.hide()
+
+    def _hide_error_banner(self) -> None:
+        if self._error_banner is not None:
+            self._error_banner.hide()
 
     def _show(self, page: QWidget) -> None:
-        self._hide_banners()
+        self._hide_error_banner()
         self._loading.finish()
         if self._pages.currentWidget() is not page:
             self._pages.setCurrentWidget(page)

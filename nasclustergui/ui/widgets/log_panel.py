@@ -13,6 +13,8 @@ from PySide6.QtCore import Signal
 from PySide6.QtGui import QGuiApplication
 from PySide6.QtWidgets import QFileDialog
 
+from nasclustergui.core.clock import is_playback
+from nasclustergui.core.errors import NasError, Unreachable
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.text import printable
@@ -135,8 +137,16 @@ class LogFollowPanel(Panel):
         self.show()
         self.visibility_changed.emit()
         self._job = self._reader.read(
-            self, lambda handle, job: read(handle, sink, job), done=_ignore_result, failed=self.stack.show_failed
+            self, lambda handle, job: read(handle, sink, job), done=_ignore_result, failed=self._on_failed
         )
+
+    def _on_failed(self, error: NasError) -> None:
+        if is_playback() and isinstance(error, Unreachable):
+            self.stack.show_empty(
+                "history", _("This log is not in the recording"), _("Connect to the cluster to read it.")
+            )
+        else:
+            self.stack.show_failed(error)
 
     def stop(self) -> None:
         """Stop following the log."""

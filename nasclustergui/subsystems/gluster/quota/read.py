@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterator, Mapping
 from contextlib import suppress
 from dataclasses import replace
 
-from nasclustergui.core.clock import wall_time
+from nasclustergui.core.clock import response_time
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import CommandFailed, NodeError, ServiceDown
 from nasclustergui.core.i18n import _
@@ -209,7 +209,7 @@ def read_quota(pool: Pool, volume: Volume, job: Job) -> VolumeQuota:
     options = volume.options
     settings = {word: options[name] for word, (name, _default) in SETTINGS.items() if name in options}
     if not is_enabled(options) or volume.status is not VolumeStatus.STARTED:
-        return VolumeQuota(is_enabled(options), (), settings, read_at=wall_time())
+        return VolumeQuota(is_enabled(options), (), settings, read_at=response_time())
     sizes = with_stored_limits(pool, volume, limits=read_limits(pool, volume.name, False, job), objects=False, job=job)
     has_inode_quota = options.get("features.inode-quota", "off") == "on"
     objects = with_stored_limits(
@@ -218,7 +218,7 @@ def read_quota(pool: Pool, volume: Volume, job: Job) -> VolumeQuota:
     paths = sorted({*sizes, *objects}, key=lambda path: path.split("/"))
     limits = tuple(DirectoryQuota(path, sizes.get(path), objects.get(path)) for path in paths)
     return VolumeQuota(
-        enabled=True, limits=limits, settings=settings, daemons=read_daemons(pool, volume, job), read_at=wall_time()
+        enabled=True, limits=limits, settings=settings, daemons=read_daemons(pool, volume, job), read_at=response_time()
     )
 
 

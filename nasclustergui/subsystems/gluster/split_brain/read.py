@@ -10,7 +10,7 @@ from dataclasses import replace
 from functools import partial
 from typing import TypeVar
 
-from nasclustergui.core.clock import wall_time
+from nasclustergui.core.clock import response_time
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
@@ -48,7 +48,7 @@ def read_split_brains(pool: Pool, volume: Volume, job: Job) -> SplitBrainList:
     Raises NasError if GlusterFS can't list the entries, or Cancelled.
     """
     if not can_have_split_brain(volume):
-        return SplitBrainList(volume.name, read_at=wall_time())
+        return SplitBrainList(volume.name, read_at=response_time())
     listed, unread = _read_gluster_list(pool, volume, job)
     down = frozenset(unread)
     brick_ids = read_brick_ids(pool, volume, job)
@@ -80,7 +80,7 @@ def read_split_brains(pool: Pool, volume: Volume, job: Job) -> SplitBrainList:
         total=total,
         unreadable_bricks=unread,
         from_indexes_only=listed is None,
-        read_at=wall_time(),
+        read_at=response_time(),
     )
 
 

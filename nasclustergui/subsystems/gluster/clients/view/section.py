@@ -4,13 +4,15 @@ from __future__ import annotations
 
 from PySide6.QtWidgets import QCheckBox
 
-from nasclustergui.core.clock import wall_time
+from nasclustergui.core.clock import collect_response_times, response_time, wall_time
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import N_, _, ngettext
+from nasclustergui.core.job import Job
 from nasclustergui.core.units import short_time
 from nasclustergui.subsystems.gluster.clients.model import ClientList
 from nasclustergui.subsystems.gluster.clients.read import read_clients
 from nasclustergui.subsystems.gluster.clients.view.rows import client_rows, clients_tree, summary, warnings
+from nasclustergui.subsystems.gluster.drivers import Pool
 from nasclustergui.subsystems.gluster.model import VolumeStatus
 from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection
@@ -69,12 +71,16 @@ class ClientsSection(StorageSection):
             return
         self._is_reading = True
         self.stack.show_loading()
-        self.reader.read(self, lambda pool, job: read_clients(pool, volume, job), self._on_result, self._on_failed)
 
-    def _on_result(self, listing: ClientList) -> None:
+        def read_with_time(pool: Pool, job: Job) -> tuple[ClientList, float]:
+            with collect_response_times():
+                return read_clients(pool, volume, job), response_time()
+
+        self.reader.read(self, read_with_time, self._on_result, self._on_failed)
+
+    def _on_result(self, result: tuple[ClientList, float]) -> None:
         self._is_reading = False
-        self.listing = listing
-        self.read_at = wall_time()
+        self.listing, self.read_at = result
         self._show()
 
     def _on_failed(self, error: NasError) -> None:

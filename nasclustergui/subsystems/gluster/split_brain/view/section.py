@@ -11,6 +11,7 @@ from collections.abc import Callable, Mapping, Sequence
 from functools import partial
 from typing import TypeVar
 
+from nasclustergui.core.clock import collect_response_times
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.job import Job
@@ -129,9 +130,12 @@ class SplitBrainSection(StorageSection):
         self.refresh_button.set_enabled(False, _("A refresh is in progress."))
         self._started_at = time.monotonic()
         self._busy = True
-        job = self.reader.read(
-            self, lambda pool, job: read.read_split_brains(pool, volume, job), self._on_read, self._on_read_failed
-        )
+
+        def read_list(pool: Pool, job: Job) -> SplitBrainList:
+            with collect_response_times():  # a recorded list gets the time at which it was recorded
+                return read.read_split_brains(pool, volume, job)
+
+        job = self.reader.read(self, read_list, self._on_read, self._on_read_failed)
         self._list_job = job if self._busy else None
 
     def _on_changed(self) -> None:
