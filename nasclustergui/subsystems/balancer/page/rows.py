@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Container, Sequence
-from operator import attrgetter
+from functools import lru_cache
 from typing import NamedTuple
 
 from nasclustergui.core.i18n import _, ngettext
@@ -28,8 +28,6 @@ _MAX_EXPANDED_SERVERS = 200
 _EXPANDED_STATES = ("critical", "warn", "drain", "maint")
 RecentRates = Callable[[str], tuple[float, ...]]  # row key → the values of its sparkline
 _UNKNOWN = Cell(DASH, CellKind.NUMBER, role="text3")
-# The names of a load balancer's servers and everything that its badge depends on
-_server_health = attrgetter("name", "status", "weight", "differing_statuses", "address", "is_unresolved")
 
 
 _BADGES = {
@@ -94,6 +92,10 @@ def balancer_badge(balancer: Balancer) -> StatusBadge:
     return StatusBadge("warn" if any(server.differing_statuses for server in balancer.servers) else "ok", text)
 
 
+# Most cells stay the same from poll to poll. The same object is cheaper to get than a new one, and to compare.
+_shared_cell = lru_cache(maxsize=4096)(Cell)
+
+
 def _cells(
     name: Cell,
     item: Balancer | BackendServer,
@@ -108,13 +110,13 @@ def _cells(
     numbers = (
         Cell(count(item.sessions), CellKind.NUMBER, stale=stale),
         Cell(f"{count(item.rate)}/s", CellKind.SPARKLINE, stale=stale, points=rates),
-        Cell(count(item.errors), CellKind.NUMBER, role="critical" if alarm else "", stale=stale),
+        _shared_cell(count(item.errors), CellKind.NUMBER, role="critical" if alarm else "", stale=stale),
     )
     state = Cell(badge.label, CellKind.STATE, state=DisplayState.STALE if stale else badge.state, sub=badge.detail)
     return (
         name,
-        Cell(item.address, CellKind.MONO, stale=stale),
-        Cell(mode),
+        _shared_cell(item.address, CellKind.MONO, stale=stale),
+        _shared_cell(mode),
         state,
         *(numbers if is_loaded else (_UNKNOWN,) * 3),
     )
@@ -125,9 +127,9 @@ def _server_row(key: str, server: BackendServer, stale: bool, rates: tuple[float
     is_loaded = server.status is not ServerStatus.NOT_LOADED
     node = "" if server.node == server.name else server.node
     remark = _("backup") if server.backup else node
-    weight = _UNKNOWN if server.weight is None else Cell(count(server.weight), CellKind.NUMBER, stale=stale)
+    weight = _UNKNOWN if server.weight is None else _shared_cell(count(server.weight), CellKind.NUMBER, stale=stale)
     cells = _cells(
-        name=Cell(server.name, CellKind.NAME, "server", remark),
+        name=_shared_cell(server.name, CellKind.NAME, "server", remark),
         item=server,
         mode="",
         badge=badge,
@@ -139,6 +141,14 @@ def _server_row(key: str, server: BackendServer, stale: bool, rates: tuple[float
     return Row(
         key=key, cells=(*cells, weight), children=(), sort=(server.name, None, None, badge.label, *numbers), data=server
     )
+
+
+def _server_health(balancer: Balancer) -> list[object]:
+    """Return the names of a load balancer's servers and everything that its badge depends on."""
+    return [
+        (server.name, server.status, server.weight, server.differing_statuses, server.address, server.is_unresolved)
+        for server in balancer.servers
+    ]
 
 
 class _BalancerHealth(NamedTuple):
@@ -160,7 +170,7 @@ def _balancer_row(
     badge = health.badge
     is_loaded = health.is_loaded
     cells = _cells(
-        name=Cell(balancer.name, CellKind.NAME, "scale", strong=True),
+        name=_shared_cell(balancer.name, CellKind.NAME, "scale", strong=True),
         item=balancer,
         mode=balancer.mode,
         badge=badge,
@@ -221,7 +231,7 @@ class BalancerRowBuilder:
 
     def _update_health(self, balancer: Balancer) -> bool:
         """Derive the load balancer's health again if that of its servers has changed, and return whether it has."""
-        servers = list(map(_server_health, balancer.servers))
+        servers = _server_health(balancer)
         known = self._health.get(balancer.name)
         if known is not None and known.servers == servers:
             return False

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import math
-from operator import attrgetter
 
 from PySide6.QtWidgets import QWidget
 
@@ -24,13 +23,20 @@ TOTAL = ""  # the name of the sum of all load balancers in the history
 # a recording's history is loaded as this many readings, this many seconds apart
 _PAST_READINGS = 120
 _PAST_STEP = 5.0
-_counts = attrgetter(*COUNTERS, "sessions", "rate")
 
 
 def _chart_values(traffic: Traffic) -> tuple[float, ...]:
     """Return the values of `COUNTERS` and `GAUGES`. Without requests there is no response time."""
-    values: tuple[float, ...] = _counts(traffic)
-    return (*values, traffic.response if traffic.requests else math.nan)
+    return (
+        traffic.requests,
+        traffic.failed,
+        traffic.errors,
+        traffic.bytes_in,
+        traffic.bytes_out,
+        traffic.sessions,
+        traffic.rate,
+        traffic.response if traffic.requests else math.nan,
+    )
 
 
 def record_traffic(history: MetricHistory, timestamp: float, state: BalancerState | None) -> None:
