@@ -16,6 +16,7 @@ MAX_HEARTBEATS = 500
 MAX_TOTAL_BYTES = 32 << 20  # total size of values; the oldest changes are dropped first
 MAX_VALUE_BYTES = 16 << 10  # longer values are truncated; the key history shows them in full
 HEARTBEAT_SUFFIX = b"/last_heartbeat"
+ENGINE_REPORT_PREFIX = b"/cluster/scaling/engines/"  # followed by the node's name
 
 
 class ChangeKind(StrEnum):
@@ -43,8 +44,9 @@ class KeyChange(Keyed):
 
     @property
     def is_heartbeat(self) -> bool:
-        """Whether this is just a node renewing its heartbeat."""
-        return self.kind is ChangeKind.CHANGED and self.key.endswith(HEARTBEAT_SUFFIX)
+        """Whether this is just a node renewing its heartbeat, or the periodic report of its scaling engine."""
+        is_periodic = self.key.endswith(HEARTBEAT_SUFFIX) or self.key.startswith(ENGINE_REPORT_PREFIX)
+        return self.kind is ChangeKind.CHANGED and is_periodic
 
 
 @dataclass(frozen=True)
@@ -180,6 +182,10 @@ class ChangeFeed:
         """Return the number of heartbeats per key."""
         with self._lock:
             return dict(self._heartbeat_counts)
+
+    def heartbeat_node_count(self) -> int:
+        """Return the number of nodes that have sent heartbeats."""
+        return len({key.removesuffix(HEARTBEAT_SUFFIX).rpartition(b"/")[2] for key in self.heartbeat_counts()})
 
     def changes(self, heartbeats: bool = False) -> list[KeyChange]:
         """Return the buffered changes, oldest first, optionally with heartbeats."""

@@ -183,8 +183,8 @@ def feed_summary(feed: ChangeFeed) -> str:
     parts = [ngettext("{n} change", "{n} changes", n).format(n=count(n))]
     if heartbeat_count := sum(heartbeats.values()):
         beats = ngettext("{n} heartbeat", "{n} heartbeats", heartbeat_count).format(n=count(heartbeat_count))
-        keys = len(heartbeats)
-        nodes = ngettext("{n} node", "{n} nodes", keys).format(n=count(keys))
+        node_count = feed.heartbeat_node_count()
+        nodes = ngettext("{n} node", "{n} nodes", node_count).format(n=count(node_count))
         parts.append(_("{heartbeats} from {nodes}").format(heartbeats=beats, nodes=nodes))
     if feed.dropped_count:
         text = ngettext("{n} older change dropped", "{n} older changes dropped", feed.dropped_count)

@@ -51,6 +51,14 @@ def test_feed_classifies_changes() -> None:
     assert live.status.next_revision == 8
 
 
+def test_reports_of_scaling_engines_count_as_heartbeats() -> None:
+    live = feed()
+    keys = ("/cluster/nodes/node1/last_heartbeat", "/cluster/scaling/engines/node1", "/cluster/scaling/policies/web")
+    live.on_events(tuple(put(key, revision) for revision, key in enumerate(keys, 5)))
+    assert [change.key for change in live.changes()] == [b"/cluster/scaling/policies/web"]
+    assert live.heartbeat_node_count() == 1
+
+
 def test_heartbeats_are_counted_and_do_not_evict_changes() -> None:
     live = feed(capacity=3)
     key = "/cluster/nodes/node1/last_heartbeat"
