@@ -32,6 +32,9 @@ from tests.recorded.offline import Offline
 from tests.recorded.states import having
 from tests.support import balancer_scenes, cluster_scenes, storage_scenes
 
+# A layout request climbs one level of widgets per turn of the event loop, and the new size can start another climb.
+# Turns with nothing to do cost next to nothing.
+LAYOUT_TURNS = 60
 FEATURES = dict.fromkeys(("features.quota", "features.bitrot", "diagnostics.latency-measurement"), "on")
 
 
@@ -117,5 +120,5 @@ def settle(jobs: Jobs) -> None:
         QApplication.sendPostedEvents(None, QEvent.Type.DeferredDelete)  # as the real event loop would
         if not jobs.pending:
             break
-    for _turn in range(3):  # text changes trigger layouts, which trigger further ones
+    for _turn in range(LAYOUT_TURNS):
         QApplication.processEvents()
