@@ -21,7 +21,7 @@ from nasclustergui.ui.widgets.content_stack import ContentStack
 from nasclustergui.ui.widgets.event_list import SEVERITY_STATES
 from nasclustergui.ui.widgets.parts import Label, Panel, button, col, label, row
 
-SIZE = QSize(900, 560)
+SIZE = QSize(1100, 620)
 
 
 class ComparablePlayer(Protocol):
@@ -71,6 +71,7 @@ class CompareDialog(DialogFrame):
         columns = [(_("Difference"), -1), (_("Before"), 210), (_("After"), 270)]
         # A width of -1 takes the remaining space. `hide_below` maps a column to the table width that it needs
         self.tree = Tree(columns, flat=True, hide_below={1: 560}, name=_("Comparison"), severity_first=False)
+        self.tree.columns.stretch_share = 0.5
         self._stack = ContentStack(self.tree, _("Reading cluster status…"))
         self.field = PlaybackTimeField(player.bar.slider)
         self._build_layout()

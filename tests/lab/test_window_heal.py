@@ -202,6 +202,7 @@ def check_pending_entries(app: App, cluster: Lab, section: HealSection, output: 
     app.shot(output, "lab-heal-files")
     QTest.keyClicks(app.workspace.services["gluster"].volume_page.tabs.filter, "lat")
     app.wait(lambda: section.entries.tree.rows.rowCount() == 1, "the filter", 10)
+    app.workspace.services["gluster"].volume_page.tabs.filter.clear()
     answer = nasclustergui(cluster, "heal", "care", "info")
     assert len(answer["entries"]) == PENDING
     assert {"/photos/lat\udce9n", f"/photos/p{PHOTOS}"} <= {entry["path"] for entry in answer["entries"]}

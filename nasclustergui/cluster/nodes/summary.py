@@ -110,14 +110,16 @@ def component_facts(state: ClusterState, node: NodeState) -> list[Fact]:
     components = [component for component in state.components_on(node.name) if component.name]
     # a component's `row` is (severity, status, remark)
     components.sort(key=lambda component: SEVERITY.get(component.row[0], len(SEVERITY)))
-    for component in components[:MAX_LISTED_COMPONENTS]:
+    # the line that counts the rest must save more than the one line that it takes
+    listed = components[:MAX_LISTED_COMPONENTS] if len(components) > MAX_LISTED_COMPONENTS + 1 else components
+    for component in listed:
         severity, status, remark = component.row
         text = " · ".join(filter(None, (status, remark, component.belongs_to)))
         if component.stale:
             text = _("{value}, stale").format(value=text)
         name = component.name if len(component.name) <= MAX_NAME_LENGTH else f"…{component.name[-MAX_NAME_LENGTH:]}"
         facts.append(Fact(name, text, severity, tip=component.tooltip or component.name))
-    if (hidden := len(components) - MAX_LISTED_COMPONENTS) > 0:
+    if (hidden := len(components) - len(listed)) > 0:
         facts.append(
             Fact(
                 "",

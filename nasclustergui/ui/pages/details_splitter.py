@@ -32,6 +32,7 @@ class DetailsSplitter(QSplitter):
         self._tree: Tree | None = None
         self._holders: dict[QWidget, QWidget] = {}  # Hiding a holder leaves the visibility of its details to the page
         self._is_dragged = False
+        self._stays_below = False
         self._fit_timer = single_shot_timer(self, 0, self._fit)
         self.setChildrenCollapsible(False)
         self.setHandleWidth(_GAP)
@@ -56,10 +57,12 @@ class DetailsSplitter(QSplitter):
             self.show_details(None, None)
         self._holders.pop(details).deleteLater()
 
-    def show_details(self, details: QWidget | None, tree: Tree | None) -> None:
-        """Show the details that belong to this table, or none."""
+    def show_details(self, details: QWidget | None, tree: Tree | None, *, stays_below: bool = False) -> None:
+        """Show the details that belong to this table, or none. With `stays_below`, they are never beside it."""
         self._details = details
         self._tree = tree
+        self._stays_below = stays_below
+        self._update_orientation()
         self._update_visibility()
 
     def is_side_by_side(self) -> bool:
@@ -70,11 +73,14 @@ class DetailsSplitter(QSplitter):
             self._update_visibility()
         return False
 
-    def resizeEvent(self, event: QResizeEvent) -> None:
-        is_wide = self.width() >= theme.px(SIDE_BY_SIDE_WIDTH)
+    def _update_orientation(self) -> None:
+        is_wide = not self._stays_below and self.width() >= theme.px(SIDE_BY_SIDE_WIDTH)
         if is_wide != self.is_side_by_side():
             self._is_dragged = False
             self.setOrientation(Qt.Orientation.Horizontal if is_wide else Qt.Orientation.Vertical)
+
+    def resizeEvent(self, event: QResizeEvent) -> None:
+        self._update_orientation()
         super().resizeEvent(event)
         self._fit()
         self._schedule_fit()  # Again once the table has its new size

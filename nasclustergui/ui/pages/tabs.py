@@ -13,6 +13,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.details_splitter import DetailsSplitter
 from nasclustergui.ui.pages.tab_row import TabRow
+from nasclustergui.ui.pages.view_switcher import ViewSwitcher
 from nasclustergui.ui.tables.table_menu import TableMenu
 from nasclustergui.ui.tables.tree import Tree
 from nasclustergui.ui.widgets.buttons import Button
@@ -34,6 +35,7 @@ class TabContent(QWidget):
         action_bar: The row actions, which are part of this widget's layout. If the page has no other tab, they move
             into the row of the filter.
         details_pane: The details of the selected row. `TabView` places them; hide them while there are none.
+        details_stay_below: Whether the table or its details need the full width, even in a wide window.
         tree: The table, for the filter and "Copy row". Set by subclasses that have one.
         table_menu: The menu of a table that is not a `Tree`.
     """
@@ -42,6 +44,7 @@ class TabContent(QWidget):
     filter_controls: Sequence[QWidget] = ()
     action_bar: ActionBar | None = None
     details_pane: QWidget | None = None
+    details_stay_below = False
     table_menu: TableMenu | None = None
     tree: Tree
 
@@ -245,7 +248,8 @@ class TabView(QWidget):
         has_tools = bool(hint or self._controls or getattr(content, "action_bar", None))
         self._top.setVisible(has_tools or not self._is_single)
         details = content.details_pane if isinstance(content, TabContent) else None
-        self.splitter.show_details(details, _table_of(content))
+        stays_below = isinstance(content, TabContent) and content.details_stay_below
+        self.splitter.show_details(details, _table_of(content), stays_below=stays_below)
 
     def _open_table_menu(self) -> None:
         if (menu := _table_menu_of(self.current_content())) is not None:
@@ -267,6 +271,8 @@ def _table_of(content: QWidget) -> Tree | None:
 
 def _table_menu_of(content: QWidget) -> TableMenu | None:
     if (table := _table_of(content)) is not None:
+        return table.table_menu
+    if (switcher := content.findChild(ViewSwitcher)) is not None and (table := switcher.current_table()) is not None:
         return table.table_menu
     return content.table_menu if isinstance(content, TabContent) else None
 

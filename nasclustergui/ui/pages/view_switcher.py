@@ -10,6 +10,7 @@ from PySide6.QtWidgets import QStackedWidget, QWidget
 from nasclustergui.core.i18n import _
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.menus import MenuGroups
+from nasclustergui.ui.tables.tree import Tree
 from nasclustergui.ui.widgets.buttons import Button
 from nasclustergui.ui.widgets.fields import combo
 from nasclustergui.ui.widgets.labels import Label
@@ -48,6 +49,10 @@ class ViewSwitcher(QWidget):
 
     def current_widget(self) -> QWidget:
         return self._views[self.selector.currentIndex()].widget
+
+    def current_table(self) -> Tree | None:
+        widget = self.current_widget()
+        return widget if isinstance(widget, Tree) else widget.findChild(Tree)
 
     def _show_view(self, index: int) -> None:
         view = self._views[index]

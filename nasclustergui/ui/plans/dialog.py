@@ -142,10 +142,17 @@ class PlanDialog(DialogFrame):
                 "each step checks the cluster again before it runs."
             )
             self.lock_banner.set_message(DisplayState.WAITING, status.holder.description, text)
+        is_missing = status.state is LockState.MISSING
+        notices_change = (self.waits_for_lock, is_missing) != (
+            self.lock_banner.isVisible(),
+            self._no_lock_notice.isVisible(),
+        )
         self.lock_banner.setVisible(self.waits_for_lock)
         self._lock_reason.set_text(status.unavailable_reason)
-        self._no_lock_notice.setVisible(status.state is LockState.MISSING)
+        self._no_lock_notice.setVisible(is_missing)
         self.run_button.set_text(_("Wait for the lock, then run") if self.waits_for_lock else self.plan.title)
+        if notices_change:
+            self._refit()
 
     @property
     def typed_confirmation(self) -> str:
@@ -181,6 +188,10 @@ class PlanDialog(DialogFrame):
     def _on_folding_changed(self) -> None:
         shows_all = self.steps.step_model.shows_all_commands
         self.all_commands_button.set_text(_("Hide all commands") if shows_all else _("Show all commands"))
+        self._refit()
+
+    def _refit(self) -> None:
+        """Make room for content that has appeared in the open dialog, and keep the dialog on the screen."""
         if self.isVisible():
             self._grow_to_content()
             overhang = self.frameGeometry().bottom() - self.screen().availableGeometry().bottom()

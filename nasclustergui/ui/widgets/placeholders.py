@@ -40,7 +40,9 @@ class MessagePlaceholder(QWidget):
         self.setLayout(col(None, *parts, None, gap=6, margins=(24, 16, 24, 16)))
 
     def set_message(self, icon: str, role: str, title: str, text: str) -> None:
+        """Change the message. An empty `icon` leaves it out, for areas that are not tall enough."""
         self._icon.set_icon(icon, role)
+        self._icon.setVisible(bool(icon))
         self.title.set_text(title)
         self._text.set_text(text)
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from unittest.mock import patch
+
 from PySide6.QtCore import QPoint, Qt
 from PySide6.QtTest import QTest
 from PySide6.QtWidgets import QMenu, QWidget
@@ -13,8 +15,9 @@ from nasclustergui.ui.pages.layout import PageLayout
 from nasclustergui.ui.pages.menus import ActionsButton, MenuEntry, Submenu, build_row_menu
 from nasclustergui.ui.pages.summary import Summary, SummaryCard
 from nasclustergui.ui.pages.tabs import Tab, TableTab
+from nasclustergui.ui.pages.view_switcher import View, ViewSwitcher
 from nasclustergui.ui.widgets.facts import Fact
-from nasclustergui.ui.widgets.parts import Button, Cell, Label, Row, Tree
+from nasclustergui.ui.widgets.parts import Button, Cell, Label, Row, Tree, box, col
 
 
 def table(*names: str) -> Tree:
@@ -132,3 +135,24 @@ def test_every_way_back_from_a_detail_page(qtbot: QtBot) -> None:
         go_back()
         assert layout.detail is None
         assert tree.hasFocus()
+
+
+def test_details_that_need_the_full_width_stay_below_in_a_wide_window(qtbot: QtBot) -> None:
+    usual = TableTab(table("a"), details=DetailsPane(Label("a")))
+    wide = TableTab(table("b"), details=DetailsPane(Label("b")))
+    wide.details_stay_below = True
+    layout = shown(qtbot, Tab("wide", "Wide", wide), Tab("usual", "Usual", usual), width=1800)
+    assert not layout.tabs.splitter.is_side_by_side()
+    layout.tabs.show_tab("usual")
+    assert layout.tabs.splitter.is_side_by_side()
+
+
+def test_table_button_serves_the_selected_view_of_a_tab(qtbot: QtBot) -> None:
+    roles = table("root")
+    switcher = ViewSwitcher("Views", [View("Users", table("anna")), View("Roles", box(col(roles)))])
+    layout = shown(qtbot, Tab("access", "Access", box(col(switcher))), Tab("plain", "Plain", QWidget))
+    switcher.selector.setCurrentIndex(1)
+    assert layout.tabs.table_button.isVisible()
+    with patch.object(roles.table_menu, "popup") as popup:
+        layout.tabs.table_button.click()
+    popup.assert_called_once()

@@ -69,6 +69,13 @@ def test_plan_waits_while_the_lock_is_taken(dialog: PlanDialog, qtbot: QtBot) ->
     )
 
 
+def test_lock_banner_does_not_push_the_command_out_of_sight(dialog: PlanDialog, qtbot: QtBot) -> None:
+    height = dialog.height()
+    dialog.set_lock(TAKEN)
+    assert dialog.height() > height
+    qtbot.waitUntil(lambda: dialog.steps.viewport().visibleRegion().boundingRect() == dialog.steps.rect())
+
+
 def test_unavailable_lock_is_shown_as_a_consequence(dialog: PlanDialog) -> None:
     assert not dialog._no_lock_notice.isVisible()
     dialog.set_lock(MISSING)

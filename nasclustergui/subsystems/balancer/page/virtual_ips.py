@@ -59,7 +59,7 @@ class VirtualIpCard(Panel):
         self._subtitle = Label("", "caption", "text2")
         self._routers = WrapLayout(gap=28)
         self.move_button = button(
-            _("Move VIP…"), "caution", "arrow-left-right", small=True, on_click=self._choose_target
+            _("Move VIP…"), "normal", "arrow-left-right", small=True, on_click=self._choose_target
         )
         self.test_failover_button = tool_button(
             _("Test failover…"), "heart-pulse", partial(section.propose_plan, plan_failover_test, name)

@@ -134,4 +134,4 @@ class OnDemandList(QWidget, Generic[T]):
 
     def _show_empty(self) -> None:
         title, text = self._spec.empty_message(self.loaded_data, self._volume)
-        self.stack.show_empty(self._spec.load_button[0], title, text, [self.load_button])
+        self.stack.show_empty(icon="", title=title, text=text, buttons=[self.load_button])

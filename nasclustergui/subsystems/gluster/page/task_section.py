@@ -9,7 +9,7 @@ from typing import Any
 
 from PySide6.QtCore import QEvent, QObject, Qt, Signal
 from PySide6.QtGui import QResizeEvent
-from PySide6.QtWidgets import QComboBox, QFrame, QScrollArea, QStackedWidget, QVBoxLayout, QWidget
+from PySide6.QtWidgets import QComboBox, QFrame, QScrollArea, QVBoxLayout, QWidget
 
 from nasclustergui.core.i18n import N_, _
 from nasclustergui.subsystems.gluster.heal import findings as heal
@@ -32,6 +32,7 @@ from nasclustergui.ui.widgets.parts import (
     row,
     state_icon,
 )
+from nasclustergui.ui.widgets.scrolling import PageStack
 
 TaskFinding = heal.HealFinding | rebalance.RebalanceFinding
 ActionLabels = Mapping[Any, tuple[str, str, str]]
@@ -64,7 +65,7 @@ class TaskSection(StorageSection):
         self._upper = box(row((findings, 1), (charts, 1), gap=12))
         lower = Panel(col(self._switcher, margins=(1, 1, 1, 8)))
         self._content = box(col(summary, (self._upper, 5), (lower, 6), gap=12, margins=(16, 10, 16, 4)))
-        self._stack = QStackedWidget()
+        self._stack = PageStack()
         self._stack.addWidget(self._content)
         self._stack.addWidget(self.not_applicable_placeholder)
         self.setLayout(col((self._stack, 1), gap=0))

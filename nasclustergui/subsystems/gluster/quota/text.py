@@ -44,7 +44,7 @@ def quota_columns() -> tuple[Column[DirectoryQuota], ...]:
         ),
         Column(_("Status"), lambda directory: states[directory.status], ColumnKind.STATE),
         Column(
-            _("Used"),
+            _("Usage"),
             lambda directory: _usage_meter(directory.size),
             ColumnKind.LEVEL,
             width=146,

@@ -25,7 +25,6 @@ from nasclustergui.ui.charts.time_view import TimeView
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.jobs.runner import Jobs
 from nasclustergui.ui.pages.section import Section, build_table
-from nasclustergui.ui.tables.cell import Cell, CellKind
 from nasclustergui.ui.tables.columns import Column, ColumnKind, build_rows
 from nasclustergui.ui.widgets.parts import ContentStack, ElidedLabel, Panel, Separator, box, button, col, combo, row
 from nasclustergui.ui.widgets.scrolling import PlainScrollArea
@@ -112,7 +111,7 @@ class QuerySection(Section):
                 margins=(1, 1, 1, 1),
             )
         )
-        self._stack = ContentStack(box(col((chart, 1), (result_panel, 1), gap=8)), _("Querying Prometheus…"))
+        self._stack = ContentStack(box(col((chart, 3), (result_panel, 2), gap=8)), _("Querying Prometheus…"))
         self._has_prometheus: bool | None = None
         self.setLayout(
             col(
@@ -224,6 +223,12 @@ def series_names(curves: Sequence[QuerySeries]) -> list[str]:
 def _columns() -> tuple[Column[tuple[str, QuerySeries]], ...]:
     return (
         Column(_("Series"), lambda entry: entry[0], ColumnKind.MONO, width=-1),
-        Column(_("Value"), lambda entry: Cell(format_number(float(entry[1].values[-1])), CellKind.NUMBER), width=140),
+        Column(
+            _("Value"),
+            lambda entry: format_number(float(entry[1].values[-1])),
+            ColumnKind.NUMBER,
+            width=140,
+            sort_by=lambda entry: float(entry[1].values[-1]),
+        ),
         Column(_("Time"), lambda entry: float(entry[1].times[-1]), ColumnKind.TIME, width=130),
     )

@@ -140,6 +140,7 @@ class AlertRulesTable(ActionTable):
         self._details.setParent(self)  # Until the page places it
         self._details.hide()
         self.details_pane = self._details
+        self.details_stay_below = True
         tree.row_changed.connect(lambda _key: self._show_details())
 
     def show_state(self, state: MonitoringState | None, error: NasError | None = None) -> None:

@@ -30,6 +30,7 @@ TREND_POINTS = 60
 _NEARLY_FULL = 0.9
 # The sparklines' scales reach at least this far
 _MIN_TOP_PERCENT = 10.0
+_FULL_PERCENT = 100.0  # A steady fill level would look nearly full on a scale of its own
 _MIN_TOP_RATE = 10_000.0
 
 
@@ -213,8 +214,8 @@ class TotalsRow(QWidget):
         super().__init__()
         self.cards = {
             "cpu": TotalCard(_("CPU"), percent, _MIN_TOP_PERCENT),
-            "memory": TotalCard(_("Memory"), percent, _MIN_TOP_PERCENT),
-            "disk": TotalCard(_("Disk"), percent, _MIN_TOP_PERCENT),
+            "memory": TotalCard(_("Memory"), percent, _FULL_PERCENT),
+            "disk": TotalCard(_("Disk"), percent, _FULL_PERCENT),
             NETWORK: TotalCard(_("Network"), rate, _MIN_TOP_RATE),
         }
         self._trend_series = {card: Series() for card in CARD_METRICS}

@@ -53,6 +53,7 @@ class ScalingPage(EmbeddedPage):
 
     page_id = "scaling"
     filter_hint = N_("Filter policies")
+    details_stay_below = True
 
     def __init__(
         self, profile: Profile, user: str = "", reader: BackgroundReader[ScalingManager] | None = None

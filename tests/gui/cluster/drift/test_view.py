@@ -57,7 +57,7 @@ def test_each_row_offers_its_actions(looks: list[DriftReport], qtbot: QtBot, out
     drift_section = DriftSection(session, Jobs())
     page = DriftPage(drift_section)
     qtbot.addWidget(page)
-    page.resize(1180, 360)
+    page.resize(1180, 520)
     assert not looks, "nobody looked yet"
     page.show()
     assert page.run_action("alerts.drift")

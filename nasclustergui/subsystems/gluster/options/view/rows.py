@@ -17,7 +17,10 @@ GROUP_KEY_PREFIX = "group:"  # prefix of the row keys of groups
 
 def option_tree() -> Tree:
     columns = [(_("Option"), -1), (_("Value"), 170), (_("Default"), 110), ("", 88)]
-    return Tree(columns, hide_below={2: 620, 3: 500}, name=_("Options"), severity_first=False)
+    tree = Tree(columns, hide_below={2: 620, 3: 500}, name=_("Options"), severity_first=False)
+    tree.columns.stretch_share = 0.5  # option names often differ only at the end
+    tree.columns.protects_secondary_text = True
+    return tree
 
 
 def change_tree() -> Tree:

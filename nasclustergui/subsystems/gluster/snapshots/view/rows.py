@@ -7,7 +7,7 @@ from dataclasses import dataclass, field
 
 from PySide6.QtWidgets import QWidget
 
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.units import DASH, short_time
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.page.selection_card import CardAction, SelectionCard
@@ -304,7 +304,11 @@ class SnapshotCard(SelectionCard):
         )
         if can_delete_all:
             actions["delete-all"] = blocker
-        note = _unsupported_note(name, node_info) if unsupported else take_blocker
+        note = (
+            _unsupported_note(name, node_info)
+            if unsupported
+            else take_blocker or _unknown_support_note(name, node_info)
+        )
         if volume is None:
             note = _("The volume no longer exists. Its snapshots can be cloned to new volumes.")
         self.show_item(name, badge, facts=" · ".join(facts), note=note, actions=actions)
@@ -360,6 +364,17 @@ def _node_line(node: NodeSchedule) -> str:
         RunOutcome.FAILED: _("{node}, {time}: failed. {text}"),
     }[node.outcome]
     return template.format(node=node.node, time=short_time(node.last_run_at), text=translate_message(node.text))
+
+
+def _unknown_support_note(name: str, node_info: SnapshotNodeInfo) -> str:
+    """Explain the status "Unknown". Return "" if it is known whether the volume supports snapshots."""
+    storages = node_info.storage.get(name, ())
+    if supports_snapshots(storages) is not None:
+        return ""
+    reason = next((storage.reason for storage in storages if storage.reason), "")
+    return join_sentences(
+        _("It is unknown whether all bricks are on thin LVM or ZFS, which snapshots require."), reason
+    )
 
 
 def _unsupported_note(name: str, node_info: SnapshotNodeInfo) -> str:
