@@ -68,7 +68,7 @@ class CompareDialog(DialogFrame):
         self.reference = player.snapshot()
         self._other = self.reference  # The last snapshot that was completely read
         self._sides = (_SnapshotPanel(_("Before")), _SnapshotPanel(_("After")))
-        columns = [(_("Difference"), -1), (_("Before"), 210), (_("After"), 270)]
+        columns = [(_("Difference"), -1), (_("Before"), 130), (_("After"), 200)]
         # A width of -1 takes the remaining space. `hide_below` maps a column to the table width that it needs
         self.tree = Tree(columns, flat=True, hide_below={1: 560}, name=_("Comparison"), severity_first=False)
         self.tree.columns.stretch_share = 0.5
