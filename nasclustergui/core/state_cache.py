@@ -7,6 +7,7 @@ from functools import wraps
 from typing import Any, TypeVar, TypeVarTuple
 
 from nasclustergui.core.i18n import language
+from nasclustergui.core.unchanged import LastResult
 
 S = TypeVar("S")
 T = TypeVar("T")
@@ -32,16 +33,10 @@ def cached_while_unchanged(
         derive: Takes a state and any further positional arguments.
         key: Returns everything in the state that the result depends on.
     """
-    last: tuple[object, tuple[T, ...]] = (None, ())
+    cache = LastResult[tuple[T, ...]]()
 
     @wraps(derive)
     def wrapper(state: S, /, *arguments: *Arguments) -> tuple[T, ...]:
-        nonlocal last
-        inputs = (key(state), arguments, language())
-        last_inputs, result = last
-        if inputs != last_inputs:
-            result = tuple(derive(state, *arguments))
-        last = (inputs, result)  # Keep the newest inputs, whose parts the next call can compare by identity.
-        return result
+        return cache.get((key(state), arguments, language()), lambda: tuple(derive(state, *arguments)))
 
     return wrapper

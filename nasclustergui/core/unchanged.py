@@ -3,25 +3,37 @@
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import ParamSpec, TypeVar
+from typing import Generic, ParamSpec, TypeVar
 
 P = ParamSpec("P")
 T = TypeVar("T")
 
 
+class LastResult(Generic[T]):
+    """A thread-safe cache of one result.
+
+    Unlike `functools.lru_cache`, it needs no hashable inputs, and compares identical ones in constant time.
+    """
+
+    def __init__(self) -> None:
+        self._last: tuple[object, T] | None = None
+
+    def get(self, inputs: object, compute: Callable[[], T]) -> T:
+        """Return the last result if it had equal inputs, or else compute it. The inputs must not be modified later."""
+        last = self._last
+        result = last[1] if last is not None and last[0] == inputs else compute()
+        self._last = (inputs, result)  # Keep the newest inputs, whose parts the next call can compare by identity.
+        return result
+
+
 def reuse_last_result(function: Callable[P, T]) -> Callable[P, T]:
     """Wrap a pure function so that it returns the same object as last time while its arguments are equal.
 
-    Unlike `functools.lru_cache`, this needs no hashable arguments, and compares identical ones in constant time. The
-    arguments must not be modified afterwards. The wrapper is thread-safe. Create one for each source of data.
+    Create one wrapper for each source of data.
     """
-    last_call: tuple[object, T] | None = None
+    cache = LastResult[T]()
 
     def call(*args: P.args, **kwargs: P.kwargs) -> T:
-        nonlocal last_call
-        known = last_call
-        result = known[1] if known is not None and known[0] == (args, kwargs) else function(*args, **kwargs)
-        last_call = (args, kwargs), result
-        return result
+        return cache.get((args, kwargs), lambda: function(*args, **kwargs))
 
     return call
