@@ -88,6 +88,19 @@ def test_entries_of_three_nodes_are_merged_in_order(app: LogsApp, cluster: Lab, 
     app.shot(output, "lab-logs-page")
 
 
+def test_hidden_page_stops_following_and_catches_up(app: LogsApp, cluster: Lab) -> None:
+    log(cluster, 1, "around hiding: before")
+    app.wait_for_entries("around hiding")
+    app.page("overview")
+    app.wait(lambda: not cluster.exec(1, "pidof", "journalctl", check=False).stdout, "the follower to end", 60)
+    log(cluster, 1, "around hiding: journal")
+    gluster(cluster, 1, "around hiding: file")
+    app.page("logs")
+    app.wait_live()
+    entries = app.wait_for_entries("around hiding", 3)
+    assert [entry.text.split()[-1] for entry in entries] == ["before", "journal", "file"]
+
+
 def test_severity_and_text_filters_find_glusterd_error(app: LogsApp, cluster: Lab) -> None:
     """glusterd logs an error at start-up, which is found while less severe entries are hidden."""
     log(cluster, 1, "only informing")

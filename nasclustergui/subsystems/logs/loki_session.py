@@ -90,6 +90,7 @@ class LokiSession(LogSession):
                         tail = self._start_query(name)
                         has_more = self.live
                     else:
+                        self._wait_while_suspended(name)
                         entries, has_more = tail.poll(self._job)
                         self._on_new_entries(name, LogBatch(entries, is_keepalive=True))
                     self._count_lines()

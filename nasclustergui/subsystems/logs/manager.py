@@ -91,6 +91,7 @@ class LogSession:
         self._nodes = nodes
         self._page_size = count
         self._job = Job("logs", quiet=True)
+        self._follow_job = Job("follow logs", quiet=True)  # cancelled while following is suspended
         self._condition = threading.Condition()
         self._logs: deque[NodeLogs] = deque()
         self._pages: deque[LogPage] = deque()
@@ -110,10 +111,22 @@ class LogSession:
         """End the session without waiting for its threads."""
         self._unsubscribe()
         self._job.cancel()
+        self._follow_job.cancel()
         for event in self._wake.values():
             event.set()
         with self._condition:
             self._condition.notify_all()
+
+    def suspend(self) -> None:
+        """Stop following on the nodes until `resume`."""
+        self._follow_job.cancel()
+
+    def resume(self) -> None:
+        """Follow again, starting after the last entry that was received."""
+        with self._condition:
+            if self._follow_job.cancelled and not self.closed:
+                self._follow_job = Job("follow logs", quiet=True)
+                self._condition.notify_all()
 
     @property
     def closed(self) -> bool:
@@ -290,20 +303,32 @@ class LogSession:
     def _follow(self, node: StreamNode, follower: LogFollower) -> None:
         delay = RETRY_DELAY
         while not self.closed:
+            job = self._wait_while_suspended(node.name)
             journal, files = follower.begin()
             if journal is None and not files:
                 return
             started_at = time.monotonic()
             try:
                 command = follow_command(self.query, journal, files, follower.logs.as_root)
-                result = node.stream(command, follower, self._job)
+                result = node.stream(command, follower, job)
                 error: NasError = Unreachable(node.name, _("the log stream ended"), details=result.stderr)
+            except Cancelled:
+                continue
             except NasError as failed:
                 error = failed
             if time.monotonic() - started_at > MAX_RETRY_DELAY:
                 delay = RETRY_DELAY
             self._mark_lost(node.name, error)
             delay = self._wait_before_retry(node.name, delay)
+
+    def _wait_while_suspended(self, name: str) -> Job:
+        """Return the job that the next `suspend` cancels. Raises Cancelled if the session is closed."""
+        with self._condition:
+            if self._follow_job.cancelled and self._status[name].phase is LogPhase.LIVE:
+                self._update_status(name, phase=LogPhase.READ)
+            self._condition.wait_for(lambda: self.closed or not self._follow_job.cancelled)
+            self._job.check()
+            return self._follow_job
 
     def _mark_lost(self, name: str, error: NasError) -> None:
         before = self._status[name]

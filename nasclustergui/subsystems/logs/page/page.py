@@ -58,6 +58,7 @@ from nasclustergui.ui.widgets.parts import (
 RELAYOUT_DELAY_MS = 30
 TICK_MS = 200  # how often new entries are fetched from the session
 HIDDEN_TICK_MS = 1000
+SUSPEND_DELAY_MS = 10_000  # how long a hidden page keeps following, so that a glance at another page interrupts nothing
 HISTOGRAM_INTERVAL_MS = 500  # counting 50,000 entries takes about 25 ms
 MAX_ENTRIES_PER_TICK = 1500  # a tick with this many takes about 40 ms
 OLDER_LABEL_MIN_WIDTH = 200  # a long status is elided before this label wraps into a narrow column
@@ -66,7 +67,7 @@ MAX_OLDER_ROUNDS = 6  # pages read per request for older entries, if too few bec
 
 
 class LogsPage(ServicePage):
-    """Reads logs from the time it is first shown until it is closed.
+    """Reads logs while it is shown, and catches up after it was hidden.
 
     Attributes:
         session: The running query, or None before the first.
@@ -110,6 +111,7 @@ class LogsPage(ServicePage):
         self.detail.hide()
         self.page_layout.tabs.show_tab("logs")
         self._timer = repeating_timer(self, 0, self._tick)
+        self._suspend_timer = single_shot_timer(self, SUSPEND_DELAY_MS, self._suspend)
         self.filters.query_changed.connect(self.restart)
         self.filters.text_filter_changed.connect(self._on_filtered)
         self.table.current_entry_changed.connect(self._on_entry_selected)
@@ -142,13 +144,22 @@ class LogsPage(ServicePage):
     def showEvent(self, event: QShowEvent) -> None:
         super().showEvent(event)
         self._timer.start(TICK_MS)
+        self._suspend_timer.stop()
         if self.session is None:
             self.restart()
+        else:
+            self.session.resume()
 
     def hideEvent(self, event: QHideEvent) -> None:
         super().hideEvent(event)
         if self._timer.isActive():
             self._timer.start(HIDDEN_TICK_MS)
+            self._suspend_timer.start()
+
+    def _suspend(self) -> None:
+        self._timer.stop()
+        if self.session is not None:
+            self.session.suspend()
 
     def restart(self) -> None:
         if self.session is not None:
