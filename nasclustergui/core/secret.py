@@ -16,7 +16,8 @@ class Secret(str):
 
     def __new__(cls, text: str = "") -> Secret:
         secret = super().__new__(cls, str.__str__(text))
-        _live_secrets[id(secret)] = secret
+        if secret:  # Empty defaults live forever, and would keep `hide_secrets` busy.
+            _live_secrets[id(secret)] = secret
         return secret
 
     def __repr__(self) -> str:

@@ -12,9 +12,9 @@ from typing import Any
 
 from nasclustergui.core import errors
 from nasclustergui.core.codec import SCALAR_TYPES, from_plain, to_plain
-from nasclustergui.core.command import Command, Result, Secret, secrets_held
+from nasclustergui.core.command import Command, Result, Secret, hide_secrets
 from nasclustergui.core.errors import NasError
-from nasclustergui.core.masking import HIDDEN, is_secret_name, mask_secrets
+from nasclustergui.core.masking import HIDDEN, is_secret_name, mask_secrets, mask_text
 from nasclustergui.core.stored import stored_fields
 from nasclustergui.recording.file import parsing_recording
 from nasclustergui.recording.limits import is_time, too_large
@@ -125,19 +125,16 @@ def dump_masked(data: Any) -> bytes:
 
     Secrets are masked before encoding, because JSON's escapes would hide their patterns.
     """
-    clean = _mask_value(data, _mask_text if secrets_held() else _mask_text_fast)
-    return json.dumps(clean, separators=(",", ":")).encode()
+    return json.dumps(_mask_value(data, _mask_text), separators=(",", ":")).encode()
+
+
+_mask_patterns_cached = lru_cache(4096)(mask_text)  # A state's short texts repeat at every poll.
 
 
 def _mask_text(text: str) -> str:
-    return transform_text(text, mask_secrets)
-
-
-_mask_text_cached = lru_cache(4096)(_mask_text)  # A state's short texts repeat at every poll.
-
-
-def _mask_text_fast(text: str) -> str:
-    return _mask_text_cached(text) if len(text) < _MAX_CACHED_LENGTH else _mask_text(text)
+    if len(text) >= _MAX_CACHED_LENGTH or text.startswith("@"):  # "@" may begin a length prefix.
+        return transform_text(text, mask_secrets)
+    return _mask_patterns_cached(hide_secrets(text))  # Known secrets come and go, and must not enter the cache.
 
 
 _NEVER_MASKED = SCALAR_TYPES - {str}

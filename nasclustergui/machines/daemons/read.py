@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
+from functools import lru_cache
 
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.job import Job
@@ -73,7 +74,7 @@ def read_daemons(node: Node, job: Job, services: Sequence[ClusterService] = CATA
     result = node.run(command, job)
     if result.stdout.strip() == _HIDDEN:  # /proc is mounted with hidepid
         result = node.run(replace(command, root=True), job)
-    return parse_scan(node.name, result, services)
+    return _parse_scan_cached(node.name, result, tuple(services))
 
 
 def parse_scan(node: str, result: Result, services: Sequence[ClusterService] = CATALOG) -> NodeDaemons:
@@ -101,6 +102,9 @@ def parse_scan(node: str, result: Result, services: Sequence[ClusterService] = C
     return NodeDaemons(
         daemons=_find_daemons(processes, services), ports=tuple(sorted(ports)), addresses=tuple(addresses)
     )
+
+
+_parse_scan_cached = lru_cache(64)(parse_scan)  # a node's scan rarely differs from its previous one
 
 
 def _find_daemons(processes: dict[int, _Process], services: Sequence[ClusterService]) -> tuple[Daemon, ...]:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import ipaddress
 import re
 from dataclasses import dataclass
+from functools import lru_cache
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
@@ -45,6 +46,7 @@ def parse_endpoint(text: str, tls: bool = False) -> Endpoint:
         raise InvalidInput(message, field="endpoints", hint=_("Use the format https://10.0.0.1:2379.")) from error
 
 
+@lru_cache(256)  # The members' addresses are compared at every poll.
 def _parse(text: str, tls: bool) -> Endpoint:
     """Parse an endpoint. Raises ValueError with the reason."""
     if not text:

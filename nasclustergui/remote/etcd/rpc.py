@@ -7,6 +7,8 @@ from collections.abc import Mapping
 from functools import cache
 from typing import Any
 
+IDLE_WAKEUP_SECONDS = 2.0
+
 
 @cache
 def grpc() -> Any:
@@ -14,6 +16,9 @@ def grpc() -> Any:
     os.environ.setdefault("GRPC_VERBOSITY", "NONE")
     import grpc as module
 
+    # gRPC wakes each waiting thread ten times a second, only so that the main thread can handle signals. Watches wait
+    # all day in threads of their own, and replies and cancellation wake them at once.
+    vars(module)["_common"].MAXIMUM_WAIT_TIMEOUT = IDLE_WAKEUP_SECONDS
     return module
 
 

@@ -67,9 +67,14 @@ class KnownHostsEntry:
 
 def matches_patterns(text: str, patterns: Iterable[str]) -> bool:
     """Return whether the text matches one of the ssh patterns and none of the negated ("!") ones."""
-    # Brackets are literal in ssh, but character sets in fnmatch.
-    matching = [pattern for pattern in patterns if fnmatchcase(text, pattern.removeprefix("!").replace("[", "[[]"))]
+    matching = [pattern for pattern in patterns if _matches_pattern(text, pattern.removeprefix("!"))]
     return bool(matching) and not any(pattern.startswith("!") for pattern in matching)
+
+
+def _matches_pattern(text: str, pattern: str) -> bool:
+    if "*" not in pattern and "?" not in pattern:  # Avoid compiling an expression for every name in known_hosts.
+        return text == pattern
+    return fnmatchcase(text, pattern.replace("[", "[[]"))  # Brackets are literal in ssh, but character sets in fnmatch.
 
 
 def _hash_matches(hashed: str, token: str) -> bool:
