@@ -4,15 +4,16 @@ from __future__ import annotations
 
 import statistics
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
+from contextlib import ExitStack
 from functools import partial
 from pathlib import Path
+from typing import NamedTuple
 
-from tests.bench.measure import Figure, fraction, multiple
+from tests.bench.measure import Figure, multiple
 from tests.bench.watched_lab import (
     ROOT,
     ClusterSize,
-    CpuUsage,
     application_process,
     checkout_of,
     lab_with_volumes,
@@ -26,41 +27,48 @@ from tests.lab.requirements import unavailable_reason
 BASELINE = "f3df4f8d"
 SMALL = ClusterSize(nodes=4, volumes=4)
 LARGE = ClusterSize(nodes=12, volumes=40)
-SIZES = (SMALL, LARGE, SMALL._replace(services=True), LARGE._replace(services=True))
-TIMEOUT = 3600  # seconds
-STATUS_RUNS = 7
-SETTLE_SECONDS = 10
-WARM_UP_SECONDS = 45  # A window reads the machines' details 30 s after it has connected.
-MEASURE_SECONDS = 60
+TIMEOUT = 1500  # seconds
+
+
+class Schedule(NamedTuple):
+    """How often and how long to measure each cluster."""
+
+    status_runs: int = 5
+    settle_seconds: int = 3
+    warm_up_seconds: int = 40  # A window reads the machines' details 30 s after it has connected.
+    measure_seconds: int = 60  # Includes the readings that are repeated only once a minute.
+
+
+SIZES = (LARGE, SMALL)
+SCHEDULE = Schedule()
+TINY_SCHEDULE = Schedule(status_runs=1, settle_seconds=0, warm_up_seconds=2, measure_seconds=1)
 LAB = True
-TINY = {
-    "SIZES": (ClusterSize(nodes=3, volumes=1, services=True),),
-    "STATUS_RUNS": 1,
-    "SETTLE_SECONDS": 0,
-    "WARM_UP_SECONDS": 2,
-    "MEASURE_SECONDS": 1,
-}
+TINY = {"SIZES": (ClusterSize(nodes=3, volumes=1),), "SCHEDULE": TINY_SCHEDULE}
 
 
 def run() -> Iterator[Figure]:
-    """Run the benchmark. Raises RuntimeError if the lab is unavailable."""
+    return measure_clusters(SIZES, SCHEDULE)
+
+
+def measure_clusters(sizes: Sequence[ClusterSize], schedule: Schedule) -> Iterator[Figure]:
+    """Measure one lab after the other. Raises RuntimeError if the lab is unavailable."""
     if reason := unavailable_reason():
         raise RuntimeError(reason)
     with checkout_of(BASELINE) as baseline:
-        for size in SIZES:
+        for size in sizes:
             with lab_with_volumes(size) as lab:
-                time.sleep(SETTLE_SECONDS)
-                yield from status_figures(lab, size, baseline)
-                yield from cpu_figures(lab, size, baseline)
+                time.sleep(schedule.settle_seconds)
+                yield from status_figures(lab, size, baseline, schedule)
+                yield from cpu_figures(lab, size, baseline, schedule)
 
 
-def status_figures(lab: Lab, size: ClusterSize, baseline: Path | None) -> Iterator[Figure]:
+def status_figures(lab: Lab, size: ClusterSize, baseline: Path | None, schedule: Schedule) -> Iterator[Figure]:
     commands = [partial(status_seconds, lab, ROOT), partial(typed_commands_seconds, lab)]
     if baseline is not None:
         commands.append(partial(status_seconds, lab, baseline))
     for command in commands:  # The first run compiles the modules.
         command()
-    runs = [[command() for command in commands] for _run in range(STATUS_RUNS)]
+    runs = [[command() for command in commands] for _run in range(schedule.status_runs)]
     ours, typed, *earlier = map(statistics.median, zip(*runs, strict=True))
     figure = multiple(f"{size}: status / typed commands", ours, typed, 0.5, f"{ours:.2f} s / {typed:.2f} s")
     yield figure if size == LARGE else figure.without_goal()
@@ -69,31 +77,32 @@ def status_figures(lab: Lab, size: ClusterSize, baseline: Path | None) -> Iterat
         yield figure if size == SMALL else figure.without_goal()
 
 
-def cpu_figures(lab: Lab, size: ClusterSize, baseline: Path | None) -> Iterator[Figure]:
-    idle = measure_cpu(lab, MEASURE_SECONDS).node
-    ours = watching_cpu(lab, ROOT)
-    added = max(ours.node - idle, 0.0)
-    if baseline is None:
+def cpu_figures(lab: Lab, size: ClusterSize, baseline: Path | None, schedule: Schedule) -> Iterator[Figure]:
+    """Measure with both windows, with only the current one, and with none. Each step shows one window's node load."""
+    with application_process(lab, ROOT) as window:
+        with ExitStack() as stack:
+            earlier_window = stack.enter_context(application_process(lab, baseline)) if baseline else None
+            time.sleep(schedule.warm_up_seconds)
+            both = measure_cpu(lab, schedule.measure_seconds, (window, earlier_window)) if earlier_window else None
+        time.sleep(schedule.settle_seconds)
+        alone = measure_cpu(lab, schedule.measure_seconds, (window,))
+    time.sleep(schedule.settle_seconds)
+    idle = measure_cpu(lab, schedule.measure_seconds).node
+    added = alone.node - idle
+    if both is None:
         note = f"no comparison, because this clone lacks commit {BASELINE}"
-        yield Figure(f"{size}: CPU of the window", f"{ours.window:.2%} of a core", detail=note)
+        yield Figure(f"{size}: CPU of the window", f"{alone.windows[0]:.2%} of a core", detail=note)
         yield Figure(f"{size}: CPU added to a node", f"{added:.2%} of a core", detail=note)
         return
-    earlier = watching_cpu(lab, baseline)
-    window_detail = f"{ours.window:.2%} / {earlier.window:.2%} of a core"
-    earlier_added = earlier.node - idle
+    ours, earlier = both.windows
+    window_detail = f"{ours:.2%} / {earlier:.2%} of a core"
+    figure = multiple(f"{size}: CPU of the window / {BASELINE}", ours, earlier, 0.25, window_detail)
+    yield figure if size == LARGE else figure.without_goal()
+    earlier_added = both.node - alone.node
     node_detail = f"{added:.2%} / {earlier_added:.2%} of a core, above the idle node's {idle:.2%}"
-    for figure in (
-        fraction(f"{size}: CPU of the window / {BASELINE}", ours.window, earlier.window, 4, window_detail),
-        fraction(f"{size}: CPU added to a node / {BASELINE}", added, earlier_added, 4, node_detail),
-    ):
-        yield figure if size == LARGE else figure.without_goal()
-
-
-def watching_cpu(lab: Lab, source: Path) -> CpuUsage:
-    """Measure a window that shows the Overview and records the cluster, as it does by default."""
-    with application_process(lab, source) as window:
-        time.sleep(WARM_UP_SECONDS)
-        usage = measure_cpu(lab, MEASURE_SECONDS, window.pid)
-        if window.poll() is not None:
-            raise RuntimeError(f"the window exited with status {window.returncode}")
-        return usage
+    title = f"{size}: CPU added to a node / {BASELINE}"
+    if min(added, earlier_added) <= 0:
+        yield Figure(title, "lost in the noise", detail=node_detail)
+        return
+    figure = multiple(title, added, earlier_added, 0.25, node_detail)
+    yield figure if size == LARGE else figure.without_goal()

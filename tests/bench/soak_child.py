@@ -12,7 +12,7 @@ from nasclustergui.app import Application
 from nasclustergui.window.main_window import MainWindow
 
 PAGE_MS = 3000
-# Once opened, it follows the logs until it holds 50,000 entries. That takes hours and would look like a leak.
+# It collects log entries until it holds 50,000. That takes hours and would look like a leak.
 SKIPPED_PAGES = ("logs",)
 _turns = itertools.count()
 

@@ -42,9 +42,9 @@ class ClusterSize(NamedTuple):
 
 
 class CpuUsage(NamedTuple):
-    """The share of one core that the window used, and that each node used on average."""
+    """The share of one core that each window used, and that each node used on average."""
 
-    window: float
+    windows: tuple[float, ...]
     node: float
 
 
@@ -129,18 +129,22 @@ def typed_commands_seconds(lab: Lab) -> float:
     return time.monotonic() - started_at
 
 
-def measure_cpu(lab: Lab, seconds: float, window_pid: int | None = None) -> CpuUsage:
-    """Measure the CPU usage of the nodes, and of a window if there is one."""
-    window_before = _process_cpu_seconds(window_pid) if window_pid else 0.0
-    nodes_before = _node_cpu_seconds(lab)
+def measure_cpu(lab: Lab, seconds: float, windows: Sequence[subprocess.Popen[str]] = ()) -> CpuUsage:
+    """Measure the CPU usage of the nodes and of these windows. Raises RuntimeError if a window has exited."""
+    windows_before = [_window_cpu_seconds(window) for window in windows]
+    nodes_before = statistics.mean(_node_cpu_seconds(lab))
     time.sleep(seconds)
-    window = _process_cpu_seconds(window_pid) - window_before if window_pid else 0.0
-    nodes = [after - before for before, after in zip(nodes_before, _node_cpu_seconds(lab), strict=True)]
-    return CpuUsage(window / seconds, statistics.mean(nodes) / seconds)
+    used = (_window_cpu_seconds(window) - before for window, before in zip(windows, windows_before, strict=True))
+    return CpuUsage(
+        windows=tuple(cpu_seconds / seconds for cpu_seconds in used),
+        node=(statistics.mean(_node_cpu_seconds(lab)) - nodes_before) / seconds,
+    )
 
 
-def _process_cpu_seconds(pid: int) -> float:
-    fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
+def _window_cpu_seconds(window: subprocess.Popen[str]) -> float:
+    if window.poll() is not None:
+        raise RuntimeError(f"the window exited with status {window.returncode}")
+    fields = Path(f"/proc/{window.pid}/stat").read_text().rpartition(")")[2].split()
     return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
 
