@@ -1,5 +1,5 @@
-# Prints the GlusterFS processes and task states of this node, and which of the bricks in @ARGV have an empty heal index.
-# Follows glusterd.pl. Prints nothing and fails unless glusterd responds.
+# Prints the GlusterFS processes, task states and disconnected peers of this node, and which of the bricks in @ARGV have
+# an empty heal index. Follows glusterd.pl. Prints nothing and fails unless glusterd responds.
 
 sub start_time {
     (split " ", text "/proc/$_[0]/stat")[21];
@@ -16,7 +16,7 @@ sub index_is_empty {
     $listed && !$!;
 }
 
-pool_list 3 or exit 1;
+my ($peers) = pool_list 3 or exit 1;
 
 my (@glusterd, @lines);
 for my $pid (grep /^\d+$/, entries "/proc") {
@@ -26,8 +26,16 @@ for my $pid (grep /^\d+$/, entries "/proc") {
 }
 @glusterd or exit 1;
 push @lines, map "$_ glusterd ", sort { start_time($a) <=> start_time($b) } @glusterd;
+# Values that are zero, as for a volume that never had a task, are left out.
 for my $path (map "/var/lib/glusterd/vols/$_/node_state.info", entries "/var/lib/glusterd/vols") {
-    push @lines, map "$path:$_", text($path) =~ /^((?:status|rebalance_op|rebalance-id)=.*)/mg;
+    push @lines, map "$path:$_", text($path) =~ /^((?:status|rebalance_op|rebalance-id)=[0-]*[^0\n-].*)/mg;
+}
+
+# The reply holds a dictionary whose keys and values end with null bytes. State 3 is "Peer in Cluster".
+my %peer = $peers =~ /friend(\d+\.(?:uuid|connected|stateId))\0([^\0]*)/g;
+for my $number (map /^(\d+)\.uuid/, sort keys %peer) {
+    next if $peer{"$number.connected"} ne "0" || $peer{"$number.stateId"} != 3;
+    push @lines, $peer{"$number.uuid"} . " Disconnected";
 }
 
 # A child reads the indices, so that a hung disk cannot block the rest of the sample.

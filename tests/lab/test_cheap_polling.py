@@ -1,6 +1,7 @@
 """Polls of an idle cluster skip the expensive commands, but the first poll after a change or fault shows it."""
 
 from collections.abc import Iterator
+from operator import attrgetter
 
 import pytest
 
@@ -13,6 +14,7 @@ from nasclustergui.subsystems.balancer.subsystem import BALANCER
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.commands.node_sample import parse_node_sample, sample_node
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse
+from nasclustergui.subsystems.gluster.commands.status import parse_status
 from nasclustergui.subsystems.gluster.model import GlusterState, PeerState
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 from tests.lab.cluster import Lab
@@ -132,6 +134,15 @@ def test_hung_glusterd(polls: Polls, lab: Lab, queried: bool) -> None:
     node = int(state.queried_node[-1]) if queried else other_node(state)
     lab.sh(node, "kill -STOP $(pidof glusterd)")
     assert polls.next().hung_nodes == (f"node{node}",)
+
+
+def test_brick_details_match_those_of_glusterd(polls: Polls, session: Session) -> None:
+    bricks = polls.next().volume("files").bricks
+    detail = commands.volume_status("all", "detail")
+    assert detail not in polls.commands
+    (report,) = session.of(GLUSTER).pool.query(detail, parse_status, JOB)
+    facts = attrgetter("name", "size", "inodes", "filesystem", "device")
+    assert list(map(facts, bricks)) == list(map(facts, report.bricks))
 
 
 def test_lost_peer(polls: Polls, lab: Lab) -> None:

@@ -207,6 +207,9 @@ def _peers() -> Iterator[tuple[str, ClusterState]]:
         yield f"a peer is {status}", _pool(volume(), peers=(peer(1), peer(2), peer(3), peer(4, status)))
     versions = {"node1": "10.3", "node2": "10.3", "node3": "9.6"}
     yield "servers run different versions", _pool(volume(), versions=versions)
+    yield "two peers have lost each other", _pool(volume(), lost_peer_connections=(("node2", "node3"),))
+    without_daemon = replace(volume(), shd_online={"node2": False})
+    yield "a self-heal daemon has stopped", _pool(without_daemon, stopped_heal_daemons=("node2",))
 
 
 def _etcd() -> Iterator[tuple[str, ClusterState]]:

@@ -111,6 +111,22 @@ def with_split_brain(volumes: Sequence[Volume], counts: Mapping[BrickKey, int]) 
     return tuple(with_counts(volume) if volume.name in checked_volumes else volume for volume in volumes)
 
 
+def connected_peer_names(peers: Sequence[Peer]) -> dict[str, str]:
+    """Return the node name, or else the host name, of each connected peer by its UUID."""
+    return {peer.uuid: peer.node or peer.hostnames[0] for peer in peers if peer.state is PeerState.CONNECTED}
+
+
+def lost_peer_connections(reading: StatusReading, peer_names: Mapping[str, str]) -> tuple[tuple[str, str], ...]:
+    """Return the lost connections among these peers, as pairs of a node and the peer that it has lost."""
+    pairs = (
+        (node, peer_names[uuid])
+        for node in peer_names.values()
+        for uuid in reading.disconnected_peers.get(node, ())
+        if uuid in peer_names
+    )
+    return tuple(sorted(pairs))
+
+
 def reuse_unchanged(old: tuple[Volume, ...], new: tuple[Volume, ...]) -> tuple[Volume, ...]:
     """Return the new volumes, reusing the old object for each unchanged one so that later comparisons are cheap."""
     if new == old:
@@ -238,6 +254,8 @@ class StatusReading:
         untracked_bricks: Bricks that glusterd reports as offline although their processes are running.
         node_samples: Brick status read directly from each node. It is used only until the first report arrives.
         queried_bricks: The bricks that were queried, whether or not a status came back.
+        disconnected_peers: The UUIDs of the peers that each node lists as disconnected.
+        stopped_heal_daemons: The UUIDs of the peers whose self-heal daemon has stopped.
         error: Why the latest attempt failed, or "". `hint` says what to do.
         blocking_nodes: The nodes that GlusterFS was waiting for.
         hung_nodes: The nodes of `blocking_nodes` on which only glusterd hangs.
@@ -257,6 +275,8 @@ class StatusReading:
     untracked_bricks: frozenset[BrickKey] = frozenset()
     node_samples: Mapping[str, BrickNodeSample] = field(default_factory=dict)
     queried_bricks: frozenset[BrickKey] = frozenset()
+    disconnected_peers: Mapping[str, frozenset[str]] = field(default_factory=dict)
+    stopped_heal_daemons: frozenset[str] = frozenset()
     error: str = ""
     hint: str = ""
     blocking_nodes: tuple[str, ...] = ()

@@ -15,6 +15,7 @@ from nasclustergui.subsystems.gluster.brick_health import (
     volume_problem,
 )
 from nasclustergui.subsystems.gluster.client_health import client_problems
+from nasclustergui.subsystems.gluster.daemon_health import heal_daemon_problems, peer_connection_problems
 from nasclustergui.subsystems.gluster.layout import MAX_DATA_BRICKS
 from nasclustergui.subsystems.gluster.model import (
     GlusterState,
@@ -47,6 +48,8 @@ def find_problems(state: GlusterState) -> tuple[Problem, ...]:
             detected += [problem for problem in candidates if problem is not None]
             detected += unknown_brick_problems(volume, state)
             detected += client_problems(volume)
+    detected += peer_connection_problems(state)
+    detected += heal_daemon_problems(state)
     detected += _no_pool_problems(state)
     detected += _version_problems(state)
     detected += status_read_problems(state)

@@ -121,6 +121,7 @@ class GlusterManager(Manager[GlusterState]):
         peers = self._peer_resolver.resolve(peers, queried_node, job)
         resolved = self._thin_arbiters.annotate(self._resolve_brick_nodes(volumes, peers, self._node_by_host), job)
         disconnected = tuple(peer.node for peer in peers if peer.node and peer.state is PeerState.DISCONNECTED)
+        self._reader.pool_nodes = tuple(peer.node for peer in peers if peer.node and peer.state is PeerState.CONNECTED)
         self._status_cache.refresh(resolved, disconnected, self._client.faults)
         self._status_cache.wait(status_timeout, job)
         reading = self._status_cache.reading
@@ -143,6 +144,7 @@ class GlusterManager(Manager[GlusterState]):
         self._volumes = merged = assemble.reuse_unchanged(self._volumes, merged)
         self._split_brain_watch.check_stuck_volumes(merged)
         self._traffic.sample_if_due(merged)
+        peer_names = assemble.connected_peer_names(peers)
         return GlusterState(
             volumes=merged,
             peers=tuple(sorted(peers, key=self._peer_sort_key)),
@@ -160,6 +162,10 @@ class GlusterManager(Manager[GlusterState]):
             node_errors={name: fault.message for name, fault in faults.items()},
             traffic=self._traffic.rates,
             standalone_nodes=self._standalone if len(peers) < 2 else (),
+            lost_peer_connections=assemble.lost_peer_connections(reading, peer_names),
+            stopped_heal_daemons=tuple(
+                sorted(peer_names[uuid] for uuid in reading.stopped_heal_daemons if uuid in peer_names)
+            ),
         )
 
     def read_once(self, job: Job) -> GlusterState:

@@ -400,6 +400,9 @@ class GlusterState:
         node_errors: Why the gluster CLI failed, for each node on which it was tried and failed.
         traffic: The traffic of the volumes that have profiling enabled.
         standalone_nodes: Nodes whose glusterd forms a pool of its own, as long as no larger pool exists.
+        lost_peer_connections: Pairs of a node and a peer that it lists as disconnected, although the queried node is
+            connected to both.
+        stopped_heal_daemons: The nodes whose self-heal daemon is offline for some volume and is not just starting.
     """
 
     volumes: tuple[Volume, ...] = ()
@@ -417,6 +420,8 @@ class GlusterState:
     versions: Mapping[str, str] = field(default_factory=dict)
     traffic: Mapping[str, VolumeTraffic] = field(default_factory=dict)
     standalone_nodes: tuple[str, ...] = ()
+    lost_peer_connections: tuple[tuple[str, str], ...] = ()
+    stopped_heal_daemons: tuple[str, ...] = ()
 
     def volume(self, name: str) -> Volume | None:
         return next((volume for volume in self.volumes if volume.name == name), None)

@@ -19,6 +19,7 @@ from nasclustergui.core.unchanged import reuse_last_result
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.assemble import StatusReading, brick_keys
 from nasclustergui.subsystems.gluster.backlog import read_backlog
+from nasclustergui.subsystems.gluster.brick_details import read_brick_details
 from nasclustergui.subsystems.gluster.client import GlusterClient, is_glusterd_timeout
 from nasclustergui.subsystems.gluster.commands.misc import parse_version
 from nasclustergui.subsystems.gluster.commands.node_sample import BrickNodeSample, parse_node_sample, sample_node
@@ -26,6 +27,7 @@ from nasclustergui.subsystems.gluster.commands.peers import parse_peers
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, failed_on_non_utf8
 from nasclustergui.subsystems.gluster.commands.status import StatusReport, parse_brick_processes, parse_status
 from nasclustergui.subsystems.gluster.commands.tasks import parse_rebalance, parse_remove_brick, reports_no_task
+from nasclustergui.subsystems.gluster.heal_daemon_watch import find_stopped_heal_daemons
 from nasclustergui.subsystems.gluster.model import Brick, Task, TaskKind, TaskState, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.parallel import gather
 
@@ -35,7 +37,7 @@ PROBE_COMMAND = commands.gluster("pool", "list", timeout=3)  # checks that glust
 RETRY_INTERVAL = 10.0  # seconds before a failed node is retried
 MAX_STATUS_AGE = 600.0  # seconds after which the status is read under the lock even if nothing appears to have changed
 LOST_BRICK_DELAY = 15.0  # seconds that glusterd may need to register a brick process it has started
-MAX_STATUS_AGE_WITH_LOST_BRICK = 60.0  # like MAX_STATUS_AGE, while glusterd has lost track of a brick
+MAX_STATUS_AGE_WITH_FAULT = 60.0  # the same while glusterd has lost track of a brick or a self-heal daemon is offline
 PROGRESS_RUN_TIME_FRACTION = 0.05  # poll a task's progress after this fraction of its run time
 PROGRESS_INTERVAL_RANGE = (3.0, 15.0)  # lower and upper bound of that interval, in seconds
 
@@ -66,10 +68,12 @@ class StatusReader:
 
     Attributes:
         on_partial: Called with intermediate results while the rest is still being read.
+        pool_nodes: The nodes whose peers are connected. They are sampled even if they have no bricks.
     """
 
     def __init__(self, client: GlusterClient, names: Sequence[str]) -> None:
         self.on_partial: Callable[[StatusReading], None] = lambda _reading: None
+        self.pool_nodes: tuple[str, ...] = ()
         self._client = client
         self._node_names = tuple(names)
         self._fingerprint: Fingerprint | None = None  # at the last reading under the lock
@@ -77,6 +81,8 @@ class StatusReader:
         self._progress_at: dict[str, float] = {}
         self._versions_at = -VERSION_INTERVAL
         self._samples: dict[str, BrickNodeSample] = {}
+        self._previous_samples: dict[str, BrickNodeSample] = {}
+        self._disconnected_peers: dict[str, frozenset[str]] = {}  # as seen by each node during this reading
         self._sample_parsers = {name: reuse_last_result(parse_node_sample) for name in names}
         self._mismatched_bricks = reuse_last_result(_mismatched_bricks)
         self._with_current_sizes = reuse_last_result(_with_current_sizes)
@@ -100,6 +106,7 @@ class StatusReader:
             before=replace(before, queried_bricks=brick_keys(started), versions=versions),
             job=job,
         )
+        reading = replace(reading, disconnected_peers=dict(self._disconnected_peers))
         if disconnected:
             self.on_partial(reading)  # do not let disconnected nodes delay the result of the others
         return replace(reading, running_brick_paths=self._read_processes(disconnected, job))
@@ -113,7 +120,9 @@ class StatusReader:
         job: Job,
     ) -> StatusReading:
         """Read the status of the bricks on connected peers."""
+        self._previous_samples = self._samples if before.details_read_at else {}  # exact sizes after a change
         self._samples = {}
+        self._disconnected_peers = {}
         samples = {} if disconnected else self._sample_nodes(started, before, job)
         if not (samples or disconnected) and started:
             if hung := self._find_hung_nodes(job):  # a locking command would hang too and block other clients
@@ -149,7 +158,10 @@ class StatusReader:
         current_samples = samples if lock_seconds < MAX_SAMPLE_AGE else {}
         backlog, heal_errors = read_backlog(self._client, started, reading.reports, current_samples, job)
         reading = replace(reading, backlog=backlog, previous_backlog=before.backlog, heal_errors=heal_errors)
-        return replace(reading, task_progress=progress, lock_seconds=lock_seconds)
+        stopped = find_stopped_heal_daemons(
+            self._client, started, reading.reports, known=before.stopped_heal_daemons, job=job
+        )
+        return replace(reading, task_progress=progress, stopped_heal_daemons=stopped, lock_seconds=lock_seconds)
 
     def _read_under_lock(
         self, started: Sequence[Volume], before: StatusReading, fingerprint: Fingerprint | None, job: Job
@@ -161,7 +173,11 @@ class StatusReader:
         )
         changed = fingerprint is None or fingerprint != self._fingerprint or not before.details_read_at
         if (changed and now - before.details_read_at > DETAIL_INTERVAL) or before.details.keys() != reports.keys():
-            reading = replace(reading, details=self._read_status(started, "detail", job), details_read_at=wall_time())
+            reported = [volume for volume in started if volume.name in reports]
+            details = read_brick_details(self._client, reported, self._samples, job) or self._read_status(
+                started, "detail", job
+            )
+            reading = replace(reading, details=details, details_read_at=wall_time())
         if fingerprint != self._fingerprint:
             self._changed_at = wall_time()
         self._fingerprint = fingerprint
@@ -176,9 +192,8 @@ class StatusReader:
         missing = any(daemon.online is False for report in before.reports.values() for daemon in report.daemons)
         if missing and wall_time() - self._changed_at < SETTLE_TIME:
             return False
-        return wall_time() - self._locked_at < (
-            MAX_STATUS_AGE_WITH_LOST_BRICK if before.untracked_bricks else MAX_STATUS_AGE
-        )
+        has_fault = before.untracked_bricks or before.stopped_heal_daemons
+        return wall_time() - self._locked_at < (MAX_STATUS_AGE_WITH_FAULT if has_fault else MAX_STATUS_AGE)
 
     def _track_lost_bricks(self, running: Set[tuple[str, str]]) -> frozenset[tuple[str, str]]:
         """Return the bricks that glusterd has lost track of.
@@ -191,8 +206,9 @@ class StatusReader:
         return frozenset(brick for brick, since in self._running_since.items() if now - since >= LOST_BRICK_DELAY)
 
     def _sample_nodes(self, started: Sequence[Volume], before: StatusReading, job: Job) -> dict[str, BrickNodeSample]:
-        """Sample every node that hosts a brick. Return {} if any of them cannot be sampled."""
-        paths: dict[str, list[str]] = {}
+        """Sample the nodes with bricks and the other reachable peers. Return {} if any of them cannot be sampled."""
+        unreachable = {name for name, fault in self._client.faults.items() if fault.unreachable}
+        paths: dict[str, list[str]] = {name: [] for name in self.pool_nodes if name not in unreachable}
         for volume in started:
             for brick in volume.bricks:
                 paths.setdefault(brick.node, []).append(brick.path)
@@ -201,9 +217,11 @@ class StatusReader:
             return {}
 
         def sample_one(name: str) -> BrickNodeSample:
-            self._samples[name] = result = self._client.query_node(
-                name, sample_node(paths[name]), self._sample_parsers[name], job
-            )
+            result = self._client.query_node(name, sample_node(paths[name]), self._sample_parsers[name], job)
+            if name in self._previous_samples:
+                result = result.without_jitter(self._previous_samples[name])
+            self._samples[name] = result
+            self._disconnected_peers[name] = result.disconnected_peers
             if not before.read_at:
                 # the other nodes may still respond
                 self.on_partial(replace(self._with_samples(before), queried_bricks=frozenset()))
@@ -294,7 +312,11 @@ class StatusReader:
     def _probe(self, job: Job) -> dict[str, object]:
         """Query every node's glusterd without the lock, and return its peer list or the error."""
         query = self._client.query_node
-        return dict(gather({name: partial(query, name, PROBE_COMMAND, parse_peers, job) for name in self._node_names}))
+        responses = gather({name: partial(query, name, PROBE_COMMAND, parse_peers, job) for name in self._node_names})
+        for name, peers in responses.items():
+            if not isinstance(peers, NasError):
+                self._disconnected_peers[name] = frozenset(peer.uuid for peer in peers if not peer.connected)
+        return dict(responses)
 
     def _read_progress(
         self, reports: Mapping[str, StatusReport], before: Mapping[str, Task], job: Job

@@ -37,6 +37,14 @@ from nasclustergui.subsystems.gluster.quorum_rules import Access, volume_access
 from nasclustergui.subsystems.gluster.safety import breaking_combinations
 from nasclustergui.subsystems.gluster.space import combined_space, health_inputs
 
+
+def _inaccessible_volumes(state: GlusterState) -> Iterator[str]:
+    for volume in state.volumes:
+        if volume.status is VolumeStatus.STARTED and Access.NONE in volume_access(volume):
+            yield volume.name
+
+
+_cached_inaccessible_volumes = cached_while_unchanged(_inaccessible_volumes, key=health_inputs)
 _cached_problems = cached_while_unchanged(health.find_problems)
 _cached_effects = cached_while_unchanged(failure_effects)
 _cached_critical_sets = cached_while_unchanged(breaking_combinations, key=health_inputs)
@@ -262,7 +270,7 @@ def _volumes_tile(tile: OverviewTile, state: GlusterState, started: list[Volume]
     if state.status_error:
         footer = _("bricks as of {time}").format(time=short_time(state.status_at)) if state.status_at else ""
         return tile._replace(footer=footer or _("brick status unknown"), state="stale")
-    if inaccessible := ", ".join(v.name for v in started if Access.NONE in volume_access(v)):
+    if inaccessible := ", ".join(_cached_inaccessible_volumes(state)):
         return tile._replace(footer=_("files inaccessible: {volumes}").format(volumes=inaccessible), state="critical")
     if degraded := ", ".join(v.name for v in started if any(b.online is False for b in v.bricks)):
         return tile._replace(footer=_("bricks offline: {volumes}").format(volumes=degraded), state="warn")

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
@@ -23,21 +23,27 @@ from nasclustergui.subsystems.gluster.commands.response import (
 # Arguments: node_sample.pl, then the brick paths. The gluster CLI and ps cost several times as much as the Perl script,
 # and are only used where that cannot run or cannot reach glusterd.
 SAMPLE_SCRIPT = r"""perl=$1; shift
+export LC_ALL=C
 sample=$(perl -e "$perl" -- "$@" 2>/dev/null)
 case $? in
 0) ;;
 3) echo silent; exit 0 ;;
-*) gluster --mode=script --timeout=3 pool list >/dev/null 2>&1 || { echo silent; exit 0; }
-  sample=$(ps -ww -C glusterd,glusterfsd,glusterfs --sort=start_time -o pid=,comm=,args=
-    grep -H -e '^status=' -e '^rebalance_op=' -e '^rebalance-id=' /var/lib/glusterd/vols/*/node_state.info 2>/dev/null)
+*) peers=$(gluster --mode=script --timeout=3 pool list 2>/dev/null) || { echo silent; exit 0; }
+  sample=$(echo "$peers"
+    LC_ALL=C.UTF-8 ps -ww -C glusterd,glusterfsd,glusterfs --sort=start_time -o pid=,comm=,args=
+    grep -HE '^(status|rebalance_op|rebalance-id)=[0-]*[^0-]' /var/lib/glusterd/vols/*/node_state.info 2>/dev/null)
 esac
 printf '%s\n%s\nend\n' "$sample" "$(stat -f -c 'size %s %b %f %c %d %n' "$@" 2>/dev/null)"
 """
+# The free space of an idle brick keeps moving by a few blocks, which would make every poll a change of all its volumes.
+MAX_FREE_SPACE_JITTER = 256 * 1024  # bytes
+MAX_FREE_SPACE_JITTER_FRACTION = 0.001  # of the free space, so that a nearly full brick is exact
 EMPTY_INDEX = "empty-index "
 # Only the oldest match is glusterd itself. Its children, such as hook scripts, briefly have the same name.
 GLUSTERD_PROCESS = re.compile(r"^\s*(\d+) glusterd\s", re.MULTILINE)
 VOLUME_PROCESS = re.compile(r"^\s*(\d+) .*? --volfile-id[ =](\S+)(?:.* --brick-name (\S+))?")
 CLIENT_PROCESS = re.compile(r"--process-name fuse|--volfile-id[ =]/")
+DISCONNECTED_PEER = re.compile(r"^([0-9a-f-]{36})\s.*Disconnected *$", re.MULTILINE)
 SIZE_LINE = re.compile(r"size (\d+) (\d+) (\d+) (\d+) (\d+) (/.*)")
 
 
@@ -50,20 +56,38 @@ class BrickSpace:
     inodes: int
     inodes_free: int
 
+    def is_close_to(self, other: BrickSpace) -> bool:
+        """Return whether only the free space differs, and by a negligible amount."""
+        tolerance = min(MAX_FREE_SPACE_JITTER, self.free * MAX_FREE_SPACE_JITTER_FRACTION)
+        same_counts = (self.size, self.inodes, self.inodes_free) == (other.size, other.inodes, other.inodes_free)
+        return same_counts and abs(self.free - other.free) <= tolerance
+
 
 @dataclass(frozen=True)
 class BrickNodeSample:
     """A sample of one node. `fingerprint` changes whenever a process starts or ends, or a task changes state.
 
     `empty_indices` has the paths of the bricks that were seen to have no entries pending heal.
+    `disconnected_peers` has the UUIDs of the peers to which this node's glusterd has no connection.
     """
 
     fingerprint: tuple[str, ...] = ()
     space_by_path: Mapping[str, BrickSpace] = field(default_factory=dict)
     empty_indices: frozenset[str] = frozenset()
+    disconnected_peers: frozenset[str] = frozenset()
 
     def is_brick_running(self, path: str) -> bool:
-        return any(item.endswith(f" {path}") for item in self.fingerprint)
+        suffix = f" {path}"
+        return any(item.endswith(suffix) for item in self.fingerprint)
+
+    def without_jitter(self, previous: BrickNodeSample) -> BrickNodeSample:
+        """Return this sample with the previous sizes where they are nearly the same."""
+        known = previous.space_by_path
+        spaces = {
+            path: known[path] if path in known and space.is_close_to(known[path]) else space
+            for path, space in self.space_by_path.items()
+        }
+        return replace(self, space_by_path=spaces)
 
 
 def sample_node(paths: Sequence[str]) -> Command:
@@ -101,7 +125,12 @@ def parse_node_sample(response: GlusterResponse) -> BrickNodeSample:
                 fingerprint.append(" ".join(part for part in process.groups() if part))
         elif line.startswith("/"):
             fingerprint.append(line)
-    return BrickNodeSample(tuple(sorted(fingerprint)), spaces, frozenset(empty_indices))
+    return BrickNodeSample(
+        fingerprint=tuple(sorted(fingerprint)),
+        space_by_path=spaces,
+        empty_indices=frozenset(empty_indices),
+        disconnected_peers=frozenset(DISCONNECTED_PEER.findall(result.stdout)),
+    )
 
 
 def _add_space(match: re.Match[str], spaces: dict[str, BrickSpace]) -> None:

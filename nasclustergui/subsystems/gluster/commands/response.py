@@ -202,9 +202,9 @@ def _ensure_accepted(response: GlusterResponse, document: Element) -> None:
         raise rejection_error(
             response, _("the command exited with status {status}").format(status=response.result.status)
         )
-    for part in document.iter():
-        inner_ret = part.findtext("opRet", "0").strip()
-        if part is not document and inner_ret not in ("", "0"):
+    for inner_ret in document.iter("opRet"):
+        part = inner_ret.getparent()
+        if part is not None and part is not document and (inner_ret.text or "").strip() not in ("", "0"):
             raise rejection_error(
                 response, (part.findtext("opErrstr") or "").strip() or _("part of the command failed")
             )

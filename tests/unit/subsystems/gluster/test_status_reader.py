@@ -234,3 +234,15 @@ def test_task_progress_is_not_queried_on_every_read() -> None:
     task = cluster.reading.task_progress["rb"]
     assert cluster.read() == 0
     assert cluster.reading.task_progress["rb"].nodes == task.nodes
+
+
+def test_jitter_of_free_space_is_ignored_but_does_not_accumulate() -> None:
+    cluster = FakeCluster()
+
+    def reported_blocks(free_blocks: int) -> int:
+        cluster.samples["node1"] = SAMPLE.replace("79947", str(free_blocks))
+        cluster.read()
+        return cluster.reading.details["rb"].bricks[0].free // 4096
+
+    assert [reported_blocks(n) for n in (79947, 79942, 79900, 79850)] == [79947, 79947, 79947, 79850]
+    assert [reported_blocks(n) for n in (100, 99, 0)] == [100, 99, 0]

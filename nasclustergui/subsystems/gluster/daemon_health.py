@@ -1,0 +1,64 @@
+"""Detect faults that leave all bricks online: peers that have lost each other, and stopped self-heal daemons."""
+
+from __future__ import annotations
+
+from collections import Counter
+from collections.abc import Iterator
+
+from nasclustergui.core.events import Action, Problem, Severity
+from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.subsystems.gluster.model import GlusterState, Volume
+from nasclustergui.subsystems.gluster.self_heal import is_daemon_disabled
+
+
+def peer_connection_problems(state: GlusterState) -> Iterator[Problem]:
+    """Report each lost connection once, under the peer that most nodes have lost."""
+    connections = state.lost_peer_connections
+    while connections:
+        name, _count = Counter(sorted(peer for _node, peer in connections)).most_common(1)[0]
+        others = sorted({end for connection in connections if name in connection for end in connection} - {name})
+        connections = tuple(connection for connection in connections if name not in connection)
+        yield Problem(
+            key=f"gluster/peer-connection/{name}",
+            severity=Severity.WARN,
+            title=_("Peer {node} is disconnected from {nodes}").format(node=name, nodes=summarize_names(others)),
+            text=_(
+                "Other peers still reach these nodes. Changes made on one of them may fail or not reach the others, "
+                "and self-heal between them may not work."
+            ),
+            todo=(
+                _("Run “gluster peer status” on each of these nodes."),
+                _("Check the network, name resolution and firewall (TCP port 24007) between them."),
+            ),
+            action=Action("gluster.peers", name, _("Show peer")),
+            subject=name,
+            explained_by=name,
+        )
+
+
+def heal_daemon_problems(state: GlusterState) -> Iterator[Problem]:
+    """Report each node whose self-heal daemon has stopped although one of its bricks needs it."""
+    for node in state.stopped_heal_daemons:
+        volumes = [volume.name for volume in state.volumes if _lacks_heal_daemon(volume, node)]
+        if not volumes:
+            continue
+        text = _("Pending heals that its bricks of {volumes} record are not processed automatically.")
+        start = _("Start the self-heal daemon on {nodes}: gluster volume start {volume} force.")
+        yield Problem(
+            key=f"gluster/heal-daemon/{node}",
+            severity=Severity.WARN,
+            title=_("The self-heal daemon on {node} is not running").format(node=node),
+            text=text.format(volumes=summarize_names(volumes)),
+            todo=(
+                start.format(nodes=node, volume=volumes[0]),
+                _("If it exits again, check /var/log/glusterfs/glustershd.log."),
+            ),
+            action=Action("gluster.healing", volumes[0], _("Show self-heal")),
+            subject=node,
+            explained_by=node,
+        )
+
+
+def _lacks_heal_daemon(volume: Volume, node: str) -> bool:
+    has_online_brick = any(brick.online and (brick.node or brick.host) == node for brick in volume.bricks)
+    return has_online_brick and volume.shd_online.get(node) is False and not is_daemon_disabled(volume)
