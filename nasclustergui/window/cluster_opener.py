@@ -94,6 +94,7 @@ class ClusterOpener(QObject):
         frame.add_service_requested.connect(self.add_service)
         frame.discovery_requested.connect(self.extend_profile)
         frame.new_cluster_requested.connect(self.new_cluster)
+        frame.setup_requested.connect(self.create_cluster)
         frame.edit_cluster_requested.connect(self._edit_open_cluster)
         frame.open_file_requested.connect(self._choose_file)
         frame.demo_requested.connect(partial(self.open_recording, DEMO))
@@ -325,6 +326,7 @@ class ClusterOpener(QObject):
         if self.welcome is None:
             self.welcome = WelcomePage(self.jobs, self.health_monitor)
             self.welcome.new_requested.connect(self.new_cluster)
+            self.welcome.setup_requested.connect(self.create_cluster)
             self.welcome.import_requested.connect(self.import_ssh_hosts)
             self.welcome.settings_requested.connect(self.app_features.show_settings)
             self.welcome.about_requested.connect(self.app_features.show_about)
@@ -350,6 +352,22 @@ class ClusterOpener(QObject):
     def new_cluster(self, hosts: tuple[str, ...] = ()) -> None:
         """Open the form for a new profile, prefilled with the given SSH host names."""
         self._open_profile_dialog(None, profile=None).form.nodes.add_hosts(hosts)
+
+    def create_cluster(self, draft: Path | None = None) -> None:
+        """Open the setup wizard, for a new cluster or to continue from a draft."""
+        from nasclustergui.window.setup_wizard.wizard import SetupWizard
+
+        wizard = SetupWizard(self.jobs, self._secret_store, self.main_window)
+        wizard.open_requested.connect(lambda path: self._leave_cluster(partial(self.open_file, path)))
+        wizard.rejected.connect(self._refresh_start_page)
+        wizard.finished.connect(wizard.deleteLater)
+        wizard.open()
+        if draft is not None:
+            wizard.files.load_draft(draft)
+
+    def _refresh_start_page(self) -> None:
+        if self.welcome is not None:
+            self.welcome.refresh()
 
     def import_ssh_hosts(self) -> None:
         """Create a profile from hosts in the SSH configuration."""

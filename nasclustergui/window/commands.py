@@ -96,7 +96,8 @@ def _file_menu(window: MainWindow) -> CommandGroups:
         needs=Needs.CLUSTER,
     )
     new = [
-        WindowCommand(N_("New cluster…"), window.new_cluster_requested.emit, keywords="connect add profile"),
+        WindowCommand(N_("Connect to a cluster…"), window.new_cluster_requested.emit, keywords="new add profile"),
+        WindowCommand(N_("Create a new cluster…"), window.setup_requested.emit, keywords="setup install wizard"),
         WindowCommand(N_("New window"), window.new_window_requested.emit, shortcuts=("Ctrl+Shift+N",)),
     ]
     clusters = [

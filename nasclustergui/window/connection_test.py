@@ -151,7 +151,7 @@ def store_keys(profile: Profile, errors: tuple[HostKeyUnknown, ...]) -> None:
     nodes = SshNodes(profile)
     try:
         for error in errors:
-            nodes.accept_host_key(error)
+            nodes.store_host_key(error)
     finally:
         nodes.close()
 

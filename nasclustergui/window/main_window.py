@@ -91,6 +91,7 @@ class MainWindow(QWidget):
     jobs_requested = Signal()
     manual_requested = Signal(str)
     new_cluster_requested = Signal()
+    setup_requested = Signal()
     new_window_requested = Signal()
     open_file_requested = Signal()
     quit_requested = Signal()

@@ -2,17 +2,34 @@
 
 from __future__ import annotations
 
+from collections.abc import Mapping
+from functools import partial
 from pathlib import Path
 
 from PySide6.QtCore import Qt, Signal
 from PySide6.QtWidgets import QFileDialog, QWidget
 
+from nasclustergui.cluster.setup.drafts import DRAFTS_RESOURCE, list_drafts
 from nasclustergui.core.i18n import _
 from nasclustergui.recording.find import demo_files
+from nasclustergui.ui.dialogs.errors import show_error
+from nasclustergui.ui.dialogs.frame import ConfirmationDialog
 from nasclustergui.ui.jobs.runner import Jobs
 from nasclustergui.ui.theme import manager as theme
+from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.command_link import CommandLinkButton
-from nasclustergui.ui.widgets.parts import Background, Panel, Separator, box, button, col, label, row
+from nasclustergui.ui.widgets.parts import (
+    Background,
+    Banner,
+    Panel,
+    Separator,
+    box,
+    button,
+    clear_layout,
+    col,
+    label,
+    row,
+)
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 from nasclustergui.window.cluster_list import ClusterList
 from nasclustergui.window.health_monitor import HealthMonitor
@@ -26,6 +43,7 @@ class WelcomePage(Background):
     Signals:
         open_requested: Carries the path of a profile to open.
         new_requested: Create a profile from scratch.
+        setup_requested: Set up a new cluster. Carries the path of a draft to continue from, or None.
         import_requested: Create a profile from the hosts in the SSH configuration.
         demo_requested: Open the demo recording.
         recording_requested: Carries the path of a recording to open.
@@ -35,6 +53,7 @@ class WelcomePage(Background):
 
     open_requested = Signal(object)
     new_requested = Signal()
+    setup_requested = Signal(object)
     import_requested = Signal()
     demo_requested = Signal()
     recording_requested = Signal(object)
@@ -43,6 +62,8 @@ class WelcomePage(Background):
 
     def __init__(self, jobs: Jobs, monitor: HealthMonitor | None = None) -> None:
         super().__init__("canvas")
+        self._jobs = jobs
+        self._drafts = col()
         self.cluster_list = ClusterList(jobs, monitor=monitor)
         heading = label(_("Clusters on this workstation"), "heading")
         open_button = button(_("Open cluster"), "primary", on_click=self.cluster_list.open_selected)
@@ -57,7 +78,7 @@ class WelcomePage(Background):
         self._intro_label = label(text, "body", "text2", wrap=True)
         title = label(_("NAS Cluster GUI"), "display")
         self._create_buttons()
-        parts = (title, self._intro_label, (self._card, 1), self._button_panel(), self._footer())
+        parts = (title, self._intro_label, self._drafts, (self._card, 1), self._button_panel(), self._footer())
         middle = box(col(*parts, None, gap=16, margins=(24, 24, 24, 12)))
         middle.setMaximumWidth(theme.px(_WIDTH) + 48)
         self.setLayout(col(FormScrollArea(box(row(None, (middle, 8), None, gap=0))), gap=0))
@@ -70,6 +91,12 @@ class WelcomePage(Background):
             _("Connect to a cluster"),
             _("Enter its nodes and login. You can test the connection before anything is saved."),
             self.new_requested.emit,
+        )
+        self.setup_button = CommandLinkButton(
+            "circle-plus",
+            _("Create a new cluster"),
+            _("Turn three or more freshly installed machines into a cluster. They only need SSH."),
+            partial(self.setup_requested.emit, None),
         )
         self.hosts_button = CommandLinkButton(
             "terminal",
@@ -97,7 +124,14 @@ class WelcomePage(Background):
         )
 
     def _button_panel(self) -> Panel:
-        buttons = (self.new_button, self.hosts_button, self.file_button, self.demo_button, self.recording_button)
+        buttons = (
+            self.new_button,
+            self.setup_button,
+            self.hosts_button,
+            self.file_button,
+            self.demo_button,
+            self.recording_button,
+        )
         return Panel(col(*buttons, gap=0, margins=(6, 6, 6, 6)))
 
     def _footer(self) -> QWidget:
@@ -109,6 +143,29 @@ class WelcomePage(Background):
         """Reload the stored clusters and update the available actions."""
         self.demo_button.setVisible(bool(demo_files()))
         self.cluster_list.refresh()
+        self._jobs.submit_quiet(self, list_drafts, self._show_drafts, touches=(DRAFTS_RESOURCE,))
+
+    def _show_drafts(self, drafts: Mapping[str, Path]) -> None:
+        clear_layout(self._drafts)
+        for name, path in drafts.items():
+            discard = button(_("Discard"), "quiet", small=True, on_click=partial(self._confirm_discard, name, path))
+            resume = button(_("Continue setup"), small=True, on_click=partial(self.setup_requested.emit, path))
+            title = _("The setup of {name} is not finished").format(name=name)
+            self._drafts.addWidget(Banner(DisplayState.INFO, title, buttons=[discard, resume]))
+
+    def _confirm_discard(self, name: str, draft: Path) -> None:
+        delete = partial(draft.unlink, missing_ok=True)
+        ConfirmationDialog(
+            title=_("Discard the unfinished setup?"),
+            subtitle=name,
+            text=_("Your entries in the wizard are deleted. The machines stay as they are."),
+            confirm_button=button(_("Discard"), "danger"),
+            on_confirm=lambda: self._jobs.submit_quiet(
+                self, delete, lambda _result: self.refresh(), partial(show_error, self)
+            ),
+            profile=None,
+            parent=self,
+        ).open()
 
     def choose_file(self) -> None:
         name, _kind = QFileDialog.getOpenFileName(self, _("Open a profile"), "", _("Cluster profiles (*.toml)"))

@@ -95,7 +95,7 @@ def _parse_statement(statement: str, line: int) -> dict[str, object]:
     try:
         return parse_toml(statement, source="")
     except InvalidInput as error:
-        first_line = statement.partition("\n")[0]
+        first_line = re.sub(r"(?i)(pass\w*).*", r"\1 …", statement.partition("\n")[0])  # Never quote a password.
         hint = _(
             'Write settings as key = "text", key = true or key = ["one", "two"], and close all quotes and brackets.'
         )

@@ -11,8 +11,10 @@ from nasclustergui.core.errors import HostKeyUnknown, LoginRefused, NasError, No
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather
+from nasclustergui.core.prompts import PromptKind
 from nasclustergui.core.threads import Deadline
 from nasclustergui.local.credentials import Credentials
+from nasclustergui.local.secret_store import SecretStore, secret_key
 from nasclustergui.remote.node import run_checked
 from nasclustergui.remote.ssh.host_keys import fingerprint
 from nasclustergui.remote.ssh.nodes import SshNodes
@@ -84,6 +86,12 @@ class SetupCredentials(Credentials):
     def forget_dismissed(self) -> None:
         """Allow a dismissed password prompt to be shown again."""
         self._latest = {user: secret for user, secret in self._latest.items() if secret is not None}
+
+    def share_sudo_passwords(self, store: SecretStore) -> None:
+        """Keep the accepted sudo passwords in memory, so that the new cluster opens without another prompt."""
+        for (kind, *identity), password in self._offered.items():
+            if kind == PromptKind.SUDO_PASSWORD and password is not None:
+                store.put(secret_key(PromptKind.SUDO_PASSWORD, *identity), password, remember=False)
 
     def rejection_count(self, *hosts: str) -> int:
         return sum(len(secrets) for question, secrets in list(self._rejected.items()) if question[-1] in hosts)

@@ -68,6 +68,7 @@ MODULE_TOPICS = {
     "window.host_key_dialog": "connect#passwords-and-host-keys",
     "window.profile_dialog": "connect#create-a-profile",
     "window.settings_dialog": "connect#settings",
+    "window.setup_wizard": "setup",
     "window.shortcuts_dialog": "index#keyboard-shortcuts",
 }
 # By page ID and tab ID, for tabs that share a module with others.

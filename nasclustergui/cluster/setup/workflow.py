@@ -1,0 +1,99 @@
+"""The wizard's blocking work: inspecting the machines, planning and running. Call it in worker threads."""
+
+from __future__ import annotations
+
+import threading
+from collections.abc import Mapping
+from contextlib import closing
+from dataclasses import dataclass, field, replace
+from functools import partial
+from pathlib import Path
+
+from nasclustergui.cluster.setup.checks.model import CheckReport
+from nasclustergui.cluster.setup.checks.read import check_machines
+from nasclustergui.cluster.setup.description import ClusterDescription, ServicesDescription, StorageDescription
+from nasclustergui.cluster.setup.login import SetupCredentials, log_in
+from nasclustergui.cluster.setup.login_keys import key_steps
+from nasclustergui.cluster.setup.plans import plan_setup
+from nasclustergui.cluster.setup.read import read_setup_facts
+from nasclustergui.cluster.setup.session import SetupSession
+from nasclustergui.core.errors import AlreadyInEffect, NasError
+from nasclustergui.core.i18n import _
+from nasclustergui.core.job import Job
+from nasclustergui.core.outcome import StepOutcome
+from nasclustergui.core.parallel import gather
+from nasclustergui.core.plan import Plan
+from nasclustergui.core.profile import Profile
+from nasclustergui.machines.block_devices.model import DiskSurvey
+from nasclustergui.machines.block_devices.read import read_survey
+
+
+@dataclass(frozen=True)
+class SetupInspection:
+    """The findings of the checks, and the disks of each machine that could be read."""
+
+    report: CheckReport = field(default_factory=CheckReport)
+    disks: Mapping[str, DiskSurvey | NasError] = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
+class SetupProposal:
+    """The result of planning. There is no plan if the report has obstacles or nothing is left to do."""
+
+    report: CheckReport
+    profile: Profile
+    plan: Plan | None = None
+
+
+class SetupWorkflow:
+    """Each inspection and each plan gets new connections, since the description may have changed in between."""
+
+    def __init__(self, credentials: SetupCredentials) -> None:
+        self._credentials = credentials
+        self._session: SetupSession | None = None  # That of the latest plan.
+        self._lock = threading.Lock()
+
+    def inspect(self, description: ClusterDescription, job: Job) -> SetupInspection:
+        """Check the machines without the storage network and the services, which are chosen later."""
+        machines_only = replace(description, storage=StorageDescription(), services=ServicesDescription())
+        with closing(SetupSession(machines_only, self._credentials)) as session:
+            report = self._check(session, job)
+            job.report(_("Looking for blank disks…"))
+            tasks = {name: partial(read_survey, session.nodes[name]) for name in report.machines}
+            return SetupInspection(report, gather(tasks, job))
+
+    def propose(self, description: ClusterDescription, job: Job) -> SetupProposal:
+        """Check the machines against the whole description, and plan what is missing."""
+        with self._lock:
+            job.check()
+            self.close()
+            session = self._session = SetupSession(description, self._credentials)
+        proposal = SetupProposal(self._check(session, job), session.profile)
+        if proposal.report.obstacles:
+            return proposal
+        job.report(_("Planning the setup…"))
+        facts = read_setup_facts(session, proposal.report, job, key_steps(session, self._credentials))
+        try:
+            return replace(proposal, plan=plan_setup(facts).with_author(session.user))
+        except AlreadyInEffect:
+            return proposal
+
+    def _check(self, session: SetupSession, job: Job) -> CheckReport:
+        job.report(_("Logging in…"))
+        errors = log_in(session.description, session.nodes, self._credentials, job)
+        stored_nodes = session.existing_profile.nodes if session.existing_profile else ()
+        return check_machines(session.description, session.nodes, job, errors, [node.name for node in stored_nodes])
+
+    def run(self, plan: Plan, job: Job, *, confirmed: str, outcomes: list[StepOutcome]) -> None:
+        """Run the latest plan. `outcomes` is kept up to date meanwhile."""
+        assert self._session is not None
+        self._session.executor.run(plan, job, confirmed=confirmed, outcomes=outcomes)
+
+    @property
+    def profile_file(self) -> Path | None:
+        return self._session.file if self._session else None
+
+    def close(self) -> None:
+        """Close the connections without waiting. May be called from any thread."""
+        if self._session is not None:
+            self._session.close()

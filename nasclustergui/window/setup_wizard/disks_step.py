@@ -1,0 +1,127 @@
+"""The fourth step: the disks to format as bricks. None is selected until the user does so."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+
+from PySide6.QtWidgets import QCheckBox, QLayout
+
+from nasclustergui.cluster.setup.description import ClusterDescription, MachineDescription
+from nasclustergui.cluster.setup.workflow import SetupInspection
+from nasclustergui.core.errors import InvalidInput, NasError
+from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.units import size
+from nasclustergui.machines.block_devices.model import BlockDevice, DeviceState, DiskSurvey
+from nasclustergui.machines.block_devices.text import describe_contents, state_label, thin_lvm_notice
+from nasclustergui.ui.widgets.parts import Panel, button, clear_layout, col, label, row
+from nasclustergui.window.setup_wizard.step import WizardStep
+
+
+@dataclass(frozen=True)
+class DiskChoice:
+    """The check box of a disk. `name` is what the description calls it, and `problem` why it cannot be used."""
+
+    node: str
+    name: str
+    check: QCheckBox
+    size: int
+    problem: str
+
+
+class DisksStep(WizardStep):
+    def __init__(self) -> None:
+        super().__init__(_("Disks"))
+        self.choices: list[DiskChoice] = []
+        self._cards = col(gap=10)
+        self.total = label("", "strong", wrap=True)
+        self.select_all_button = button(_("Select all blank disks"), small=True, on_click=self._select_all)
+        self.thin_check = QCheckBox(_("Use thin LVM, for snapshots"))
+        self._thin_note = label("", "caption", "text3", wrap=True)
+        introduction = _("The selected disks are formatted with XFS. A disk that holds anything cannot be selected.")
+        heading = row((self.total, 1), self.select_all_button)
+        self.compose(introduction, heading, self._cards, col(self.thin_check, self._thin_note, gap=2), None)
+
+    def enter(self, description: ClusterDescription, inspection: SetupInspection) -> None:
+        clear_layout(self._cards)
+        self.choices = []
+        supports_thin = True
+        for machine in description.storage_machines:
+            survey = inspection.disks[machine.name]
+            note = _("No disks were found.")
+            if isinstance(survey, NasError):
+                note = survey.with_hint
+                survey = DiskSurvey(machine.name)
+            supports_thin &= survey.supports_thin
+            notes = [] if survey.devices else [label(note, "caption", "text2", wrap=True)]
+            rows = self._add_machine(machine, survey)
+            self._cards.addWidget(
+                Panel(col(label(machine.name, "strong"), *notes, *rows, gap=4, margins=(14, 10, 14, 10)))
+            )
+        self.thin_check.setChecked(description.storage.thin_lvm)
+        self.thin_check.setEnabled(supports_thin or description.storage.thin_lvm)
+        self._thin_note.set_text(thin_lvm_notice() if supports_thin else _("Not every machine supports thin LVM."))
+
+    def _add_machine(self, machine: MachineDescription, survey: DiskSurvey) -> list[QLayout]:
+        """Add the machine's disks, and those that the description names although they are missing."""
+        rows = []
+        described = {}
+        for name in machine.disks:
+            try:
+                described[survey.find(name).path] = name
+            except InvalidInput as error:
+                choice = DiskChoice(machine.name, name, QCheckBox(_("Missing disk")), size=0, problem=str(error))
+                rows.append(self._add_choice(choice, str(error), is_selected=True))
+        for device in survey.devices:
+            is_usable = device in survey.blank_devices or device.state in (DeviceState.PREPARED, DeviceState.UNFINISHED)
+            problem = _("{disk} on {node} cannot be used.").format(disk=device.path, node=machine.name)
+            check = QCheckBox(f"{device.path} · {size(device.size)}")
+            name = described.get(device.path, device.stable_name)
+            choice = DiskChoice(machine.name, name, check, size=device.size, problem="" if is_usable else problem)
+            rows.append(self._add_choice(choice, _details(device, is_usable), is_selected=device.path in described))
+        return rows
+
+    def _add_choice(self, choice: DiskChoice, details: str, *, is_selected: bool) -> QLayout:
+        self.choices.append(choice)
+        choice.check.setAccessibleName(f"{choice.node}: {choice.check.text()}")
+        choice.check.setAccessibleDescription(details)
+        choice.check.setChecked(is_selected)
+        choice.check.setEnabled(is_selected or not choice.problem)
+        choice.check.toggled.connect(self.edited)
+        role = "critical" if is_selected and choice.problem else "text2"
+        return row((choice.check, 1), (label(details, "caption", role, wrap=True), 2), gap=14)
+
+    def _select_all(self) -> None:
+        for choice in self.choices:
+            choice.check.setChecked(not choice.problem)
+
+    def _selected(self) -> list[DiskChoice]:
+        return [choice for choice in self.choices if choice.check.isChecked()]
+
+    def apply_to(self, description: ClusterDescription) -> ClusterDescription:
+        selected = self._selected()
+        machines = tuple(
+            replace(machine, disks=tuple(choice.name for choice in selected if choice.node == machine.name))
+            for machine in description.machines
+        )
+        return replace(
+            description, machines=machines, storage=replace(description.storage, thin_lvm=self.thin_check.isChecked())
+        )
+
+    def validate(self, description: ClusterDescription) -> Sequence[InvalidInput]:
+        selected = self._selected()
+        text = ngettext(
+            "{n} disk selected, {size} before replication",
+            "{n} disks selected, {size} before replication",
+            len(selected),
+        )
+        text = text.format(n=len(selected), size=size(sum(choice.size for choice in selected)))
+        self.total.set_text(text if selected else _("No disks selected. You can also prepare them later."))
+        return [InvalidInput(choice.problem) for choice in selected if choice.problem]
+
+
+def _details(device: BlockDevice, is_usable: bool) -> str:
+    state = state_label(device.state)
+    if not is_usable:
+        state = _("Too small") if device.state is DeviceState.BLANK else f"{state}: {describe_contents(device)}"
+    return " · ".join(filter(None, (state, device.model, device.serial)))

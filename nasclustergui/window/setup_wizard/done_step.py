@@ -1,0 +1,77 @@
+"""The last step: the backup of the certificate authority, and the command that mounts the first volume."""
+
+from __future__ import annotations
+
+import time
+from functools import partial
+from pathlib import Path
+
+from PySide6.QtWidgets import QFileDialog
+
+from nasclustergui.cluster.setup.description import ClusterDescription
+from nasclustergui.cluster.setup.workflow import SetupProposal
+from nasclustergui.core.i18n import _
+from nasclustergui.core.profile import Profile
+from nasclustergui.local.authority import StoredAuthority, save_pem
+from nasclustergui.local.files import read_file
+from nasclustergui.subsystems.gluster.mounting.model import ClientMount
+from nasclustergui.ui.dialogs.errors import show_error
+from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.plans.cards import allow_line_breaks
+from nasclustergui.ui.theme.states import DisplayState
+from nasclustergui.ui.widgets.parts import Banner, CopyLine, box, button, col, label
+from nasclustergui.window.setup_wizard.step import WizardStep
+
+
+class DoneStep(WizardStep):
+    def __init__(self, jobs: Jobs) -> None:
+        super().__init__(_("Done"))
+        self._jobs = jobs
+        self._profile = Profile("", ())
+        self.banner = Banner(DisplayState.OK, "")
+        self.backup_button = button(_("Save a backup…"), icon="download", small=True, on_click=self._choose_folder)
+        text = _(
+            "Its key exists only on this workstation. Without it and its passphrase, "
+            "no certificate can be renewed and no node can be added."
+        )
+        self.backup_banner = Banner(
+            DisplayState.WARNING, _("Back up the certificate authority"), text, [self.backup_button]
+        )
+        self.mount_line = CopyLine("", prompt="#")
+        text = _("Run this on a client that has the glusterfs-client package:")
+        self._mount = box(
+            col(label(_("Use the volume"), "heading"), label(text, "body", "text2", wrap=True), self.mount_line)
+        )
+        text = _("Save the description. To add a machine, load it here again or run “nasclustergui setup” with it.")
+        growth = col(label(_("Grow the cluster"), "heading"), label(text, "body", "text2", wrap=True))
+        self.compose("", self.banner, self.backup_banner, self._mount, growth, None)
+
+    def show_cluster(self, description: ClusterDescription, proposal: SetupProposal) -> None:
+        self._profile = proposal.profile
+        text = "" if proposal.plan else _("Nothing was left to do.")
+        self.banner.set_message(DisplayState.OK, _("Cluster {name} is set up").format(name=description.name), text)
+        volume = description.services.volume
+        server = proposal.report.machines[description.managers[0].name]
+        mount = ClientMount(volume, (server.storage_address or server.address,), f"/mnt/{volume}")
+        self.mount_line.set_text(f"mkdir -p {mount.mount_point} && {mount.mount_command}")
+        self._mount.setVisible(bool(volume))
+
+    def _choose_folder(self) -> None:
+        if folder := QFileDialog.getExistingDirectory(self, _("Back up the certificate authority")):
+            work = partial(_back_up_authority, self._profile, Path(folder))
+            self._jobs.submit_quiet(self, work, self._on_backed_up, partial(show_error, self))
+
+    def _on_backed_up(self, folder: Path) -> None:
+        text = _("Keep {folder} on another device, and the passphrase in your password manager.")
+        self.backup_banner.set_message(
+            DisplayState.OK, _("The backup was saved"), allow_line_breaks(text.format(folder=folder))
+        )
+
+
+def _back_up_authority(profile: Profile, parent: Path) -> Path:
+    """Copy the CA's certificate and encrypted key to a new folder in `parent`, and return that folder."""
+    authority = StoredAuthority.of(profile)
+    folder = parent / time.strftime("cluster-ca-%Y%m%d-%H%M%S")
+    for file in (authority.certificate_file, authority.key_file):
+        save_pem(folder / file.name, read_file(file))
+    return folder

@@ -1,0 +1,109 @@
+"""The fifth step: the optional services."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+
+from PySide6.QtWidgets import QCheckBox, QLayout, QLineEdit
+
+from nasclustergui.cluster.setup.description import ClusterDescription, ServicesDescription
+from nasclustergui.cluster.setup.description_validation import REPLICA_COUNT, service_errors
+from nasclustergui.cluster.setup.workflow import SetupInspection
+from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.i18n import _
+from nasclustergui.ui.theme import manager as theme
+from nasclustergui.ui.widgets.parts import Field, col, label, row
+from nasclustergui.window.setup_wizard.step import WizardStep, mark_invalid_fields
+
+DEFAULT_VOLUME = "data"
+
+
+class ServicesStep(WizardStep):
+    """With `suggests_volume`, the first volume is selected once there are enough disks for it."""
+
+    def __init__(self) -> None:
+        super().__init__(_("Services"))
+        self.suggests_volume = True
+        self._prefix_length = ""
+        self.volume_check = QCheckBox(_("First volume"))
+        self.virtual_ip_check = QCheckBox(_("Virtual IP with load balancers"))
+        self.swarm_check = QCheckBox(_("Docker Swarm"))
+        self.prometheus_check = QCheckBox(_("Prometheus"))
+        self.logs_check = QCheckBox(_("Log collection"))
+        self.volume = QLineEdit()
+        self.virtual_ip = QLineEdit()
+        self.time_servers = QLineEdit()
+        volume = Field(_("Volume name"), self.volume)
+        virtual_ip = Field(_("Address"), self.virtual_ip)
+        time_servers = Field(_("Time servers"), self.time_servers, _("If empty, those of the distribution are used."))
+        self._fields = {"services.volume": volume, "services.virtual_ip": virtual_ip, "time_servers": time_servers}
+        self.compose(
+            _("GlusterFS, etcd and time synchronization are always set up. All of these can also be added later."),
+            self._option(self.volume_check, _("Keeps 3 copies of every file, on different machines."), volume),
+            self._option(
+                self.virtual_ip_check,
+                _("One address for your web UI and API that moves to another manager if one fails."),
+                virtual_ip,
+            ),
+            self._option(self.swarm_check, _("Runs containers on all nodes.")),
+            self._option(self.prometheus_check, _("Keeps the history of the metrics and raises alerts.")),
+            self._option(self.logs_check, _("Keeps the logs of all nodes in one place, also of a node that is down.")),
+            time_servers,
+            None,
+        )
+        for editor in (self.volume, self.virtual_ip, self.time_servers):
+            editor.textChanged.connect(self.edited)
+
+    def _option(self, check: QCheckBox, explanation: str, field: Field | None = None) -> QLayout:
+        check.setAccessibleDescription(explanation)
+        check.toggled.connect(self.edited)
+        note = col(label(explanation, "caption", "text2", wrap=True), margins=(theme.px(24), 0, 0, 0))
+        option = col(check, note, gap=0)
+        if field is not None:
+            field.hide()
+            check.toggled.connect(field.setVisible)
+            note.addLayout(row((field, 1), None))
+        return option
+
+    def enter(self, description: ClusterDescription, inspection: SetupInspection) -> None:
+        services = description.services
+        self.volume_check.setChecked(bool(services.volume))
+        if self.suggests_volume and sum(bool(machine.disks) for machine in description.machines) >= REPLICA_COUNT:
+            self.volume_check.setChecked(True)
+            self.suggests_volume = False
+        self.volume.setText(services.volume or DEFAULT_VOLUME)
+        self.virtual_ip_check.setChecked(bool(services.virtual_ip))
+        self.virtual_ip.setText(services.virtual_ip)
+        self.swarm_check.setChecked(services.swarm)
+        self.prometheus_check.setChecked(services.prometheus)
+        self.logs_check.setChecked(services.logs)
+        self.time_servers.setText(", ".join(description.time_servers))
+        manager = inspection.report.machines[description.managers[0].name]
+        if address := manager.own_address(manager.address):
+            self.virtual_ip.setPlaceholderText(_("An unused address in {network}").format(network=address.network))
+            self._prefix_length = address.network.partition("/")[2]
+
+    def apply_to(self, description: ClusterDescription) -> ClusterDescription:
+        virtual_ip = self.virtual_ip.text().strip() if self.virtual_ip_check.isChecked() else ""
+        if virtual_ip and "/" not in virtual_ip:
+            virtual_ip += f"/{self._prefix_length}"
+        services = ServicesDescription(
+            volume=self.volume.text().strip() if self.volume_check.isChecked() else "",
+            virtual_ip=virtual_ip,
+            swarm=self.swarm_check.isChecked(),
+            prometheus=self.prometheus_check.isChecked(),
+            logs=self.logs_check.isChecked(),
+        )
+        return replace(
+            description, services=services, time_servers=tuple(self.time_servers.text().replace(",", " ").split())
+        )
+
+    def validate(self, description: ClusterDescription) -> Sequence[InvalidInput]:
+        errors = list(service_errors(description))
+        if self.volume_check.isChecked() and not description.services.volume:
+            errors.append(InvalidInput(_("Enter a name for the volume.")))
+        if self.virtual_ip_check.isChecked() and not description.services.virtual_ip:
+            errors.append(InvalidInput(_("Enter the virtual IP.")))
+        mark_invalid_fields(self._fields, errors)
+        return errors

@@ -1,0 +1,60 @@
+"""The base class of the wizard's steps, and the list that shows where the user is."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+
+from PySide6.QtCore import Signal
+from PySide6.QtWidgets import QWidget
+
+from nasclustergui.cluster.setup.description import ClusterDescription
+from nasclustergui.cluster.setup.workflow import SetupInspection
+from nasclustergui.core.errors import InvalidInput
+from nasclustergui.ui.widgets.layout import LayoutItem
+from nasclustergui.ui.widgets.parts import Background, Field, Icon, col, label, row
+
+
+class WizardStep(QWidget):
+    """One page of the wizard. `edited` is emitted when its values or its errors may have changed."""
+
+    edited = Signal()
+
+    def __init__(self, title: str) -> None:
+        super().__init__()
+        self.title = title
+
+    def compose(self, introduction: str, *items: LayoutItem) -> None:
+        top = [label(introduction, "body", "text2", wrap=True)] if introduction else []
+        self.setLayout(col(*top, *items, gap=14, margins=(24, 16, 24, 16)))
+
+    def enter(self, description: ClusterDescription, inspection: SetupInspection) -> None:
+        """Show the description."""
+
+    def apply_to(self, description: ClusterDescription) -> ClusterDescription:
+        """Return the description with the values of this step."""
+        return description
+
+    def validate(self, description: ClusterDescription) -> Sequence[InvalidInput]:
+        """Mark and return the errors that keep the user from continuing."""
+        return ()
+
+
+def mark_invalid_fields(fields: Mapping[str, Field], errors: Sequence[InvalidInput]) -> None:
+    """Show each error at its field, unless that is still empty."""
+    for name, field in fields.items():
+        field.set_invalid(next((error.with_hint for error in errors if error.field == name and field.value()), ""))
+
+
+class StepIndicator(Background):
+    def __init__(self, titles: Sequence[str]) -> None:
+        self._entries = [(Icon("circle"), label(title, "medium")) for title in titles]
+        rows = (row(icon, (title, 1), gap=10) for icon, title in self._entries)
+        super().__init__("inset", col(*rows, None, gap=16, margins=(24, 20, 28, 20)))
+
+    def set_current(self, current: int) -> None:
+        for index, (icon, title) in enumerate(self._entries):
+            if index == current:
+                icon.set_icon("circle-dot", "accent_text")
+            else:
+                icon.set_icon("check" if index < current else "circle", "text3")
+            title.set_role("accent_text" if index == current else "text2")

@@ -1,0 +1,218 @@
+"""The setup wizard with made-up machines. tests/lab/test_setup_wizard.py runs it against real ones."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import replace
+from pathlib import Path
+from unittest.mock import Mock
+
+import pytest
+from PySide6.QtWidgets import QApplication, QFileDialog
+from pytestqt.qtbot import QtBot
+
+from nasclustergui.cluster.setup.checks.report import build_report
+from nasclustergui.cluster.setup.description import ClusterDescription, ServicesDescription
+from nasclustergui.cluster.setup.description_file import read_description, write_description
+from nasclustergui.cluster.setup.drafts import list_drafts
+from nasclustergui.cluster.setup.workflow import SetupProposal, SetupWorkflow
+from nasclustergui.core.command import Command
+from nasclustergui.core.errors import NasError, Unreachable
+from nasclustergui.core.job import Job
+from nasclustergui.core.outcome import StepOutcome, StepState
+from nasclustergui.core.plan import Plan, Step
+from nasclustergui.local.secret_store import SecretStore
+from nasclustergui.ui.dialogs.frame import ConfirmationDialog
+from nasclustergui.ui.jobs.runner import Jobs, is_finished
+from nasclustergui.ui.plans.dialog import PlanDialog
+from nasclustergui.ui.widgets.parts import Banner, Button
+from nasclustergui.window.setup_wizard.findings import group_findings
+from nasclustergui.window.setup_wizard.step import WizardStep
+from nasclustergui.window.setup_wizard.wizard import SetupWizard
+from nasclustergui.window.welcome import WelcomePage
+from tests.support.setup_surveys import DESCRIPTION, inspection_of, report_with, survey
+
+PLAN = Plan("Set up cluster web", "web", (Step("Install", "node1", Command(("true",)), "nodes"),))
+
+
+@pytest.fixture
+def jobs() -> Iterator[Jobs]:
+    runner = Jobs()
+    yield runner
+    runner.close()
+
+
+@pytest.fixture
+def workflow() -> Mock:
+    fake = Mock(SetupWorkflow, profile_file=Path("web.toml"))
+    fake.inspect.return_value = inspection_of(report_with())
+    fake.propose.return_value = SetupProposal(report_with(), DESCRIPTION.ssh_profile, PLAN)
+    return fake
+
+
+@pytest.fixture
+def wizard(qtbot: QtBot, jobs: Jobs, workflow: Mock) -> SetupWizard:
+    dialog = SetupWizard(jobs, SecretStore())
+    dialog.workflow = workflow
+    qtbot.addWidget(dialog)
+    dialog.show()
+    dialog.machines_step.name.setText("web")
+    QApplication.clipboard().setText("192.0.2.1\n192.0.2.2\n192.0.2.3")
+    dialog.machines_step.nodes.paste_button.click()
+    return dialog
+
+
+def go_to(qtbot: QtBot, wizard: SetupWizard, step: WizardStep) -> None:
+    while wizard.step is not step:
+        assert wizard.next_button.isEnabled(), wizard.status.text()
+        wizard.next_button.click()
+        qtbot.waitUntil(lambda: wizard.job is None)
+
+
+def run_plan(qtbot: QtBot, wizard: SetupWizard) -> None:
+    go_to(qtbot, wizard, wizard.plan_step)
+    wizard.next_button.click()
+    wizard.findChildren(PlanDialog)[-1].run_button.click()
+
+
+def with_disks(*disks: str) -> ClusterDescription:
+    return replace(DESCRIPTION, machines=tuple(replace(machine, disks=disks) for machine in DESCRIPTION.machines))
+
+
+def test_entries_become_the_description_and_the_cluster_opens(
+    qtbot: QtBot, wizard: SetupWizard, workflow: Mock
+) -> None:
+    go_to(qtbot, wizard, wizard.disks_step)
+    assert [(choice.check.isEnabled(), choice.check.isChecked()) for choice in wizard.disks_step.choices] == [
+        (False, False),
+        (True, False),
+    ] * 3
+    wizard.disks_step.select_all_button.click()
+    go_to(qtbot, wizard, wizard.services_step)
+    wizard.services_step.virtual_ip_check.click()
+    assert wizard.status.text() == "Enter the virtual IP."
+    wizard.services_step.virtual_ip.setText("192.0.2.100")
+    run_plan(qtbot, wizard)
+    qtbot.waitUntil(lambda: wizard.step is wizard.done_step and not list_drafts())
+    assert workflow.propose.call_args.args[0] == replace(
+        with_disks("4711"), services=ServicesDescription("data", "192.0.2.100/24")
+    )
+    with qtbot.waitSignal(wizard.open_requested) as opened:
+        wizard.next_button.click()
+    assert opened.args == [Path("web.toml")]
+
+
+def test_too_few_machines_or_managers_block(qtbot: QtBot, wizard: SetupWizard) -> None:
+    go_to(qtbot, wizard, wizard.roles_step)
+    wizard.roles_step.editors["node3"].role.setCurrentText("Worker")
+    assert not wizard.next_button.isEnabled()
+    wizard.back_button.click()
+    wizard.back_button.click()
+    wizard.machines_step.nodes.model.remove([0])
+    assert wizard.status.text() == "A cluster needs at least 3 machines."
+
+
+def test_unreachable_machine_blocks_until_it_is_checked_again(
+    qtbot: QtBot, wizard: SetupWizard, workflow: Mock
+) -> None:
+    report = build_report(DESCRIPTION, {"node1": survey(1), "node2": survey(2), "node3": Unreachable("node3")})
+    workflow.inspect.side_effect = [inspection_of(report), inspection_of(report_with())]
+    go_to(qtbot, wizard, wizard.checks_step)
+    assert wizard.checks_step.findings.banner.title() == "node3 could not be checked"
+    assert not wizard.next_button.isEnabled()
+    wizard.checks_step.findings.again_button.click()
+    qtbot.waitUntil(wizard.next_button.isEnabled)
+
+
+def test_obstacle_prevents_the_plan(qtbot: QtBot, wizard: SetupWizard, workflow: Mock) -> None:
+    workflow.propose.return_value = SetupProposal(report_with(survey(1, free_bytes={"/": 0})), DESCRIPTION.ssh_profile)
+    go_to(qtbot, wizard, wizard.plan_step)
+    assert wizard.plan_step.findings.banner.title() == "The setup cannot start yet"
+    assert not wizard.next_button.isEnabled()
+
+
+def test_going_back_cancels_the_check(qtbot: QtBot, wizard: SetupWizard, workflow: Mock) -> None:
+    workflow.inspect.side_effect = lambda _description, job: job.sleep(600)
+    wizard.next_button.click()
+    job = wizard.job
+    wizard.back_button.click()
+    qtbot.waitUntil(lambda: job is not None and is_finished(job))
+    assert wizard.step is wizard.machines_step
+    assert wizard.next_button.isEnabled()
+
+
+def test_failure_shows_at_its_node_and_is_planned_again(qtbot: QtBot, wizard: SetupWizard, workflow: Mock) -> None:
+    def fail(_plan: Plan, _job: Job, *, confirmed: str, outcomes: list[StepOutcome]) -> None:
+        states = (StepState.DONE, StepState.FAILED, StepState.NOT_RUN)
+        outcomes[:] = [StepOutcome(n, "Install", f"node{n}", state) for n, state in enumerate(states, 1)]
+        raise NasError("node2: the disk is full")
+
+    workflow.run.side_effect = fail
+    run_plan(qtbot, wizard)
+    qtbot.waitUntil(lambda: wizard.job is None and "web" in list_drafts())
+    assert wizard.progress_step.banner.title() == "node2: the disk is full"
+    assert [row.cells[1].text for row in wizard.progress_step.tree.rows()] == ["Done", "Failed", "Stopped"]
+    go_to(qtbot, wizard, wizard.plan_step)
+    assert workflow.propose.call_count == 2
+
+
+def test_closing_a_running_setup_asks_first(qtbot: QtBot, wizard: SetupWizard, workflow: Mock) -> None:
+    workflow.run.side_effect = lambda _plan, job, **_options: job.sleep(600)
+    run_plan(qtbot, wizard)
+    assert not wizard.close()
+    wizard.findChildren(ConfirmationDialog)[0].confirm_button.click()
+    qtbot.waitUntil(lambda: wizard.progress_step.banner.title() == "The setup was stopped")
+
+
+def test_loaded_description_passes_all_steps_unchanged(
+    qtbot: QtBot, wizard: SetupWizard, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    machines = tuple(
+        replace(machine, rack="A", fingerprint="SHA256:" + "A" * 43) for machine in with_disks("/dev/sdb").machines
+    )
+    description = replace(
+        DESCRIPTION,
+        machines=machines,
+        location="Köln",
+        time_servers=("a", "b"),
+        services=ServicesDescription(logs=True),
+    )
+    write_description(tmp_path / "in.toml", description)
+    monkeypatch.setattr(QFileDialog, "getOpenFileName", lambda *_arguments: (str(tmp_path / "in.toml"), ""))
+    monkeypatch.setattr(QFileDialog, "getSaveFileName", lambda *_arguments: (str(tmp_path / "out.toml"), ""))
+    with qtbot.waitSignal(wizard.files.loaded):
+        wizard.load_button.click()
+    go_to(qtbot, wizard, wizard.plan_step)
+    with qtbot.waitSignal(wizard.files.saved):
+        wizard.save_button.click()
+    assert read_description(tmp_path / "out.toml") == description
+
+
+@pytest.mark.parametrize("disk", ["/dev/sda", "/dev/sdx"])
+def test_described_disk_that_is_used_or_missing_blocks(qtbot: QtBot, wizard: SetupWizard, disk: str) -> None:
+    wizard.files.loaded.emit(with_disks(disk))
+    go_to(qtbot, wizard, wizard.disks_step)
+    assert disk in wizard.status.text()
+    assert not wizard.next_button.isEnabled()
+
+
+def test_start_page_continues_and_discards_a_draft(qtbot: QtBot, wizard: SetupWizard, jobs: Jobs) -> None:
+    wizard.close_button.click()
+    page = WelcomePage(jobs)
+    qtbot.addWidget(page)
+    page.refresh()
+    qtbot.waitUntil(lambda: any("web" in banner.title() for banner in page.findChildren(Banner)))
+    buttons = {button.text(): button for button in page.findChildren(Button)}
+    with qtbot.waitSignal(page.setup_requested) as requested:
+        buttons["Continue setup"].click()
+    assert read_description(requested.args[0]) == DESCRIPTION
+    buttons["Discard"].click()
+    page.findChildren(ConfirmationDialog)[0].confirm_button.click()
+    qtbot.waitUntil(lambda: not list_drafts())
+
+
+def test_equal_findings_are_listed_once_and_worst_first() -> None:
+    groups = group_findings(
+        report_with(survey(1, cores=2), survey(2, cores=2), survey(3, free_bytes={"/": 0})).findings
+    )
+    assert [[finding.node for finding in group] for group in groups[:2]] == [["node3"], ["node1", "node2"]]

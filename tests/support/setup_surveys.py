@@ -1,0 +1,47 @@
+"""A cluster description, and surveys of machines that pass all setup checks."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Any
+
+from nasclustergui.cluster.setup.checks.model import CheckReport, InterfaceAddress, MachineSurvey, PathStatus
+from nasclustergui.cluster.setup.checks.report import build_report
+from nasclustergui.cluster.setup.description import ClusterDescription, MachineDescription
+from nasclustergui.cluster.setup.workflow import SetupInspection
+from nasclustergui.core.profile import NodeRole
+from nasclustergui.machines.block_devices.model import BlockDevice, DiskSurvey, Evidence, EvidenceKind
+from nasclustergui.machines.joining.model import MachineInspection
+
+NUMBERS = (1, 2, 3)
+DESCRIPTION = ClusterDescription(
+    "web", tuple(MachineDescription(f"node{n}", f"192.0.2.{n}", NodeRole.MANAGER) for n in NUMBERS)
+)
+DISKS = (
+    BlockDevice("/dev/sda", 64 << 30, evidence=(Evidence(EvidenceKind.MOUNTED, "/"),)),
+    BlockDevice("/dev/sdb", 4 << 40, serial="4711", evidence=(Evidence(EvidenceKind.ZEROS),)),
+)
+
+
+def survey(n: int, **changes: Any) -> MachineSurvey:
+    healthy = MachineSurvey(
+        f"node{n}",
+        address=f"192.0.2.{n}",
+        inspection=MachineInspection(hostname=f"node{n}", machine_id=str(n), os_name="Debian 13", os_version="13"),
+        distribution="debian",
+        tools=frozenset({"systemd", "apt-get", "ip", "ss"}),
+        cores=4,
+        memory_bytes=7800 << 20,
+        free_bytes={"/": 50 << 30},
+        interfaces=(InterfaceAddress(f"192.0.2.{n}/24", "eth0"),),
+        paths={f"192.0.2.{other}": PathStatus.FULL_SIZE for other in NUMBERS},
+    )
+    return replace(healthy, **changes)
+
+
+def report_with(*changed: MachineSurvey, description: ClusterDescription = DESCRIPTION) -> CheckReport:
+    return build_report(description, {machine.name: machine for machine in (*map(survey, NUMBERS), *changed)})
+
+
+def inspection_of(report: CheckReport) -> SetupInspection:
+    return SetupInspection(report, {name: DiskSurvey(name, DISKS) for name in report.machines})
