@@ -26,6 +26,8 @@ nav:
       - user/index.md
       - Getting started:
           - user/getting-started/connect.md
+          - user/getting-started/setup.md
+          - user/getting-started/setup-file.md
           - user/getting-started/overview.md
           - user/getting-started/search.md
           - user/getting-started/tables.md
@@ -91,6 +93,8 @@ nav:
       - de/index.md
       - Erste Schritte:
           - de/getting-started/connect.md
+          - de/getting-started/setup.md
+          - de/getting-started/setup-file.md
           - de/getting-started/overview.md
           - de/getting-started/search.md
           - de/getting-started/tables.md

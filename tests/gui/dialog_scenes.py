@@ -55,6 +55,7 @@ from nasclustergui.window.credential_prompts import CredentialDialog
 from nasclustergui.window.host_key_dialog import HostKeyChangedDialog, HostKeyDialog
 from nasclustergui.window.services_dialog import ServicesDialog
 from nasclustergui.window.shortcuts_dialog import ShortcutsDialog
+from tests.gui.setup_scenes import setup_wizards
 from tests.recorded.docker_troubles import mostly_locked
 from tests.recorded.joining import inspection, verdict
 from tests.support import balancer_scenes, docker_states, monitoring_states
@@ -108,6 +109,7 @@ def unreachable_dialogs(opener: ClusterOpener, folder: Path) -> Iterator[QDialog
     yield HaproxyConfigDialog(balancer_scenes.busy(), PROFILE, window, BackgroundReader())
     standard = {word: value for word, (_option, value) in SETTINGS.items()}
     yield QuotaSettingDialog("web", standard, Mock(side_effect=InvalidInput("web", hint="web")), PROFILE, window)
+    yield from setup_wizards(window, opener.jobs)
     yield from docker_dialogs(window, opener.jobs)
     yield from monitoring_dialogs(window, opener.jobs)
     assert opener.workspace is not None

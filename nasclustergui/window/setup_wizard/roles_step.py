@@ -30,6 +30,7 @@ class RoleEditors:
         self.role.setCurrentIndex(self.role.findData(machine.role))
         self.rack = QLineEdit(machine.rack)
         self.rack.setAccessibleName(f"{machine.name}: {_('Rack')}")
+        self._default_address = "" if machine.address else survey.address
         addresses = {survey.address: survey.address}
         addresses |= {address.ip: f"{address.ip} ({address.interface})" for address in survey.interfaces}
         self.address = combo(((text, ip) for ip, text in addresses.items()), f"{machine.name}: {_('Address')}")
@@ -42,7 +43,7 @@ class RoleEditors:
             machine,
             role=role,
             rack=self.rack.text().strip(),
-            address="" if address == machine.host else address,
+            address="" if address == self._default_address else address,
             disks=() if role is NodeRole.EDGE else machine.disks,
         )
 

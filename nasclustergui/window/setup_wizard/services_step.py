@@ -35,7 +35,9 @@ class ServicesStep(WizardStep):
         self.virtual_ip = QLineEdit()
         self.time_servers = QLineEdit()
         volume = Field(_("Volume name"), self.volume)
-        virtual_ip = Field(_("Address"), self.virtual_ip)
+        virtual_ip = Field(
+            _("Address"), self.virtual_ip, _("An alert stays open until your web UI answers on port 8080 of a node.")
+        )
         time_servers = Field(_("Time servers"), self.time_servers, _("If empty, those of the distribution are used."))
         self._fields = {"services.volume": volume, "services.virtual_ip": virtual_ip, "time_servers": time_servers}
         self.compose(

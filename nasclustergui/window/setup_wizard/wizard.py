@@ -249,17 +249,18 @@ class SetupWizard(DialogFrame):
         if (
             self._is_resuming
             and not report.obstacles
-            and any(machine.is_member for machine in report.machines.values())
+            and all(machine.is_member for machine in report.machines.values())
         ):
             self.show_step(self.plan_step)
 
     def _review_host_keys(self, report: CheckReport) -> None:
         profile = self.description.ssh_profile
+        check_again = partial(self.show_step, self.checks_step)
         errors = [finding.error for finding in report.findings]
         if unknown := [error for error in errors if isinstance(error, HostKeyUnknown)]:
-            verify_host_keys(unknown, profile, self._jobs, self, store=partial(store_keys, profile), done=self._check)
+            verify_host_keys(unknown, profile, self._jobs, self, store=partial(store_keys, profile), done=check_again)
         elif changed := [error for error in errors if isinstance(error, HostKeyChanged)]:
-            explain_changed_key(changed[0], profile, self, retry=self._check)
+            explain_changed_key(changed[0], profile, self, retry=check_again)
 
     def _on_proposed(self, proposal: SetupProposal) -> None:
         if proposal.plan is None and not proposal.report.obstacles:

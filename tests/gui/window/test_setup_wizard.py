@@ -151,7 +151,7 @@ def test_failure_shows_at_its_node_and_is_planned_again(qtbot: QtBot, wizard: Se
     run_plan(qtbot, wizard)
     qtbot.waitUntil(lambda: wizard.job is None and "web" in list_drafts())
     assert wizard.progress_step.banner.title() == "node2: the disk is full"
-    assert [row.cells[1].text for row in wizard.progress_step.tree.rows()] == ["Done", "Failed", "Stopped"]
+    assert [row.cells[1].text for row in wizard.progress_step.tree.rows.shown_rows()] == ["Done", "Failed", "Stopped"]
     go_to(qtbot, wizard, wizard.plan_step)
     assert workflow.propose.call_count == 2
 

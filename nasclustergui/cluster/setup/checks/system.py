@@ -12,7 +12,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import decimal, size
 
-TESTED_RELEASES = (("debian", "12"), ("debian", "13"))
+TESTED_RELEASE = ("debian", "13")
 RECOMMENDED_CORES = 4
 RECOMMENDED_MEMORY = 7 << 30  # What the kernel and the firmware leave of 8 GB.
 RECOMMENDED_FREE_SPACE = 10 << 30
@@ -26,7 +26,7 @@ def check_distribution(
     if "systemd" not in machine.tools or not machine.tools & {"apt-get", "dnf"}:
         text = _("{system} is not supported: the setup needs systemd, and apt or dnf").format(system=name)
         yield CheckResult(Severity.CRITICAL, text, _("Install Debian 13."))
-    elif _release(machine) not in TESTED_RELEASES:
+    elif _release(machine) != TESTED_RELEASE:
         text = _("The setup has not been tested on {system}").format(system=name)
         yield CheckResult(
             Severity.WARN, text, _("Make sure that its repositories have GlusterFS and etcd, or install Debian 13.")
