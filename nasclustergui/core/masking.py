@@ -184,7 +184,7 @@ def is_secret_name(name: str) -> bool:
 
 @lru_cache(8192)
 def _is_secret_name(name: str) -> bool:
-    if name == "ETCD_INITIAL_CLUSTER_TOKEN":  # It only tells clusters apart, and grants no access.
+    if name in ("ETCD_INITIAL_CLUSTER_TOKEN", "ETCDCTL_KEY"):  # A cluster's label, and the path of a file.
         return False
     if _SECRET_SUFFIX.search(name) and not _HARMLESS_KEY.search(name):
         return True

@@ -151,7 +151,7 @@ def issue_certificate(
 def renew_certificate(
     pem: bytes, authority: bytes, authority_key: bytes, *, seconds: float, passphrase: Secret | None
 ) -> bytes:
-    """Sign a certificate again with a new validity period. Its key, subject, extensions and chain are kept.
+    """Sign a certificate again, never shortening its validity. Its key, subject, extensions and chain are kept.
 
     Raises InvalidInput if this CA did not issue it, so that nobody can have a forged certificate signed.
     """
@@ -160,7 +160,8 @@ def renew_certificate(
     if not _is_issued_by(old, root):
         text = _("The certificate “{name}” was not issued by the stored CA.")
         raise InvalidInput(text.format(name=_common_name(old.subject)))
-    renewed = _sign_with_authority(_copy_of(old), root, signer, seconds)
+    remaining = old.not_valid_after_utc - datetime.datetime.now(datetime.UTC)
+    renewed = _sign_with_authority(_copy_of(old), root, signer, max(seconds, remaining.total_seconds()))
     return renewed + b"".join(link.public_bytes(serialization.Encoding.PEM) for link in chain)
 
 

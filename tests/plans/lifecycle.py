@@ -28,7 +28,7 @@ def examples() -> Iterator[Plan]:
         glusterd_enabled=False,
     )
     stopped = inspection(machine=machine("node5", unit_states={"glusterd": "inactive"}))
-    session: Any = SimpleNamespace(profile=PROFILE)
+    session: Any = SimpleNamespace(profile=PROFILE, credentials=None)
     for facts in (inspection(), with_old_data, stopped):
         yield prepare_join(session, verdict(facts), LOGIN, Job("plan"))
     yield prepare_heartbeat(session, verdict(inspection()), LOGIN, Job("plan"))

@@ -133,9 +133,6 @@ class Failover:
             faults = list(pool.map(self._diagnose, self.members))
         if all(faults):
             hint = _("Correct the certificates or the endpoints in the cluster's profile.")
-            hint += " " + _("Renew expired certificates on etcd's Access tab, or with “{command}”.").format(
-                command="nasclustergui certificates renew"
-            )
             raise StoreError(faults[0], hint=hint, details="\n".join([*faults, *map(str, failures.values())]))
 
 

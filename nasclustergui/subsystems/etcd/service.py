@@ -101,6 +101,9 @@ class EtcdService(Manager[EtcdState]):
         try:
             state = self.manager().read(job)
         except NasError as error:
+            from nasclustergui.subsystems.etcd.certificates.read import expired_certificate_hint
+
+            error.hint = expired_certificate_hint(self._cluster.profile.etcd) or error.hint
             self._record_login_result(isinstance(error, StoreError) and error.login_failed)
             self._reconnect_if_renewed()
             raise

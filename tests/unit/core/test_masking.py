@@ -42,6 +42,7 @@ HARMLESS = [
     "docker login --password-stdin registry.example.org",
     "docker service create --env DB_PASSWORD_FILE=/run/secrets/db --env SSH_PUBLIC_KEY=abc web:1",
     "docker service create --name mysql -p 3306:3306 mysql:8",
+    "ETCDCTL_KEY=/etc/etcd/pki/node.key",
     "ETCD_INITIAL_CLUSTER_TOKEN=nasclustergui-lab",
     "etcdctl --client-key /etc/etcd/client.key get /cluster/tokens",
     "gluster volume set secrets performance.cache-size 1GB",

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.local.authority import missing_authority_error, with_client_files, workstation_folder
+from nasclustergui.local.authority import missing_authority_error
 from nasclustergui.local.certificates import is_signed_by
 from nasclustergui.subsystems.etcd.bootstrap.model import BootstrapFacts, EtcdNodeFacts
 from nasclustergui.subsystems.etcd.node_roles.model import PromotionStage
@@ -23,9 +23,8 @@ def check_facts(facts: BootstrapFacts) -> None:
             text = _("{node} is an etcd member: demote it first.").format(node=node.spec.name)
             raise InvalidInput(text, hint=_demotion_hint(node))
     etcd = facts.profile.etcd
-    uses_other_files = etcd != with_client_files(etcd, workstation_folder(facts.profile))
     has_other_endpoints = not set(etcd.endpoints) <= set(facts.endpoints)
-    if not facts.cluster_exists and (etcd.endpoints or etcd.cert) and (uses_other_files or has_other_endpoints):
+    if not facts.cluster_exists and (facts.profile_has_other_files or has_other_endpoints):
         hint = _("Remove the etcd settings from the profile to create a new etcd cluster.")
         raise InvalidInput(_("The profile refers to another etcd cluster."), hint=hint)
     tokens = {node.installation.file_settings["ETCD_INITIAL_CLUSTER_TOKEN"] for node in facts.nodes if node.has_started}

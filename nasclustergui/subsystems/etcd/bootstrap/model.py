@@ -102,6 +102,7 @@ class BootstrapFacts:
     Attributes:
         members: By peer URL. Empty if etcd has no quorum or does not exist.
         authority: The stored CA's certificate, if there is one.
+        profile_has_other_files: Whether the profile names a client certificate that the setup did not place.
     """
 
     profile: Profile
@@ -109,6 +110,7 @@ class BootstrapFacts:
     members: Mapping[str, ListedMember] = field(default_factory=dict)
     authority: Certificate | None = None
     workstation_certificate: Certificate | None = None
+    profile_has_other_files: bool = False
 
     @property
     def managers(self) -> tuple[EtcdNodeFacts, ...]:

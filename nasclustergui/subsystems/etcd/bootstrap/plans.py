@@ -44,7 +44,7 @@ def bootstrap_steps(facts: BootstrapFacts) -> BootstrapSteps:
     if facts.authority is None and not facts.cluster_exists:
         authority_steps.append(certificate_steps.create_authority())
         consequences.append(certificate_steps.backup_reminder(facts.profile))
-    if not _is_usable(facts, facts.workstation_certificate):
+    if not facts.profile_has_other_files and not _is_usable(facts, facts.workstation_certificate):
         authority_steps.append(certificate_steps.issue_workstation_certificate(facts.profile))
     node_steps = list(_certificate_steps(facts))
     if authority_steps or node_steps:

@@ -11,7 +11,7 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather
-from nasclustergui.core.profile import Profile
+from nasclustergui.core.profile import EtcdProfile, Profile
 from nasclustergui.local.authority import StoredAuthority, with_client_files, workstation_folder
 from nasclustergui.local.certificates import Certificate, public_key, read_certificate
 from nasclustergui.local.files import read_file
@@ -44,12 +44,14 @@ def read_bootstrap_facts(nodes: Nodes, profile: Profile, specs: Sequence[EtcdNod
             raise result
         node_facts.append(result)
     authority = StoredAuthority.of(profile)
+    own_files = with_client_files(profile.etcd, workstation_folder(profile))
     return BootstrapFacts(
         profile=profile,
         nodes=tuple(node_facts),
         members=_read_members(nodes, node_facts, job),
         authority=authority.certificate() if authority.exists() else None,
-        workstation_certificate=_read_workstation_certificate(profile),
+        workstation_certificate=_read_workstation_certificate(own_files),
+        profile_has_other_files=profile.etcd.cert not in ("", own_files.cert),
     )
 
 
@@ -79,8 +81,7 @@ def _complete_certificate(files: CertificateFiles, paths: HeartbeatLogin) -> Cer
     return None
 
 
-def _read_workstation_certificate(profile: Profile) -> Certificate | None:
-    paths = profile.etcd if profile.etcd.cert else with_client_files(profile.etcd, workstation_folder(profile))
+def _read_workstation_certificate(paths: EtcdProfile) -> Certificate | None:
     with suppress(InvalidInput):
         certificate = read_certificate(read_file(paths.cert))
         if read_file(paths.ca) and public_key(read_file(paths.key)) == certificate.public_key:

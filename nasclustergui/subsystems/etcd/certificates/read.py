@@ -7,6 +7,7 @@ from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from functools import partial
 
+from nasclustergui.core.clock import wall_time
 from nasclustergui.core.command import Result
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
@@ -94,6 +95,15 @@ def read_workstation_files(etcd: EtcdProfile) -> Iterator[CertificateFile]:
         except InvalidInput:
             certificate = None
         yield CertificateFile("", path, use, certificate)
+
+
+def expired_certificate_hint(etcd: EtcdProfile) -> str:
+    """Return advice if a certificate of the profile has expired, or "". etcd may then just appear unreachable."""
+    for file in read_workstation_files(etcd):
+        if file.certificate is not None and file.certificate.not_after <= wall_time():
+            text = _("{file} has expired. Renew it on etcd's Access tab, or with “nasclustergui certificates renew”.")
+            return text.format(file=file.path)
+    return ""
 
 
 def _read_node(node: Node, job: Job) -> CertificateInventory:

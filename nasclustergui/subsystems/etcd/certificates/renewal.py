@@ -8,7 +8,6 @@ from __future__ import annotations
 from collections.abc import Iterator, Sequence
 
 from nasclustergui.core.clock import wall_time
-from nasclustergui.core.command import Command
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
@@ -17,6 +16,7 @@ from nasclustergui.core.postcondition import command_succeeds, unit_is_active
 from nasclustergui.core.profile import Profile
 from nasclustergui.local.authority import CERTIFICATE_LIFETIME, missing_authority_error
 from nasclustergui.local.certificates import Certificate, is_signed_by
+from nasclustergui.machines.scripts import shell
 from nasclustergui.remote.etcd.endpoint import parse_endpoint
 from nasclustergui.subsystems.etcd.certificates import steps
 from nasclustergui.subsystems.etcd.certificates.model import (
@@ -27,13 +27,15 @@ from nasclustergui.subsystems.etcd.certificates.model import (
 )
 from nasclustergui.subsystems.etcd.certificates.plans import CERTIFICATES_RESOURCE, require_nodes
 from nasclustergui.subsystems.etcd.commands.node_etcdctl import etcdctl_script
+from nasclustergui.subsystems.etcd.commands.on_node import systemctl
 from nasclustergui.subsystems.etcd.members.plans import MEMBERS_RESOURCE
 from nasclustergui.subsystems.etcd.node_roles.certificates import format_time
 from nasclustergui.subsystems.etcd.node_roles.steps import ETCD_UNIT
 from nasclustergui.subsystems.etcd.store import etcd_plan, sort_by_severity
 
 _ALL_HEALTHY = "etcdctl endpoint health --cluster"
-_RESTART_TIMEOUT = 120.0
+# "restart" would wait for a pending start, which cannot finish without quorum.
+_RESTART_WITHOUT_WAITING = shell(f"systemctl stop {ETCD_UNIT} && systemctl start --no-block {ETCD_UNIT}", timeout=120.0)
 _FAULT_TOLERANT_SIZE = 3
 
 
@@ -127,11 +129,10 @@ def _restart_steps(members: Sequence[RunningMember], *, keep_quorum: bool) -> It
     for member in members:
         if keep_quorum:
             yield _wait_for_all_members(member)
-        options = () if keep_quorum else ("--no-block",)
         restart = Step(
             title=_("Restart etcd on {node}").format(node=member.node),
             node=member.node,
-            command=Command(("systemctl", "restart", *options, ETCD_UNIT), timeout=_RESTART_TIMEOUT),
+            command=systemctl("restart") if keep_quorum else _RESTART_WITHOUT_WAITING,
             driver="nodes",
             risk=Risk.CAUTION,
         )

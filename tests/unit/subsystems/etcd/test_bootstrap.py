@@ -5,7 +5,9 @@ from dataclasses import replace
 import pytest
 
 from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import EtcdProfile, NodeRole
+from nasclustergui.core.script import to_script
 from nasclustergui.local.certificates import read_certificate
 from nasclustergui.subsystems.etcd.bootstrap.model import BootstrapFacts, EtcdNodeFacts, EtcdNodeSpec
 from nasclustergui.subsystems.etcd.bootstrap.plans import bootstrap_steps
@@ -53,3 +55,11 @@ def test_plan_names_old_data_and_asks_for_a_backup() -> None:
     stopped = replace(BLANK, installation=EtcdInstallation(data_entries=("member",)))
     titles = [consequence.title for consequence in bootstrap_steps(BootstrapFacts(PROFILE, (stopped,))).consequences]
     assert titles == ["node2 has etcd data that may hold keys", "Back up the certificate authority"]
+
+
+@pytest.mark.parametrize("facts", [GROWING, BootstrapFacts(PROFILE, (BLANK,))])
+def test_steps_can_be_exported(facts: BootstrapFacts) -> None:
+    remaining = bootstrap_steps(facts)
+    script = to_script(Plan("Set up etcd", PROFILE.name, (*remaining.authority_steps, *remaining.steps)), PROFILE)
+    assert "ETCDCTL_KEY=/etc/etcd/pki/node.key" in script
+    assert "***" not in script
