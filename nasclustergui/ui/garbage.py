@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import gc
+import sys
 import time
 
 from PySide6.QtCore import QObject, Slot
@@ -48,6 +49,16 @@ class GarbageCollector(QObject):
         if time.monotonic() - self._last_full_pass >= _FULL_PASS_INTERVAL:
             self._last_full_pass = time.monotonic()
             gc.collect(2)
+            _release_free_memory()
         elif gc.get_count()[0] >= _YOUNG_THRESHOLD:
             self._young_passes += 1
             gc.collect(0 if self._young_passes % _YOUNG_PASSES_PER_MIDDLE else 1)
+
+
+def _release_free_memory() -> None:
+    """Have glibc return freed memory to the system. Otherwise the heap of each thread stays as large as it ever was."""
+    if sys.platform == "linux":
+        import ctypes  # Slow to import, and not needed at startup
+
+        if malloc_trim := getattr(ctypes.CDLL(None), "malloc_trim", None):  # Other C libraries lack it
+            malloc_trim(ctypes.c_size_t(0))

@@ -79,3 +79,10 @@ def test_freeze_empties_the_generations(collector: GarbageCollector) -> None:
     collector.freeze()
     assert gc.get_freeze_count() > 1000
     assert len(gc.get_objects()) < 1000
+
+
+def test_full_pass_frees_a_single_cycle(collector: GarbageCollector, monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(garbage, "_FULL_PASS_INTERVAL", 0.0)
+    reference = make_cycle()
+    collector._on_timer()
+    assert reference() is None
