@@ -1,11 +1,11 @@
-"""HTTP requests to services on a node's loopback interface, tunnelled through the node's SSH connection."""
+"""HTTP requests to services on a node, tunnelled through the node's SSH connection."""
 
 from __future__ import annotations
 
 import json
 from collections.abc import Mapping
 from http.client import HTTPConnection, HTTPException
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Protocol
 from urllib.parse import urlencode
 
 from nasclustergui.core.errors import CommandFailed, NodeError, ServiceDown, UnexpectedOutput
@@ -23,12 +23,31 @@ HOST = "127.0.0.1"
 _HEADERS = {"Connection": "close"}  # A new channel costs one round trip, and none stays open on the node.
 
 
+class HttpService(Protocol):
+    """An HTTP API, wherever it runs. `name` is its node or host, for messages."""
+
+    port: int
+
+    @property
+    def name(self) -> str: ...
+
+    def request(
+        self, path: str, job: Job | None, query: Mapping[str, object] | None = None, *, seconds: float = DEFAULT_TIMEOUT
+    ) -> bytes:
+        """Send a GET request and return the response body. Raises NasError or Cancelled."""
+
+
 class HttpNode:
     """An HTTP client for one port on a node. Thread-safe."""
 
-    def __init__(self, node: SshNode, port: int) -> None:
+    def __init__(self, node: SshNode, port: int, host: str = HOST) -> None:
         self.node = node
         self.port = port
+        self.host = host
+
+    @property
+    def name(self) -> str:
+        return self.node.name
 
     def request(
         self,
@@ -46,7 +65,7 @@ class HttpNode:
         Cancelled.
         """
         path += f"?{urlencode(query, doseq=True)}" if query else ""
-        request_line = f"{method or ('POST' if body else 'GET')} http://{HOST}:{self.port}{path}"
+        request_line = f"{method or ('POST' if body else 'GET')} http://{self.host}:{self.port}{path}"
         try:
             with request_deadline(seconds, job):
                 status, response = self._exchange(request_line, path, body)
@@ -61,9 +80,9 @@ class HttpNode:
     def _exchange(self, request: str, path: str, body: bytes) -> tuple[int, bytes]:
         from nasclustergui.remote.ssh.channel import ChannelRefused
 
-        connection = HTTPConnection(HOST, self.port)
+        connection = HTTPConnection(self.host, self.port)
         try:
-            endpoints = (HOST, self.port, HOST, 0)
+            endpoints = (self.host, self.port, HOST, 0)
             connection.sock = open_forwarded(self.node, "direct-tcpip", endpoints, current_deadline.get())
             content_type = {"Content-Type": "application/json"} if body else {}
             connection.request(request.split()[0], path, body or None, _HEADERS | content_type)
@@ -79,7 +98,9 @@ class HttpNode:
         if error.forbidden:
             hint = _("Allow it in the node's sshd_config: AllowTcpForwarding local")
             return NodeError(name, _("the SSH server does not allow port forwarding"), hint=hint, details=str(error))
-        message = _("Nothing is listening on {host}:{port} on {node}.").format(node=name, host=HOST, port=self.port)
+        message = _("Nothing is listening on {host}:{port} on {node}.").format(
+            node=name, host=self.host, port=self.port
+        )
         return ServiceDown(message, details=str(error))
 
     def _translate_error(self, error: Exception, request: str) -> ServiceDown | UnexpectedOutput:

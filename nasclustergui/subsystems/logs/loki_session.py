@@ -8,60 +8,23 @@ from dataclasses import replace
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import Cancelled, InvalidInput, NasError
 from nasclustergui.core.job import Job
+from nasclustergui.remote.http import HttpService
 from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.subsystems.logs.manager import PAGE_SIZE, RETRY_DELAY, LogPhase, LogSession
-from nasclustergui.subsystems.logs.model import LogEntry, LogPage, LogPosition, LogQuery
+from nasclustergui.subsystems.logs.model import LOKI, LogPage, LogPosition, LogQuery
 from nasclustergui.subsystems.logs.read.following import LogBatch
 from nasclustergui.subsystems.logs.read.logql import select_all
 from nasclustergui.subsystems.logs.read.loki import (
     LOKI_SOURCE,
-    MAX_LINES,
-    MAX_QUERY_RANGE,
     LineCounts,
-    LokiLogs,
     query_loki,
     read_labels,
 )
-from nasclustergui.subsystems.logs.read.reader import read_page
+from nasclustergui.subsystems.logs.read.loki_tail import LokiTail
 
 POLL_INTERVAL = 2.0  # seconds
-MAX_DELIVERY_DELAY = 60 * 10**9  # nanoseconds that a line may take to reach Loki
-MAX_CLOCK_LEAD = 600 * 10**9  # nanoseconds that a node's clock may be ahead; Loki's own limit
-MAX_REMEMBERED_LINES = MAX_LINES // 2  # half a response, so that every full response contains new lines
 MAX_COUNT_RANGE = 29 * 86400 * 10**6  # microseconds; the longest range for the histogram, with room for the last bar
 COUNT_INTERVAL = 30.0  # seconds
-
-
-class LokiTail:
-    """Polls Loki for new lines. Each poll covers the last minute, because lines arrive late and out of order."""
-
-    def __init__(self, logs: LokiLogs, page: LogPage) -> None:
-        """`page` holds the most recent lines, which have already been delivered."""
-        self._logs = logs
-        self._start = max(
-            round(wall_time() * 1e9) - MAX_DELIVERY_DELAY,
-            page.older_position.loki_time_ns if page.older_position is not None else 0,
-        )
-        self._seen = frozenset[LogEntry]()
-        self._remember(page.entries)
-
-    def poll(self, job: Job) -> tuple[list[LogEntry], bool]:
-        """Return the new lines and whether more are waiting. Raises NasError."""
-        now = round(wall_time() * 1e9)
-        lines = self._logs.read_lines(max(self._start, now - MAX_QUERY_RANGE), now + MAX_CLOCK_LEAD, job)
-        fresh = [entry for entry in lines if entry not in self._seen]
-        self._remember(fresh)
-        has_more = len(lines) >= MAX_LINES
-        if not has_more:
-            self._start = max(self._start, now - MAX_DELIVERY_DELAY)
-        return fresh, has_more
-
-    def _remember(self, entries: tuple[LogEntry, ...] | list[LogEntry]) -> None:
-        known = (entry for entry in (*self._seen, *entries) if entry.position.loki_time_ns >= self._start)
-        ordered = sorted(known, key=lambda entry: entry.position.loki_time_ns)
-        if len(ordered) > MAX_REMEMBERED_LINES:
-            self._start = ordered[-MAX_REMEMBERED_LINES - 1].position.loki_time_ns + 1
-        self._seen = frozenset(ordered[-MAX_REMEMBERED_LINES:])
 
 
 class LokiSession(LogSession):
@@ -73,10 +36,14 @@ class LokiSession(LogSession):
         line_counts: The histogram of the time range; None if there is no range or it is too long.
     """
 
-    def __init__(self, nodes: SshNodes, loki: str, logql: str, query: LogQuery, *, count: int = PAGE_SIZE) -> None:
-        super().__init__(nodes, replace(query, nodes=(loki,)), count=count)
+    def __init__(
+        self, nodes: SshNodes, loki: HttpService, logql: str, query: LogQuery, *, count: int = PAGE_SIZE
+    ) -> None:
+        super().__init__(nodes, replace(query, nodes=(loki.name,)), count=count)
+        self._service = loki
+        self._late_lines_checked_at = wall_time()
         self.logql = logql
-        self.labels: dict[str, tuple[str, ...]] = {}
+        self.labels: dict[str, tuple[str, ...]] | None = None
         self.line_counts: LineCounts | None = None
         self._counted_at = 0.0
 
@@ -93,6 +60,7 @@ class LokiSession(LogSession):
                         self._wait_while_suspended(name)
                         entries, has_more = tail.poll(self._job)
                         self._on_new_entries(name, LogBatch(entries, is_keepalive=True))
+                        self._report_omission(name, tail)
                     self._count_lines()
                     if not self.live:
                         return
@@ -107,25 +75,31 @@ class LokiSession(LogSession):
 
     def _start_query(self, name: str) -> LokiTail:
         if not self.logql:
-            labels = read_labels(self._nodes[name], self._job)
+            labels = read_labels(self._service, self._job)
             self.logql = select_all(labels)
             self.labels = labels
-        self._loki_logs = query_loki(self._nodes, name, self.logql)
+        self._loki_logs = query_loki(self._nodes, self._service, self.logql)
+        tail = LokiTail(self._loki_logs, since=(self.query.since or 0) * 1000)
         page = self._loki_logs.read_page(LOKI_SOURCE, self.query, before=None, count=self._page_size, job=self._job)
+        if self.live:
+            tail.skip_existing(page, self._job)
         self._on_page(page)
         self._update_status(name, phase=LogPhase.READ, error=None)
-        return LokiTail(self._loki_logs, page)
+        return tail
+
+    def _report_omission(self, name: str, tail: LokiTail) -> None:
+        if wall_time() - self._late_lines_checked_at > COUNT_INTERVAL:
+            self._late_lines_checked_at = wall_time()
+            with suppress(NasError):  # Loki cannot count the result of every log query
+                tail.check_for_late_lines(self._job)
+        if tail.omission is not None:
+            self._update_status(name, omission=tail.omission)
 
     def _read_page(self, name: str, source_id: str, before: LogPosition | None, job: Job) -> LogPage | None:
-        return read_page(
-            node=self._nodes[name],
-            logs=self._loki_logs,
-            source=LOKI_SOURCE,
-            query=self.query,
-            before=before,
-            count=self._page_size,
-            job=job,
-        )
+        try:
+            return self._loki_logs.read_page(LOKI_SOURCE, self.query, before, self._page_size, job)
+        except NasError as error:
+            return LogPage(name, LOKI, error=error)
 
     def _count_lines(self) -> None:
         """Update the histogram. Errors are ignored, as the page can fall back to counting the loaded lines."""

@@ -51,6 +51,7 @@ class NodeLogStatus:
         logs: The node's log sources, or None until they have been listed.
         errors: Why a source could not be read, by source ID.
         dropped: The number of entries skipped because they arrived too fast to follow.
+        omission: Says that an unknown number of entries is missing.
     """
 
     node: str
@@ -60,6 +61,7 @@ class NodeLogStatus:
     logs: NodeLogs | None = None
     errors: dict[str, NasError] = field(default_factory=dict)
     dropped: int = 0
+    omission: NasError | None = None
 
 
 @dataclass(frozen=True)
@@ -288,6 +290,8 @@ class LogSession:
     def _on_page(self, page: LogPage) -> None:
         errors = {source: error for source, error in self._status[page.node].errors.items() if source != page.source}
         self._update_status(page.node, errors=errors if page.error is None else {**errors, page.source: page.error})
+        if page.omission is not None:
+            self._update_status(page.node, omission=page.omission)
         with self._condition:
             self._pages.append(page)
 

@@ -11,6 +11,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.stored import stored_as
 from nasclustergui.core.units import NBSP, decimal, duration
 
+LOOPBACK = "127.0.0.1"
 # source IDs
 JOURNAL = "journal"
 LOKI = "loki"
@@ -128,6 +129,7 @@ class NodeLogs:
         as_root: Whether the logs are read as root. The login user may see less.
         collector: The log collector's node, if the logs are read from there.
         has_loki: Whether Loki is listening on the node.
+        loki_address: The address at which the node itself reaches that Loki.
     """
 
     node: str
@@ -139,6 +141,7 @@ class NodeLogs:
     as_root: bool = True
     collector: str = ""
     has_loki: bool = False
+    loki_address: str = LOOPBACK
 
     def source(self, name: str) -> LogSource | None:
         return next((source for source in self.sources if source.id == name), None)
@@ -213,6 +216,7 @@ class LogPage:
         complete_since: The time in microseconds back to which the entries are complete; None if there are no older
             entries.
         error: Why the source could not be read.
+        omission: Says that some of the page's entries are missing.
     """
 
     node: str
@@ -221,3 +225,4 @@ class LogPage:
     older_position: LogPosition | None = None
     complete_since: int | None = None
     error: NasError | None = None
+    omission: NasError | None = None

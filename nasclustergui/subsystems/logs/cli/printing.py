@@ -81,6 +81,7 @@ class _EntryPrinter:
         self._last_notes: dict[str, str] = {}
 
     def poll(self) -> None:
+        first_pages_loaded = self._reader.first_pages_loaded  # before the update, which then contains those pages
         update: LogUpdate = self._reader.take_update()
         now = time.monotonic()
         for logs in update.logs:
@@ -96,7 +97,7 @@ class _EntryPrinter:
         for page in update.pages:
             self._timeline.add_page(page)
         self._reorder_buffer += [(now, entry) for entry in update.new_entries if self._match(entry)]
-        if self._reader.first_pages_loaded and not self._backlog_printed:
+        if first_pages_loaded and not self._backlog_printed:
             self._backlog_printed = True
             shown = self._timeline.entries[self._timeline.first_visible_index :]
             self._print_entries(last_entries([entry for entry in shown if self._match(entry)], self._options.number))
@@ -117,6 +118,8 @@ class _EntryPrinter:
             text = "\n".join(str(error) for error in status.errors.values())
             if status.phase is LogPhase.LOST and status.error is not None:
                 text = str(status.error)
+            elif status.omission is not None:
+                text = status.omission.with_hint
             elif status.dropped:
                 text = ngettext("{node}: {n} line skipped", "{node}: {n} lines skipped", status.dropped)
                 text = text.format(node=status.node, n=status.dropped)

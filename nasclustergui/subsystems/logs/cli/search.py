@@ -4,83 +4,99 @@ from __future__ import annotations
 
 import time
 from argparse import Namespace
+from collections.abc import Collection
 from functools import partial
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_job
-from nasclustergui.console.terminal import print_json, print_line
-from nasclustergui.core.errors import InvalidInput, NotFound
+from nasclustergui.console.terminal import print_json, print_line, print_note
+from nasclustergui.core.errors import InvalidInput, NasError, NotFound
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather
+from nasclustergui.remote.http import HttpService
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.logs.cli.printing import follow_and_print, last_entries, parse_time
 from nasclustergui.subsystems.logs.loki_session import LokiSession
 from nasclustergui.subsystems.logs.model import LogEntry, LogQuery, LogSeverity, NodeLogs
 from nasclustergui.subsystems.logs.read.formatting import entry_data, format_entry
 from nasclustergui.subsystems.logs.read.logql import build_logql
-from nasclustergui.subsystems.logs.read.loki import LOKI_SOURCE, LokiLogs, query_loki, read_labels
+from nasclustergui.subsystems.logs.read.loki import LOKI_SOURCE, LokiLogs, loki_on_node, query_loki, read_labels
 from nasclustergui.subsystems.logs.read.reader import read_logs
 
 
 def search(session: Session, options: Namespace) -> Exit:
     """Print the most recent matching lines and, with `--follow`, new ones as they arrive."""
     query = LogQuery((), since=parse_time(options.since, "since"), until=parse_time(options.until, "until"))
-    loki = run_job(Job("logs", quiet=True), lambda job: _prepare_query(session, options, job))
+    service = run_job(Job("logs", quiet=True), lambda job: _find_loki(session, options.on, job))
+    logql = run_job(Job("logs", quiet=True), lambda job: _build_query(service, options, job))
+    loki = query_loki(session.nodes, service, logql)
     if options.follow:
         now = time.time_ns()
         # fail early if Loki rejects the query
         run_job(Job("logs", quiet=True), lambda job: loki.read_lines(now - 10**9, now, job, 1))
-        reader = LokiSession(session.nodes, loki.node, loki.logql, query, count=max(options.number, 1))
+        reader = LokiSession(session.nodes, service, logql, query, count=max(options.number, 1))
         run_job(Job("logs", quiet=True), partial(follow_and_print, reader, options, lambda _entry: True))
         return Exit.OK
-    entries = run_job(Job("logs", quiet=True), lambda job: _read_last_entries(loki, query, options.number, job))
+    entries, omissions = run_job(
+        Job("logs", quiet=True), lambda job: _read_last_entries(loki, query, options.number, job)
+    )
+    for omission in omissions:
+        print_note(omission.with_hint)
     if options.json:
-        print_json({"query": loki.logql, "entries": [entry_data(entry) for entry in entries]})
+        print_json(
+            {"query": loki.logql, "entries": [entry_data(entry) for entry in entries], "complete": not omissions}
+        )
     else:
         for entry in entries:
             print_line(format_entry(entry), exact=True)
     return Exit.OK
 
 
-def _prepare_query(session: Session, options: Namespace, job: Job) -> LokiLogs:
-    """Determine which Loki to query, and build the query."""
-    node = options.on or _find_loki_node(session, job)
-    if node not in session.nodes:
-        raise InvalidInput(_("There is no node {node}.").format(node=node), field="on")
+def _build_query(service: HttpService, options: Namespace, job: Job) -> str:
     severity = LogSeverity[options.severity.upper()]
     if options.query:
         if options.label or options.text or severity:
             raise InvalidInput(_("A LogQL query cannot be combined with labels, text or severity."), field="query")
-        return query_loki(session.nodes, node, options.query)
+        return str(options.query)
     selected = []
     for label in options.label:
         name, equals, value = label.partition("=")
         if not (name.isidentifier() and name.isascii() and equals and value):
             raise InvalidInput(_("“{text}” is not a label in the form NAME=VALUE.").format(text=label), field="label")
         selected.append((name, value))
-    labels = () if selected else read_labels(session.nodes[node], job)
-    return query_loki(
-        session.nodes, node, build_logql(selected, labels, text=options.text, regex=False, severity=severity)
-    )
+    labels: Collection[str] = [name for name, _value in selected if name != "detected_level"]
+    labels = labels or read_labels(service, job)
+    if not labels:
+        print_note(_("Loki has not received any log lines in the last 30 days."))
+    return build_logql(selected, labels, text=options.text, regex=False, severity=severity)
 
 
-def _find_loki_node(session: Session, job: Job) -> str:
+def _find_loki(session: Session, node: str, job: Job) -> HttpService:
+    """Return the Loki on `node`, or the first one found if that is empty."""
+    if node:
+        if node not in session.nodes:
+            raise InvalidInput(_("There is no node {node}.").format(node=node), field="on")
+        return loki_on_node(session.nodes[node], read_logs(session.nodes[node], job).loki_address)
     results = gather({name: partial(read_logs, session.nodes[name]) for name in session.nodes}, job)
     for name, logs in results.items():
         if isinstance(logs, NodeLogs) and logs.has_loki:
-            return name
+            return loki_on_node(session.nodes[name], logs.loki_address)
     hint = _("Port 3100 was checked on all reachable nodes.")
     raise NotFound(_("Loki is not running on any node."), hint=hint)
 
 
-def _read_last_entries(loki: LokiLogs, query: LogQuery, number: int, job: Job) -> list[LogEntry]:
+def _read_last_entries(loki: LokiLogs, query: LogQuery, number: int, job: Job) -> tuple[list[LogEntry], list[NasError]]:
+    """Return the entries, and what could not be read."""
+    omissions = []
     entries: list[LogEntry] = []
     before = None
     while len(entries) < max(number, 1):
         page = loki.read_page(LOKI_SOURCE, query, before, count=max(number, 1) - len(entries), job=job)
         entries = [*page.entries, *entries]
+        if page.omission is not None:
+            omissions.append(page.omission)
         before = page.older_position
         if before is None:
             break
-    return list(last_entries(entries, number))
+    return list(last_entries(entries, number)), omissions

@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+from ipaddress import ip_address
+
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import UnexpectedOutput
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.logs.model import JOURNAL, LogPosition, LogSource, NodeLogs, SourceKind
+from nasclustergui.subsystems.logs.model import JOURNAL, LOOPBACK, LogPosition, LogSource, NodeLogs, SourceKind
 
 LOG_DIRECTORY = "/var/log/"
 COLLECTED_DIRECTORY = "/var/log/nascluster/"  # on the log collector, with one subdirectory per node
@@ -25,7 +27,7 @@ if [ "$l" = /var/log ] && command -v journalctl >/dev/null 2>&1; then
   case $w in *"not seeing messages"*|*"ermission"*) c=;; esac
   echo "journal $c"; [ -n "$c" ] || echo "why $w"
 fi
-[ "$l" != /var/log ] || ! grep -qs ':0C1C 0*:0000 0A' /proc/net/tcp /proc/net/tcp6 || echo loki
+[ "$l" != /var/log ] || sed -n 's/.* \([0-9A-F]*\):0C1C 0*:0000 0A.*/loki \1/p' /proc/net/tcp* 2>/dev/null
 for d in "$l"/glusterfs "$l"/glusterfs/*/; do [ -d "$d" ] && [ ! -x "$d" ] && echo "closed $d"; done
 for f in "$l"/journal.log "$l"/syslog "$l"/messages "$l"/glusterfs/*.log "$l"/glusterfs/*/*.log \
   "$l"/glusterfs/*/*/*.log; do
@@ -50,7 +52,7 @@ def parse_logs(node: str, result: Result, started_at: float, root: bool, directo
     utc_offset = 0
     reason = ""
     cursor: str | None = None
-    loki = False
+    loki_addresses = []
     for line in result.stdout.splitlines():
         tag, _space, rest = line.partition(" ")
         if tag == "now":
@@ -60,7 +62,7 @@ def parse_logs(node: str, result: Result, started_at: float, root: bool, directo
         elif tag == "why":
             reason = rest.strip()
         elif tag == "loki":
-            loki = True
+            loki_addresses.append(_parse_listen_address(rest))
         elif tag == "file" and (parsed := _parse_file(rest, directory)) is not None:
             sources.append(parsed[0])
             end_positions[parsed[0].id] = parsed[1]
@@ -83,8 +85,18 @@ def parse_logs(node: str, result: Result, started_at: float, root: bool, directo
         skew_uncertainty=(ended_at - started_at) / 2,
         utc_offset=utc_offset,
         as_root=root,
-        has_loki=loki,
+        has_loki=bool(loki_addresses),
+        loki_address=next(iter(loki_addresses), LOOPBACK),
     )
+
+
+def _parse_listen_address(text: str) -> str:
+    """Return where to connect to a socket of /proc/net/tcp, whose addresses consist of little-endian 32-bit words."""
+    try:
+        address = ip_address(b"".join(bytes.fromhex(text[n : n + 8])[::-1] for n in range(0, len(text), 8)))
+    except ValueError:
+        return LOOPBACK
+    return LOOPBACK if address.is_unspecified else str(address)
 
 
 def _parse_clock(text: str) -> tuple[float | None, int]:

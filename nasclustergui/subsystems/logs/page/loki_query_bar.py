@@ -7,7 +7,6 @@ from collections.abc import Mapping
 from PySide6.QtCore import Signal
 from PySide6.QtWidgets import QLineEdit, QWidget
 
-from nasclustergui.core.errors import NotFound
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.logs.model import LogSeverity
 from nasclustergui.subsystems.logs.page.choice_menu import MultiSelectBox
@@ -34,7 +33,7 @@ class LokiQueryBar(QWidget):
         self.query = QLineEdit(clearButtonEnabled=True)
         self.query.setAccessibleName(_("LogQL query"))
         self.query.setToolTip(_("The LogQL query sent to Loki. Edit it for more complex searches."))
-        self._available_labels: Mapping[str, tuple[str, ...]] = {}
+        self._available_labels: Mapping[str, tuple[str, ...]] | None = None
         self._current_query = ""
         self.setLayout(row(self.labels, (self.query, 1), gap=8))
         self.labels.changed.connect(self.labels_changed)
@@ -53,9 +52,9 @@ class LokiQueryBar(QWidget):
     def rebuild_query(self, text: str, regex: bool, severity: LogSeverity) -> None:
         """Rebuild the query from the selection. It is empty, meaning all lines, until the labels are known."""
         selected = [(name, value) for name, _equals, value in (item.partition("=") for item in self.labels.selected())]
-        try:
+        if self._available_labels is not None:
             self.show_query(build_logql(selected, self._available_labels, text, regex, severity=severity))
-        except NotFound:
+        else:
             self.show_query("")
 
     def _on_edited(self) -> None:

@@ -16,6 +16,7 @@ from nasclustergui.core.i18n import N_, _, ngettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.units import count
 from nasclustergui.local.files import save_text
+from nasclustergui.remote.http import HttpService
 from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.subsystems.logs.collect.model import LogCollectionState
 from nasclustergui.subsystems.logs.collect.read import read_log_collection
@@ -30,7 +31,7 @@ from nasclustergui.subsystems.logs.page.log_model import LogModel
 from nasclustergui.subsystems.logs.page.log_table import LogTable
 from nasclustergui.subsystems.logs.page.status_line import LogStatusLine, build_status_line, older_entries_text
 from nasclustergui.subsystems.logs.read.formatting import format_entry
-from nasclustergui.subsystems.logs.read.loki import LineCounts
+from nasclustergui.subsystems.logs.read.loki import LineCounts, loki_on_node
 from nasclustergui.subsystems.logs.read.timeline import MAX_ENTRIES, LogTimeline
 from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.jobs.runner import Jobs
@@ -80,6 +81,7 @@ class LogsPage(ServicePage):
         super().__init__()
         self._nodes = nodes
         self._jobs = jobs
+        self._loki_services: dict[str, HttpService] = {}
         self.session: LogSession | None = None
         self.paused: float | None = None
         self._read_at: float | None = None
@@ -167,7 +169,9 @@ class LogsPage(ServicePage):
         query = self.filters.query()
         loki = self.filters.loki_node
         if loki:
-            self.session = LokiSession(self._nodes, loki, self.filters.loki_bar.query.text().strip(), query)
+            self.session = LokiSession(
+                self._nodes, self._loki_services[loki], self.filters.loki_bar.query.text().strip(), query
+            )
         else:
             self.session = LogSession(self._nodes, query)
         self._set_paused(None)
@@ -201,6 +205,7 @@ class LogsPage(ServicePage):
                 self._update_from_loki(session)
             for logs in update.logs:
                 if logs.has_loki:
+                    self._loki_services[logs.node] = loki_on_node(self._nodes[logs.node], logs.loki_address)
                     self.filters.add_loki(logs.node)
                 self.model.timeline.remove_node(logs.node)
                 self.model.timeline.end_positions.update(
@@ -220,9 +225,9 @@ class LogsPage(ServicePage):
 
     def _update_from_loki(self, session: LokiSession) -> None:
         """Apply Loki's labels, which arrive once, and its periodically updated line counts."""
-        if session.labels:
+        if session.labels is not None:
             labels = session.labels
-            session.labels = {}
+            session.labels = None
             self.filters.set_loki_labels(labels, session.logql)
         if session.line_counts is not self._line_counts:
             self._line_counts = session.line_counts

@@ -95,6 +95,8 @@ def _problems(statuses: Iterable[NodeLogStatus]) -> Iterable[str]:
             text = _("{node}: showing the logs that {other} collected from it.")
             yield text.format(node=status.node, other=status.logs.collector)
         yield from (str(error) for error in status.errors.values())
+        if status.omission is not None:
+            yield status.omission.with_hint
         if status.logs is not None and not status.logs.as_root:
             yield _("{node}: the logs were read as the login user, who may see less than root.").format(
                 node=status.node

@@ -6,17 +6,15 @@ import json
 import re
 from collections.abc import Collection, Iterable
 
-from nasclustergui.core.errors import NotFound
-from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.logs.model import LogSeverity
 
 # The level names used by Loki and its clients.
 LEVELS = {
     **dict.fromkeys(("critical", "fatal", "emerg", "alert", "crit"), LogSeverity.CRITICAL),
     **dict.fromkeys(("error", "err"), LogSeverity.ERROR),
-    **dict.fromkeys(("warn", "warning"), LogSeverity.WARNING),
+    **dict.fromkeys(("warn", "wrn", "warning"), LogSeverity.WARNING),
     "notice": LogSeverity.NOTICE,
-    **dict.fromkeys(("debug", "trace"), LogSeverity.DEBUG),
+    **dict.fromkeys(("debug", "dbg", "trace"), LogSeverity.DEBUG),
 }
 _COMMON_LABELS = ("host", "job", "service_name")
 
@@ -36,24 +34,32 @@ def build_logql(
     values: dict[str, list[str]] = {}
     for name, value in selected:
         values.setdefault(name, []).append(value)
+    detected_levels = values.pop("detected_level", [])  # not indexed, so a selector would never match it
     parts = [f"{name}={_quote(label_values[0])}" for name, label_values in values.items() if len(label_values) == 1]
     parts += [f"{name}=~{_quote('|'.join(map(re.escape, v)))}" for name, v in values.items() if len(v) > 1]
     query = f"{{{', '.join(parts)}}}" if parts else select_all(labels)
     if text:
-        query += f" |~ {_quote('(?i)' + (text if regex else re.escape(text)))}"
-    if severity is LogSeverity.INFO:  # lines without a level count as info
-        query += ' | level!~"(?i)debug|trace" | detected_level!~"(?i)debug|trace"'
+        query += f" |~ {_quote('(?im)' + text if regex else '(?i)' + re.escape(text))}"
+    if detected_levels:
+        query += f" | detected_level=~{_any_of(detected_levels)}"
+    # As in the severity column, detected_level counts only for lines without a level.
+    if severity is LogSeverity.INFO:  # unknown levels count as info
+        levels = _any_of(word for word, level in LEVELS.items() if level < severity)
+        query += f' | level!~{levels} | level!="" or detected_level!~{levels}'
     elif severity > LogSeverity.INFO:
-        levels = _quote("(?i)" + "|".join(word for word, level in LEVELS.items() if level >= severity))
-        query += f" | level=~{levels} or detected_level=~{levels}"
+        levels = _any_of(word for word, level in LEVELS.items() if level >= severity)
+        query += f' | level="" or level=~{levels} | level!="" or detected_level=~{levels}'
     return query
 
 
+def _any_of(words: Iterable[str]) -> str:
+    """Build a pattern for a label filter. Without the anchors, Loki would accept "stderr" for "error|err"."""
+    return _quote(f"(?i)^({'|'.join(map(re.escape, words))})$")
+
+
 def select_all(labels: Collection[str]) -> str:
-    """Build a query for all lines that have the most common label. Raises NotFound if there are no labels."""
-    name = next((name for name in (*_COMMON_LABELS, *labels) if name in labels), None)
-    if name is None:
-        raise NotFound(_("Loki has not received any log lines in the last 30 days."))
+    """Build a query for all lines that have the most common label, or one that an empty Loki will have."""
+    name = next((name for name in (*_COMMON_LABELS, *labels) if name in labels), "service_name")
     return f'{{{name}=~".+"}}'
 
 

@@ -4,18 +4,20 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
+from functools import cached_property
 from typing import Any, NamedTuple, TypeVar
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import CommandFailed, InvalidInput, NasError, UnexpectedOutput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.remote.http import HttpNode
-from nasclustergui.remote.node import Node, Nodes
+from nasclustergui.remote.http import HttpNode, HttpService
+from nasclustergui.remote.node import Node
 from nasclustergui.subsystems.logs.model import (
     LOKI,
+    LOOPBACK,
     LogEntry,
     LogPage,
     LogPosition,
@@ -26,10 +28,17 @@ from nasclustergui.subsystems.logs.model import (
     SourceKind,
 )
 from nasclustergui.subsystems.logs.read.logql import LEVELS
+from nasclustergui.subsystems.logs.read.loki_paging import (
+    MAX_LINES,
+    Direction,
+    LineLimitExceeded,
+    LokiPager,
+    ResponseTooLarge,
+)
 from nasclustergui.subsystems.logs.read.recorded import matches_query
 
 PORT = 3100
-MAX_LINES = 5000  # Loki's default limit of lines per response
+REQUEST_TIMEOUT = 20.0  # seconds
 MAX_QUERY_RANGE = 30 * 86400 * 10**9  # Loki's default limit on the time range of a query, in nanoseconds
 BAR_COUNT = 120
 LOKI_SOURCE = LogSource(LOKI, SourceKind.JOURNAL)
@@ -64,9 +73,13 @@ class LokiLogs(NodeLogs):
         node_names: The cluster's nodes, if the lines come from several. If empty, all lines belong to `node`.
     """
 
-    service: HttpNode | None = None
+    service: HttpService | None = None
     logql: str = ""
     node_names: frozenset[str] = frozenset()
+
+    @cached_property
+    def pager(self) -> LokiPager:
+        return LokiPager(self.read_lines)
 
     def read_page(
         self, source: LogSource, query: LogQuery, before: LogPosition | None, count: int, job: Job | None
@@ -78,16 +91,9 @@ class LokiLogs(NodeLogs):
         start = max(end - MAX_QUERY_RANGE, since)
         if start >= end:
             return LogPage(self.node, source.id)
-        limit = min(count + 1, MAX_LINES)  # the oldest line may be deferred to the next page
-        entries = self.read_lines(start, end, job, limit, direction="backward")
-        older = None
-        if len(entries) >= limit:
-            older = entries[0].position.loki_time_ns
-            # its nanosecond may be incomplete, so defer all lines with it
-            if entries[-1].position.loki_time_ns > older:
-                entries = [entry for entry in entries if entry.position.loki_time_ns > older]
-                older = older + 1
-        elif since and start > since:
+        # One more, because the oldest line is deferred to the next page.
+        entries, older, omission = self.pager.read_chunk(start, end, Direction.BACKWARD, job, limit=count + 1)
+        if older is None and since and start > since:
             older = start
         matching = tuple(entry for entry in entries if matches_query(query, entry))
         if older is None:
@@ -98,10 +104,11 @@ class LokiLogs(NodeLogs):
             entries=matching,
             older_position=LogPosition(offset=older),
             complete_since=entries[0].at if entries else older // 1000,
+            omission=omission,
         )
 
     def read_lines(
-        self, start: int, end: int, job: Job | None, limit: int = MAX_LINES, direction: str = "forward"
+        self, start: int, end: int, job: Job | None, limit: int = MAX_LINES, direction: Direction = Direction.FORWARD
     ) -> list[LogEntry]:
         """Return the first or last lines in [start, end), in nanoseconds, oldest first. Raises NasError."""
 
@@ -109,7 +116,7 @@ class LokiLogs(NodeLogs):
             if data["resultType"] != "streams":
                 text = _("This is a metric query. Only log queries are supported.")
                 raise InvalidInput(text, field="query", hint=_("Use Grafana for metrics derived from logs."))
-            order = -1 if direction == "backward" else 1
+            order = -1 if direction == Direction.BACKWARD else 1
             raw_lines = ((item["stream"], *line[:2]) for item in data["result"] for line in item["values"][::order])
             return sorted((self._to_entry(*line) for line in raw_lines), key=lambda entry: entry.position.loki_time_ns)
 
@@ -164,6 +171,13 @@ class LokiLogs(NodeLogs):
         self._request("/query_range", job, read, parameters)
         return LineCounts(first * 10**6, n * step * 10**6, [(bar[0], bar[1], bar[2]) for bar in bars])
 
+    def count_between(self, after: int, until: int, job: Job | None) -> int:
+        """Count the lines in (after, until], in Unix seconds. Raises NasError."""
+        parameters = {"query": f"sum(count_over_time({self.logql} [{until - after}s]))", "time": until * 10**9}
+        return self._request(
+            "/query", job, lambda data: sum(int(item["value"][1]) for item in data["result"]), parameters
+        )
+
     def _request(self, path: str, job: Job | None, read: Callable[[Any], T], parameters: Mapping[str, object]) -> T:
         assert self.service is not None
         return _request(self.service, path, job, read, parameters=parameters)
@@ -173,25 +187,27 @@ def _severity(labels: Mapping[str, str]) -> LogSeverity:
     return LEVELS.get((labels.get("level") or labels.get("detected_level", "")).lower(), LogSeverity.INFO)
 
 
-def node_logs_in_loki(node: Node, name: str, job: Job) -> LokiLogs | None:
-    """Return the logs of the node `name` that the Loki on `node` has. Raises NasError if there is no Loki."""
-    service = HttpNode(node, PORT)
-    for label, values in read_labels(node, job, _NODE_LABELS).items():
+def loki_on_node(node: Node, address: str = LOOPBACK) -> HttpService:
+    return HttpNode(node, PORT, address)
+
+
+def node_logs_in_loki(service: HttpService, name: str, job: Job | None) -> LokiLogs | None:
+    """Return the logs that Loki has of the node `name`. Raises NasError if there is no Loki."""
+    for label, values in read_labels(service, job, _NODE_LABELS).items():
         for value in values:
             if name in (value, value.partition(".")[0]):
                 selector = f"{{{label}={json.dumps(value)}}}"
-                return LokiLogs(name, (LOKI_SOURCE,), collector=node.name, service=service, logql=selector)
+                return LokiLogs(name, (LOKI_SOURCE,), collector=service.name, service=service, logql=selector)
     return None
 
 
-def query_loki(nodes: Nodes, name: str, query: str) -> LokiLogs:
-    """Return the results of a LogQL query to the Loki on a node."""
-    return LokiLogs(name, (LOKI_SOURCE,), service=HttpNode(nodes[name], PORT), logql=query, node_names=frozenset(nodes))
+def query_loki(nodes: Iterable[str], service: HttpService, query: str) -> LokiLogs:
+    """Return the results of a LogQL query."""
+    return LokiLogs(service.name, (LOKI_SOURCE,), service=service, logql=query, node_names=frozenset(nodes))
 
 
-def read_labels(node: Node, job: Job | None, only: tuple[str, ...] = ()) -> dict[str, tuple[str, ...]]:
+def read_labels(service: HttpService, job: Job | None, only: tuple[str, ...] = ()) -> dict[str, tuple[str, ...]]:
     """Read Loki's labels and their values of the last 30 days. Raises NasError."""
-    service = HttpNode(node, PORT)
     now = round(wall_time() * 1e9)
     parameters = {"start": now - MAX_QUERY_RANGE, "end": now}
 
@@ -211,16 +227,18 @@ def read_labels(node: Node, job: Job | None, only: tuple[str, ...] = ()) -> dict
 
 
 def _request(
-    service: HttpNode, path: str, job: Job | None, read: Callable[[Any], T], parameters: Mapping[str, object]
+    service: HttpService, path: str, job: Job | None, read: Callable[[Any], T], parameters: Mapping[str, object]
 ) -> T:
     try:
-        response = service.request(_API + path, job, parameters, seconds=20.0)
+        response = service.request(_API + path, job, parameters, seconds=REQUEST_TIMEOUT)
     except CommandFailed as error:
         raise _explain_error(error) from error
     try:
-        return read(json.loads(response)["data"])
+        envelope = json.loads(response)
+        # Loki omits "data" if there is nothing to list.
+        return read(envelope.get("data") if envelope.get("status") == "success" else envelope["data"])
     except (ValueError, LookupError, TypeError, AttributeError, ArithmeticError):
-        text = _("{node}: the service on port {port} is not Loki").format(node=service.node.name, port=service.port)
+        text = _("{node}: the service on port {port} is not Loki").format(node=service.name, port=service.port)
         raise UnexpectedOutput(text, details=response[:2000].decode("utf-8", "replace")) from None
 
 
@@ -240,4 +258,9 @@ def _explain_error(error: CommandFailed) -> NasError:
     elif limit := re.search(r"max entries limit .*> (\d+)\)", message):
         text = _("Loki returns at most {n} lines per query.").format(n=limit[1])
         hint = _("Request fewer lines, or raise max_entries_limit_per_query in Loki.")
+        exceeded = LineLimitExceeded(text, field="query", hint=hint, details=error.details)
+        exceeded.limit = int(limit[1])
+        return exceeded
+    elif "larger than" in message and "max" in message:
+        return ResponseTooLarge(str(error), details=error.details)
     return InvalidInput(text, field="query", hint=hint, details=error.details) if text else error

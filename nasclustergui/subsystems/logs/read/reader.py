@@ -37,7 +37,7 @@ from nasclustergui.subsystems.logs.read.journal import (
     parse_collected_journal_header,
     parse_journal,
 )
-from nasclustergui.subsystems.logs.read.loki import LokiLogs, node_logs_in_loki
+from nasclustergui.subsystems.logs.read.loki import LokiLogs, loki_on_node, node_logs_in_loki
 from nasclustergui.subsystems.logs.read.recorded import RecordedLogs, matches_query, playback_of, recorded_logs
 
 BLOCK_SIZE = 256 * 1024  # bytes per read
@@ -72,7 +72,8 @@ def find_collected_logs(nodes: Nodes, name: str, job: Job | None = None) -> Node
 
 
 def _logs_in_loki(node: Node, name: str, job: Job) -> NodeLogs | None:
-    return node_logs_in_loki(node, name, job) if read_logs(node, job).has_loki else None
+    logs = read_logs(node, job)
+    return node_logs_in_loki(loki_on_node(node, logs.loki_address), name, job) if logs.has_loki else None
 
 
 def _logs_on_collector(node: Node, name: str, job: Job) -> NodeLogs | None:

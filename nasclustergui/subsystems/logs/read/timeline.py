@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterable, Mapping
 from typing import NamedTuple
 
 from nasclustergui.core.clock import wall_time
-from nasclustergui.subsystems.logs.model import LogEntry, LogPage, LogPosition
+from nasclustergui.subsystems.logs.model import LOKI, LogEntry, LogPage, LogPosition
 
 MAX_ENTRIES = 50_000
 SourceKey = tuple[str, str]  # node, source
@@ -129,8 +129,9 @@ class LogTimeline:
         self._complete_since_by_source.pop(source_key, None)
         if page.older_position is not None and page.complete_since is not None:
             self._complete_since_by_source[source_key] = page.complete_since - self._skew.get(page.node, 0)
-        serials = sorted(itertools.islice(self._older_serials, len(page.entries)))
-        keyed = sorted((EntryKey(self.sort_time(e), n), e) for n, e in zip(serials, page.entries, strict=True))
+        entries = self._without_known_loki_lines(page.entries)
+        serials = sorted(itertools.islice(self._older_serials, len(entries)))
+        keyed = sorted((EntryKey(self.sort_time(e), n), e) for n, e in zip(serials, entries, strict=True))
         if keyed and source_key not in self._latest_keys:
             self._latest_keys[source_key] = keyed[-1][0]
         self._merge(keyed)
@@ -144,7 +145,7 @@ class LogTimeline:
         """
         fresh: dict[EntryKey, LogEntry] = {}
         grown: list[tuple[EntryKey, LogEntry]] = []
-        for entry in entries:
+        for entry in self._without_known_loki_lines(tuple(entries)):
             source_key = self._source_key(entry)
             last = self._latest_keys.get(source_key)
             if last is not None and entry.position.inode:
@@ -159,6 +160,16 @@ class LogTimeline:
         pairs = sorted(fresh.items(), key=lambda pair: pair[0])
         self._merge(pairs)
         return pairs, grown
+
+    def _without_known_loki_lines(self, entries: tuple[LogEntry, ...]) -> tuple[LogEntry, ...]:
+        """Drop repetitions: a line that reached Loki late arrives both as a new entry and in an older page."""
+        times = [self.sort_time(entry) for entry in entries if entry.source == LOKI]
+        if not times:
+            return entries
+        first = bisect_left(self.keys, min(times), key=lambda key: key.timestamp_us)
+        end = bisect_left(self.keys, max(times) + 1, key=lambda key: key.timestamp_us)
+        known = set(self.entries[first:end])
+        return tuple(entry for entry in entries if entry not in known)
 
     def _replace(self, key: EntryKey, entry: LogEntry) -> bool:
         n = bisect_left(self.keys, key)
@@ -191,8 +202,13 @@ class LogTimeline:
 
     def _oldest_position(self, source_key: SourceKey) -> LogPosition | None:
         for entry in self.entries:
-            if self._source_key(entry) == source_key:
+            if self._source_key(entry) != source_key:
+                continue
+            if entry.source != LOKI:
                 return entry.position
+            # Evicted lines may share this entry's time, and a late line may be older than the pages read so far.
+            unread_before = self.older_positions.get(source_key) or LogPosition()
+            return LogPosition(offset=max((entry.at + 1) * 1000, unread_before.loki_time_ns))
         return self.end_positions.get(source_key)
 
 

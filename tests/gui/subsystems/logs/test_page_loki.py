@@ -155,3 +155,10 @@ def test_collect_dialog_offers_loki(qtbot: QtBot) -> None:
     assert dialog.address.text() == "10.0.0.2"
     assert not dialog.retention_days.isEnabled()
     assert dialog.make_plan().title == "Send all logs to Loki on node2"
+
+
+def test_unreadable_lines_are_reported(page: LogsPage, fake: FakeLoki, qtbot: QtBot) -> None:
+    fake.most = 20
+    at = time.time_ns()
+    fake.lines += [fake.lines[0]._replace(at=at, text=f"tie {n}") for n in range(25)]
+    qtbot.waitUntil(lambda: "Some lines may be missing" in page.problems.toolTip(), timeout=PATIENCE_MS)

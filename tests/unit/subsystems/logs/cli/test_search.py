@@ -92,7 +92,7 @@ def test_follow_prints_each_line_once(
     nodes: Any = StaticNodes({"node2": SimpleNamespace(name="node2")})
     job = Job("test")
     options = argparse.Namespace(number=2, json=False, corrected=False)
-    reader = LokiSession(nodes, "node2", '{host=~".+"}', LogQuery(()), count=2)
+    reader = LokiSession(nodes, HttpNode(nodes["node2"], 3100), '{host=~".+"}', LogQuery(()), count=2)
     printing = threading.Thread(target=_until_cancelled, args=(reader, options, job))
     printing.start()
     output = ""
@@ -107,6 +107,30 @@ def test_follow_prints_each_line_once(
     job.cancel()
     printing.join()
     assert [line.rpartition(": ")[2] for line in output.splitlines()] == ["line 28", "line 29", "new"]
+
+
+def test_empty_loki_is_not_an_error(fake: FakeLoki, capsys: pytest.CaptureFixture[str]) -> None:
+    fake.lines.clear()
+    assert run("--text", "x") is Exit.OK
+    assert "has not received any log lines" in capsys.readouterr().err
+
+
+def test_unreadable_lines_are_reported(fake: FakeLoki, capsys: pytest.CaptureFixture[str]) -> None:
+    fake.most = 20
+    for n in range(25):
+        fake.write(fake.lines[0].at, f"tie {n}", host="node1")
+    run("--json")
+    output = capsys.readouterr()
+    assert json.loads(output.out)["complete"] is False
+    assert "only the first 20" in output.err
+
+
+def test_level_filters_agree_with_the_severity_column(fake: FakeLoki, capsys: pytest.CaptureFixture[str]) -> None:
+    fake.write(fake.lines[0].at, "stream", host="a", level="stderr", detected_level="stderr")
+    fake.write(fake.lines[0].at, "guessed", host="a", detected_level="error")
+    for words in (["--label", "host=a", "--severity", "error"], ["--label", "detected_level=error"]):
+        run(*words, "--json")
+        assert [entry["text"] for entry in json.loads(capsys.readouterr().out)["entries"]] == ["guessed"]
 
 
 class StaticNodes(dict[str, Any]):

@@ -6,21 +6,23 @@ import json
 import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 
 from nasclustergui.core.clock import wall_time
-from nasclustergui.core.errors import CommandFailed, InvalidInput, NasError, NotFound, ServiceDown, UnexpectedOutput
+from nasclustergui.core.errors import CommandFailed, InvalidInput, NasError, ServiceDown, UnexpectedOutput
 from nasclustergui.core.job import Job
 from nasclustergui.remote.http import HttpNode
 from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.subsystems.logs import loki_session
-from nasclustergui.subsystems.logs.loki_session import LokiSession, LokiTail
+from nasclustergui.subsystems.logs.loki_session import LokiSession
 from nasclustergui.subsystems.logs.manager import LogPhase
 from nasclustergui.subsystems.logs.model import LogEntry, LogPage, LogPosition, LogQuery, LogSeverity
 from nasclustergui.subsystems.logs.read import loki
 from nasclustergui.subsystems.logs.read.logql import build_logql
-from nasclustergui.subsystems.logs.read.loki import LOKI_SOURCE, LokiLogs, query_loki, read_labels
+from nasclustergui.subsystems.logs.read.loki import LOKI_SOURCE, LokiLogs, loki_on_node, query_loki, read_labels
+from nasclustergui.subsystems.logs.read.loki_tail import LokiTail
 from nasclustergui.subsystems.logs.read.reader import read_page
 from tests.support.fake_loki import FakeLoki, serving
 from tests.support.ssh_server import FakeCredentials, FakeSshd, profile_of
@@ -68,7 +70,7 @@ def recorded(monkeypatch: pytest.MonkeyPatch, n: int) -> LokiLogs:
         return json.dumps(body).encode()
 
     monkeypatch.setattr(HttpNode, "request", ask)
-    return query_loki({"nas-1": None, "s1n1": None}, "nas-1", "{}")  # type: ignore[arg-type]
+    return query_loki(("nas-1", "s1n1"), loki_on_node(SimpleNamespace(name="nas-1")), "{}")  # type: ignore[arg-type]
 
 
 def find_exchange(query: str, **words: object) -> int:
@@ -131,7 +133,7 @@ def test_recorded_errors_are_explained(
 @pytest.mark.parametrize("answer", [b"", b"[]", b'{"data": 5}', b'{"data": {"resultType": "streams", "result": [{}]}}'])
 def test_response_from_other_service_is_reported(answer: bytes, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(HttpNode, "request", lambda *_words, **_more: answer)
-    found = query_loki({"nas-1": type("Node", (), {"name": "nas-1"})}, "nas-1", "{}")  # type: ignore[dict-item]
+    found = query_loki((), loki_on_node(SimpleNamespace(name="nas-1")), "{}")  # type: ignore[arg-type]
     with pytest.raises(UnexpectedOutput, match="is not Loki"):
         found.read_lines(0, 1, JOB)
 
@@ -143,17 +145,16 @@ def test_query_is_built_from_selection() -> None:
     chosen = [("host", "a.b"), ("host", "ü"), ("job", "x")]
     assert build_logql(chosen, ()) == r'{job="x", host=~"a\\.b|ü"}'
     assert build_logql((), ("host",), "1+1") == r'{host=~".+"} |~ "(?i)1\\+1"'
-    assert build_logql((), ("host",), "1+1", True) == '{host=~".+"} |~ "(?i)1+1"'
-    words = '"(?i)critical|fatal|emerg|alert|crit|error|err"'
-    text = f'{{host=~".+"}} | level=~{words} or detected_level=~{words}'
+    assert build_logql((), ("host",), "1+1", True) == '{host=~".+"} |~ "(?im)1+1"'
+    words = '"(?i)^(critical|fatal|emerg|alert|crit|error|err)$"'
+    text = f'{{host=~".+"}} | level="" or level=~{words} | level!="" or detected_level=~{words}'
     assert build_logql((), ("host",), severity=LogSeverity.ERROR) == text
-    with pytest.raises(NotFound):
-        build_logql((), ())
+    assert build_logql((), ()) == '{service_name=~".+"}'
 
 
 def test_paging_returns_all_lines(nodes: SshNodes) -> None:
     """Lines come in order and once each, even with equal timestamps. The time range and severity are respected."""
-    logs = loki.node_logs_in_loki(nodes["nas-1"], "node3", JOB)
+    logs = loki.node_logs_in_loki(loki_on_node(nodes["nas-1"]), "node3", JOB)
     assert logs is not None
     assert (logs.node, logs.collector) == ("node3", "nas-1")
 
@@ -182,7 +183,7 @@ def test_long_range_is_read_one_month_at_a_time(nodes: SshNodes, fake: FakeLoki)
     """Like a real Loki, the fake rejects longer ranges."""
     fake.write(NOW - 80 * 86400 * 10**9, "long ago", host="node2")
     query = LogQuery((), since=NOW // 1000 - 89 * 86400 * 10**6)
-    found = query_loki(nodes, "nas-1", '{host="node2"}')
+    found = query_loki(nodes, loki_on_node(nodes["nas-1"]), '{host="node2"}')
     before = None
     pages: list[list[str]] = []
     while not pages or before is not None:
@@ -193,13 +194,13 @@ def test_long_range_is_read_one_month_at_a_time(nodes: SshNodes, fake: FakeLoki)
 
 
 def test_unknown_host_invalid_range_and_missing_loki(nodes: SshNodes, monkeypatch: pytest.MonkeyPatch) -> None:
-    assert loki.node_logs_in_loki(nodes["nas-1"], "node", JOB) is None
-    monkeypatch.setattr(loki, "MAX_QUERY_RANGE", 0)
+    assert loki.node_logs_in_loki(loki_on_node(nodes["nas-1"]), "node", JOB) is None
+    monkeypatch.setattr(loki, "MAX_QUERY_RANGE", -1)
     with pytest.raises(CommandFailed, match="end timestamp must not be"):
-        loki.node_logs_in_loki(nodes["nas-1"], "node3", JOB)
+        loki.node_logs_in_loki(loki_on_node(nodes["nas-1"]), "node3", JOB)
     monkeypatch.setattr(loki, "PORT", 1)
     with pytest.raises(ServiceDown):
-        loki.node_logs_in_loki(nodes["nas-1"], "node3", JOB)
+        loki.node_logs_in_loki(loki_on_node(nodes["nas-1"]), "node3", JOB)
 
 
 def wait_until(session: LokiSession, ready: Callable[[], bool]) -> None:
@@ -212,7 +213,7 @@ def wait_until(session: LokiSession, ready: Callable[[], bool]) -> None:
 def test_following_has_no_gaps_or_duplicates(nodes: SshNodes, fake: FakeLoki, monkeypatch: pytest.MonkeyPatch) -> None:
     """Includes lines that arrive late. An empty query selects all lines, and the labels are reported."""
     monkeypatch.setattr(loki_session, "POLL_INTERVAL", 0.05)
-    session = LokiSession(nodes, "nas-1", "", LogQuery((), since=NOW // 1000 - 600 * 10**6))
+    session = LokiSession(nodes, loki_on_node(nodes["nas-1"]), "", LogQuery((), since=NOW // 1000 - 600 * 10**6))
     session.start()
     wait_until(session, lambda: session.first_pages_loaded)
     assert session.logql == '{host=~".+"}'
@@ -235,7 +236,7 @@ def test_following_has_no_gaps_or_duplicates(nodes: SshNodes, fake: FakeLoki, mo
 
 def test_burst_of_lines_is_read_completely(nodes: SshNodes, fake: FakeLoki) -> None:
     """More lines arrive than Loki returns per request."""
-    tail = LokiTail(query_loki(nodes, "nas-1", '{host="flood"}'), LogPage("nas-1", "loki"))
+    tail = LokiTail(query_loki(nodes, loki_on_node(nodes["nas-1"]), '{host="flood"}'))
     begin = round(wall_time() * 1e9)
     texts: list[str] = []
     tail.poll(JOB)
@@ -250,7 +251,7 @@ def test_burst_of_lines_is_read_completely(nodes: SshNodes, fake: FakeLoki) -> N
 
 def test_rejected_query_is_not_retried(nodes: SshNodes, fake: FakeLoki) -> None:
     """A rejected query is not retried, unlike a connection failure."""
-    session = LokiSession(nodes, "nas-1", "{}", LogQuery(()))
+    session = LokiSession(nodes, loki_on_node(nodes["nas-1"]), "{}", LogQuery(()))
     session.start()
     wait_until(session, lambda: session.status()[0].phase is LogPhase.LOST)
     asked = len(fake.asked)
@@ -263,4 +264,4 @@ def test_rejected_query_is_not_retried(nodes: SshNodes, fake: FakeLoki) -> None:
 
 
 def test_labels_are_read(nodes: SshNodes) -> None:
-    assert read_labels(nodes["nas-1"], JOB)["job"] == ("docker", "journal")
+    assert read_labels(loki_on_node(nodes["nas-1"]), JOB)["job"] == ("docker", "journal")
