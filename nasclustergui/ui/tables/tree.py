@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from functools import cache
 
-from PySide6.QtCore import QEvent, QModelIndex, QPersistentModelIndex, QPoint, QRect, Qt, Signal
+from PySide6.QtCore import QEvent, QItemSelectionModel, QModelIndex, QPersistentModelIndex, QPoint, QRect, Qt, Signal
 from PySide6.QtGui import (
     QContextMenuEvent,
     QEnterEvent,
@@ -89,6 +89,7 @@ class Tree(QTreeView):
         self._flat = flat
         self._configure(multi_select)  # Before there is a model, or each setting would trigger a layout
         self._placeholder = ""
+        self._no_match_text = ""
         self._hovered_id = 0
         self._build_menu: Callable[[Row], QMenu | None] | None = None
         self._open_before_filter: set[str] | None = None
@@ -97,7 +98,7 @@ class Tree(QTreeView):
         self._rects_before_reorder: dict[int, QRect] = {}  # The visible rows before a reordering
         self._model.reordering.connect(self._on_reordering)
         self.setModel(self._model)
-        self.setItemDelegate(CellDelegate(self._model, flat, "row", self))
+        self.setItemDelegate(CellDelegate(self._model, flat=flat, parent=self))
         self.setAccessibleName(name)
         self._configure_header()
         self.columns = ColumnManager(
@@ -205,7 +206,8 @@ class Tree(QTreeView):
         if text.strip() and self._open_before_filter is None:
             self._open_before_filter = self._open_keys()
         self._model.set_filter(text)
-        self.set_placeholder(no_match_text(text))
+        self._no_match_text = no_match_text(text)
+        self.viewport().update()
         self._schedule_measuring()
         if text.strip():
             self.expandAll()
@@ -217,14 +219,14 @@ class Tree(QTreeView):
             self.scrollTo(self.currentIndex())
 
     def set_placeholder(self, text: str) -> None:
-        """Set the text that is shown while there are no rows. `set_filter` replaces it."""
+        """Set the text that is shown while there are no rows and no filter."""
         if text != self._placeholder:
             self._placeholder = text
             self.viewport().update()
 
     def placeholder(self) -> str:
         """Return the text that is shown in place of rows, or "" if there are rows."""
-        return "" if self._model.shown_count() else self._placeholder
+        return "" if self._model.shown_count() else self._no_match_text or self._placeholder
 
     def _open_keys(self) -> set[str]:
         result = set()
@@ -325,7 +327,7 @@ class Tree(QTreeView):
         position = self.viewport().mapToGlobal(self.visualRect(index).bottomLeft()) if by_key else event.globalPos()
         menu = None
         if row is not None and self._build_menu is not None:
-            self.setCurrentIndex(index.siblingAtColumn(0))
+            self._make_current(index.siblingAtColumn(0))
             menu = self._build_menu(row)
         if menu is None:
             self.table_menu.popup(position)
@@ -333,6 +335,13 @@ class Tree(QTreeView):
         self.table_menu.add_to(menu)
         menu.setAttribute(Qt.WidgetAttribute.WA_DeleteOnClose)
         menu.popup(position)
+
+    def _make_current(self, index: QModelIndex) -> None:
+        """Make a row current. If it is one of several selected rows, they all stay selected."""
+        selection = self.selectionModel()
+        flags = QItemSelectionModel.SelectionFlag
+        command = flags.NoUpdate if selection.isSelected(index) else flags.ClearAndSelect | flags.Rows
+        selection.setCurrentIndex(index, command)
 
     def currentChanged(self, current: Index, previous: Index) -> None:
         super().currentChanged(current, previous)

@@ -2,9 +2,11 @@
 
 from __future__ import annotations
 
+from unittest.mock import patch
+
 import pytest
 from PySide6.QtCore import QPoint, Qt
-from PySide6.QtGui import QGuiApplication, QHelpEvent, QImage
+from PySide6.QtGui import QContextMenuEvent, QGuiApplication, QHelpEvent, QImage
 from PySide6.QtWidgets import QApplication, QMenu, QStyleOptionViewItem, QToolTip
 from pytestqt.qtbot import QtBot
 
@@ -209,3 +211,28 @@ def test_text_cell_paints_its_secondary_text(tree: Tree) -> None:
 
     assert painted("") == painted("")
     assert painted("leader") != painted("")
+
+
+def test_clearing_the_filter_restores_the_placeholder(tree: Tree) -> None:
+    tree.set_placeholder("No nodes yet.")
+    tree.set_filter("Rack")
+    assert tree.placeholder() == "No row matches “Rack”."
+    tree.set_filter("")
+    assert tree.placeholder() == "No nodes yet."
+
+
+@pytest.mark.parametrize(("clicked", "selected"), [("node1", ["node0", "node1"]), ("node2", ["node2"])])
+def test_context_menu_keeps_a_selection_that_includes_its_row(qtbot: QtBot, clicked: str, selected: list[str]) -> None:
+    tree = Tree(HEADS, multi_select=True)
+    qtbot.addWidget(tree)
+    tree.show()
+    tree.update_rows(rows(count=2))
+    tree.selectAll()
+    tree.update_rows(rows(count=3))
+    menu = QMenu(tree)
+    tree.set_menu(lambda _row: menu)
+    position = tree.visualRect(tree.rows.find(clicked)).center()
+    with patch.object(menu, "popup"):
+        tree.contextMenuEvent(QContextMenuEvent(QContextMenuEvent.Reason.Mouse, position, position))
+    assert tree.current_key() == clicked
+    assert [row.key for row in tree.selected_rows()] == selected
