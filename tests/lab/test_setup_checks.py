@@ -62,9 +62,9 @@ def fault(cluster: Lab, node: int, cause: str, repair: str) -> Iterator[None]:
         cluster.sh(node, repair)
 
 
-def check(*, confirms: bool = True, **changes: Any) -> CheckReport:
+def check(*, confirms: bool = True, password: str = "lab-root", **changes: Any) -> CheckReport:
     description = replace(DESCRIPTION, **changes)
-    credentials = SetupCredentials(TypedPasswords("lab-root"))
+    credentials = SetupCredentials(TypedPasswords(password))
     with closing(Session(description.ssh_profile, credentials)) as session:
         errors = log_in(description, session.nodes, credentials, Job(""), lambda _key: confirms)
         return check_machines(description, session.nodes, Job(""), errors)
@@ -93,6 +93,12 @@ def test_only_the_described_host_key_is_trusted_without_asking(cluster: Lab) -> 
     assert list(report.machines) == ["nas1"]
     assert "not the one in the description" in wrong.text
     assert isinstance(unknown.error, HostKeyUnknown)
+
+
+def test_missing_sudo_names_the_remedy(cluster: Lab) -> None:
+    with fault(cluster, 1, "mv /usr/bin/sudo /usr/bin/sudo.away", "mv /usr/bin/sudo.away /usr/bin/sudo"):
+        (finding,) = check(password="lab-admin", ssh=SshDefaults(user="admin"), machines=MACHINES[:2]).obstacles
+    assert "install sudo and add admin" in finding.remedy
 
 
 def test_key_replaces_the_passwords_and_keeps_other_keys(cluster: Lab) -> None:

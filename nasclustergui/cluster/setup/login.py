@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from typing import Any
 
 from nasclustergui.cluster.setup.description import ClusterDescription, MachineDescription
@@ -106,16 +106,13 @@ def log_in(
 ) -> dict[str, NasError]:
     """Log in to all machines and test root access. Return the error of each machine where that failed.
 
-    A rejected password is asked for once more, but no more than that, because OpenSSH blocks an address after three.
+    A rejected password is asked for once more, but no more than that, since OpenSSH blocks repeated failures.
     """
     credentials.forget_dismissed()
     attempts = {machine.name: _MachineLogin(machine, nodes, credentials) for machine in description.machines}
     results = gather({name: attempt.run for name, attempt in attempts.items()}, job)
-    while accepted := [
-        name
-        for name, error in results.items()
-        if isinstance(error, HostKeyUnknown) and attempts[name].trust(error, confirm_host_key)
-    ]:
+    host_keys = _HostKeyDecisions(description, nodes, confirm_host_key)
+    while accepted := host_keys.accept_unknown(results):
         results |= gather({name: attempts[name].run for name in accepted}, job)
     for name, attempt in attempts.items():
         if results[name] is not None and attempt.password_was_rejected:
@@ -128,7 +125,6 @@ class _MachineLogin:
         self._machine = machine
         self._nodes = nodes
         self._credentials = credentials
-        self._asked_keys: set[tuple[str, str]] = set()
         self.password_was_rejected = False
 
     def run(self, job: Job) -> None:
@@ -145,6 +141,10 @@ class _MachineLogin:
                     "By default, Debian and Ubuntu do not let root log in with a password. Use a user who may run sudo."
                 )
                 error.hint = join_sentences(_("Check the password."), advice)
+            elif isinstance(error, SudoRefused) and error.details and not self.password_was_rejected:
+                # Debian's installer leaves sudo out if root is given a password.
+                advice = _("As root on the machine, install sudo and add {user} to the group sudo (or wheel).")
+                error.hint = join_sentences(error.hint, advice.format(user=hop.user))
             raise
 
     def _connect(self, job: Job) -> None:
@@ -167,13 +167,27 @@ class _MachineLogin:
             hint = _("Check the address, and compare the fingerprint of the {type} key on the machine's own console.")
             raise NodeError(self._machine.name, message, hint=hint.format(type=key_type))
 
-    def trust(self, error: HostKeyUnknown, confirm: ConfirmHostKey | None) -> bool:
-        """Store the host key if the description names it or the user confirms it. Asks once for each key."""
-        if (error.host, error.fingerprint) in self._asked_keys:
-            return False
-        self._asked_keys.add((error.host, error.fingerprint))
-        is_described = not error.jump and error.fingerprint == self._machine.fingerprint
-        if is_described or (confirm is not None and confirm(error)):
+
+class _HostKeyDecisions:
+    """Accepts the host keys that the description names or the user confirms. A shared jump host is asked about once."""
+
+    def __init__(self, description: ClusterDescription, nodes: SshNodes, confirm: ConfirmHostKey | None) -> None:
+        self._description = description
+        self._nodes = nodes
+        self._confirm = confirm
+        self._decided_hosts: set[str] = set()
+
+    def accept_unknown(self, results: Mapping[str, NasError | None]) -> list[str]:
+        """Decide on the new unknown keys, and return the machines that can be tried again."""
+        errors = [error for error in results.values() if isinstance(error, HostKeyUnknown)]
+        undecided = {error.host: error for error in errors if error.host not in self._decided_hosts}
+        self._decided_hosts.update(undecided)
+        accepted = {host for host, error in undecided.items() if self._accept(error)}
+        return [error.node for error in errors if error.host in accepted]
+
+    def _accept(self, error: HostKeyUnknown) -> bool:
+        is_described = not error.jump and error.fingerprint == self._description.machine(error.node).fingerprint
+        if is_described or (self._confirm is not None and self._confirm(error)):
             self._nodes.store_host_key(error)
             return True
         hint = _("Compare {fingerprint} with the machine's own console. Then confirm it, or add it to the description.")
