@@ -68,6 +68,7 @@ nav:
           - user/configuration/certificates.md
       - Monitoring:
           - user/monitoring/prometheus.md
+          - user/monitoring/existing-servers.md
           - user/monitoring/alerts.md
           - user/monitoring/what-to-monitor.md
           - user/monitoring/logs.md
@@ -135,6 +136,7 @@ nav:
           - de/configuration/certificates.md
       - Überwachung:
           - de/monitoring/prometheus.md
+          - de/monitoring/existing-servers.md
           - de/monitoring/alerts.md
           - de/monitoring/what-to-monitor.md
           - de/monitoring/logs.md

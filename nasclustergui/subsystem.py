@@ -28,7 +28,7 @@ from nasclustergui.core.impact import Effect, FailureScenario
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Plan, Step
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.profile import Profile
+from nasclustergui.core.profile import Profile, ServerKind
 from nasclustergui.core.recipe import Reader
 from nasclustergui.core.search import SearchItem, SearchSource
 from nasclustergui.core.topology import Edge, TopologyRow
@@ -654,6 +654,15 @@ class Subsystem(
         subsystem has no state.
         """
         return ()
+
+    server_kind: ServerKind | None = None  # The existing server that a profile can name for this subsystem
+
+    def check_server(self, profile: Profile, nodes: SshNodes, job: Job) -> tuple[bool, str]:
+        """Test the profile's server of `server_kind`. Return whether it has data of all nodes, and what was found.
+
+        Raises NasError with the cause if it cannot be queried.
+        """
+        return True, ""
 
     def connection_test_result(self, state: S) -> tuple[bool, str]:
         """Return the result of a profile's connection test: whether everything is online, and what responded.

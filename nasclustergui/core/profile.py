@@ -84,6 +84,36 @@ class EtcdProfile:
     user: str = ""
 
 
+class ServerKind(StrEnum):
+    """A server that a profile can name. The value is its section in the profile."""
+
+    PROMETHEUS = "prometheus"
+    LOKI = "loki"
+
+
+@dataclass(frozen=True)
+class ServerProfile:
+    """How to connect to an existing Prometheus or Loki. The password or token is stored in the keyring.
+
+    Attributes:
+        url: Including any sub-path. If empty, the server is looked for on the nodes.
+        node: The node through whose SSH connection it is reached, or "" to connect directly.
+        user: The user for basic authentication, or "".
+        token: Whether to log in with a bearer token.
+        ca: The CA certificate's PEM file, or "" for the system's CAs.
+        tenant: The value of the X-Scope-OrgID header, or "".
+        node_label: The label that names the node, or "" for the usual ones.
+    """
+
+    url: str = ""
+    node: str = ""
+    user: str = ""
+    token: bool = False
+    ca: str = ""
+    tenant: str = ""
+    node_label: str = ""
+
+
 @dataclass(frozen=True)
 class Profile:
     """The description of one cluster.
@@ -107,6 +137,8 @@ class Profile:
     ssh: SshDefaults = field(default_factory=SshDefaults)
     etcd: EtcdProfile = field(default_factory=EtcdProfile)
     recording_notice: str = ""
+    prometheus: ServerProfile = field(default_factory=ServerProfile)
+    loki: ServerProfile = field(default_factory=ServerProfile)
 
     @property
     def read_only_reason(self) -> str:
@@ -114,6 +146,9 @@ class Profile:
         if self.recording_notice or not self.read_only:
             return self.recording_notice
         return _("The profile of {cluster} is read-only.").format(cluster=self.name)
+
+    def server(self, kind: ServerKind) -> ServerProfile:
+        return self.loki if kind is ServerKind.LOKI else self.prometheus
 
     def node(self, name: str) -> NodeProfile | None:
         return next((node for node in self.nodes if node.name == name), None)
@@ -133,6 +168,10 @@ def without_endpoint(profile: Profile, url: str) -> Profile:
     """Remove an etcd endpoint, unless it is the last one: a profile without endpoints means a cluster without etcd."""
     remaining = tuple(known for known in profile.etcd.endpoints if known != url)
     return replace(profile, etcd=replace(profile.etcd, endpoints=remaining)) if remaining else profile
+
+
+def with_server(profile: Profile, kind: ServerKind, server: ServerProfile) -> Profile:
+    return replace(profile, loki=server) if kind is ServerKind.LOKI else replace(profile, prometheus=server)
 
 
 def with_role(profile: Profile, node: str, role: str) -> Profile:

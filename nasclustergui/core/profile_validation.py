@@ -7,10 +7,11 @@ import unicodedata
 from collections.abc import Iterable, Iterator
 from pathlib import PurePosixPath, PureWindowsPath
 from typing import TypeVar
+from urllib.parse import urlsplit
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.core.profile import NodeProfile, NodeRole, Profile
+from nasclustergui.core.profile import NodeProfile, NodeRole, Profile, ServerKind, ServerProfile
 from nasclustergui.core.text import printable
 
 T = TypeVar("T")
@@ -21,6 +22,7 @@ _IPV6_PATTERN = re.compile(r"[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]+(%[A-Za-z0-9_.-]+)?")
 _USER_PATTERN = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.+@\\-]*\$?")
 _NODE_PATTERN = re.compile(r"\w[\w.-]*")
 _COLOUR_PATTERN = re.compile(r"#[0-9A-Fa-f]{6}")
+_URL_PATTERN = re.compile(r"(https?://[^/]+)(/[A-Za-z0-9_.~%:+=,/-]*)?")
 _ENDPOINT_PATTERN = re.compile(r"(?:https?://)?(?P<host>\[[^\]]+\]|[^:/\[\]]+)(?::(?P<port>[0-9]{1,5}))?/?")
 
 
@@ -58,6 +60,9 @@ def _check_profile(profile: Profile) -> Iterator[InvalidInput]:
     yield from _check_duplicates(profile.nodes)
     yield from _check_balancers(profile)
     yield from _check_etcd(profile)
+    for kind in ServerKind:
+        if profile.server(kind) != ServerProfile():
+            yield from _check_server(kind, profile.server(kind))
 
 
 def _check_node(field_prefix: str, node: NodeProfile) -> Iterator[InvalidInput]:
@@ -137,6 +142,27 @@ def _check_etcd(profile: Profile) -> Iterator[InvalidInput]:
             _("Specify both files or neither."),
         )
     yield from _check_label(etcd.user, "etcd.user", _("The etcd user"))
+
+
+def _check_server(kind: ServerKind, server: ServerProfile) -> Iterator[InvalidInput]:
+    """Check all but the node, whose removal from the cluster must not make the profile invalid."""
+    if not _is_server_url(server.url):  # The message omits the URL, which may contain a password.
+        hint = _("Use the format https://host:port/path, without a login or parameters.")
+        yield _error(f"{kind}.url", _("The URL of {name} is not valid."), hint, name=kind.capitalize())
+    if server.user and server.token:
+        yield _error(f"{kind}.user", _("Log in either with a user or with a token."))
+    yield from _check_path(f"{kind}.ca", server.ca)
+    for key, pattern in {"user": r"[^:\x00-\x1f]+", "tenant": "[!-~]+", "node_label": "[A-Za-z_][A-Za-z0-9_]*"}.items():
+        if (text := getattr(server, key)) and not re.fullmatch(pattern, text):
+            yield _error(f"{kind}.{key}", _("“{text}” contains invalid characters."), text=text)
+
+
+def _is_server_url(text: str) -> bool:
+    match = _URL_PATTERN.fullmatch(text)
+    try:
+        return bool(match and _is_endpoint(match[1]) and (urlsplit(text).hostname or "").encode("idna"))
+    except ValueError:
+        return False
 
 
 def _is_endpoint(text: str) -> bool:

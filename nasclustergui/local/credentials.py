@@ -33,6 +33,10 @@ class Credentials:
     def sudo_password(self, user: str, host: str) -> Secret | None:
         return None
 
+    def server_secret(self, user: str, url: str, cluster: str) -> Secret | None:
+        """Return the password for an HTTP server, or its token if `user` is empty."""
+        return None
+
     def answer(self, user: str, host: str, prompt: str) -> Secret | None:
         """Answer another prompt from the server, such as for a one-time code."""
         return None

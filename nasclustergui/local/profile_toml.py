@@ -9,15 +9,24 @@ from typing import Any, TypeVar
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.core.profile import Environment, EtcdProfile, NodeProfile, Profile, SshDefaults
+from nasclustergui.core.profile import (
+    Environment,
+    EtcdProfile,
+    NodeProfile,
+    Profile,
+    ServerKind,
+    ServerProfile,
+    SshDefaults,
+)
 from nasclustergui.local.toml_files import display_path, format_toml, parse_toml
 
 T = TypeVar("T")
 
-TOP_KEYS = ("name", "environment", "colour", "read_only", "location", "balancers", "ssh", "nodes", "etcd")
+TOP_KEYS = ("name", "environment", "colour", "read_only", "location", "balancers", "ssh", "nodes", "etcd", *ServerKind)
 SSH_KEYS = ("user", "port", "identity_files", "known_hosts", "config", "agent")
 NODE_KEYS = ("name", "host", "user", "port", "rack", "role", "jump", "identity_files")
 ETCD_KEYS = ("endpoints", "ca", "cert", "key", "user")
+SERVER_KEYS = ("url", "node", "user", "token", "ca", "tenant", "node_label")
 _PATH_KEYS = ("identity_files", "known_hosts", "config", "ca", "cert", "key")
 
 
@@ -49,7 +58,13 @@ def profile_from(data: Mapping[str, Any], source: str) -> Profile:
         balancers=top.get("balancers", ()),
         ssh=SshDefaults(**_Table(data.get("ssh", {}), "ssh", source, SSH_KEYS).values(SshDefaults)),
         etcd=EtcdProfile(**_Table(data.get("etcd", {}), "etcd", source, ETCD_KEYS).values(EtcdProfile)),
+        prometheus=_parse_server(data, ServerKind.PROMETHEUS, source),
+        loki=_parse_server(data, ServerKind.LOKI, source),
     )
+
+
+def _parse_server(data: Mapping[str, Any], kind: ServerKind, source: str) -> ServerProfile:
+    return ServerProfile(**_Table(data.get(kind, {}), kind, source, SERVER_KEYS).values(ServerProfile))
 
 
 def _parse_node(table: _Table) -> NodeProfile:
@@ -128,6 +143,7 @@ def profile_data(profile: Profile) -> dict[str, Any]:
         "ssh": _non_default_values(profile.ssh, SSH_KEYS),
         "nodes": [_non_default_values(node, NODE_KEYS) for node in profile.nodes],
         "etcd": _non_default_values(profile.etcd, ETCD_KEYS),
+        **{kind.value: _non_default_values(profile.server(kind), SERVER_KEYS) for kind in ServerKind},
     }
     return (
         data

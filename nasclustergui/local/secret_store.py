@@ -157,6 +157,10 @@ class StoredCredentials(Credentials):
         text = _("Password for etcd user {user} in {cluster}").format(user=user, cluster=cluster)
         return self._get_or_prompt(PromptKind.ETCD_PASSWORD, (user, cluster), text)
 
+    def server_secret(self, user: str, url: str, cluster: str) -> Secret | None:
+        text = _("Password for {user} on {host}") if user else _("Token for {host}")
+        return self._get_or_prompt(PromptKind.SERVER_SECRET, (user, url, cluster), text.format(user=user, host=url))
+
     def answer(self, user: str, host: str, prompt: str) -> Secret | None:
         """Prompt for the answer to a server's challenge. It is never stored."""
         if self._ask is None:
@@ -205,6 +209,7 @@ def secret_key(kind: PromptKind, *identity: str) -> str:
         PromptKind.PASSWORD: "ssh",
         PromptKind.SUDO_PASSWORD: "sudo",
         PromptKind.ETCD_PASSWORD: "etcd",
+        PromptKind.SERVER_SECRET: "http",
         PromptKind.CA_PASSPHRASE: "ca",
         PromptKind.ANSWER: "answer",
     }[kind]

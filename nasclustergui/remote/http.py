@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Mapping
+from http import HTTPStatus
 from http.client import HTTPConnection, HTTPException
 from typing import TYPE_CHECKING, Protocol
 from urllib.parse import urlencode
@@ -12,7 +13,7 @@ from nasclustergui.core.errors import CommandFailed, NodeError, ServiceDown, Une
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.threads import DeadlineExceeded
-from nasclustergui.remote.ssh.tunnel import current_deadline, open_forwarded, request_deadline
+from nasclustergui.remote.ssh.tunnel import Tunnel, current_deadline, open_forwarded, request_deadline
 
 if TYPE_CHECKING:
     from nasclustergui.remote.ssh.channel import ChannelRefused
@@ -20,6 +21,7 @@ if TYPE_CHECKING:
 
 DEFAULT_TIMEOUT = 5.0
 HOST = "127.0.0.1"
+NO_TENANT = "no org id"  # the response of Loki and Mimir
 _HEADERS = {"Connection": "close"}  # A new channel costs one round trip, and none stays open on the node.
 
 
@@ -74,22 +76,27 @@ class HttpNode:
         except (HTTPException, OSError) as error:
             raise self._translate_error(error, request_line) from error
         if status // 100 != 2:
-            raise CommandFailed(self.node.name, request_line, status, _error_message(response))
+            message = error_message(response)
+            raise CommandFailed(self.node.name, request_line, status, message, hint=status_hint(status, message))
         return response
 
-    def _exchange(self, request: str, path: str, body: bytes) -> tuple[int, bytes]:
+    def open_tunnel(self) -> Tunnel:
+        """Connect to the port within the current request's deadline."""
         from nasclustergui.remote.ssh.channel import ChannelRefused
 
+        try:
+            return open_forwarded(self.node, "direct-tcpip", (self.host, self.port, HOST, 0), current_deadline.get())
+        except ChannelRefused as error:
+            raise self._refusal_error(error) from error
+
+    def _exchange(self, request: str, path: str, body: bytes) -> tuple[int, bytes]:
         connection = HTTPConnection(self.host, self.port)
         try:
-            endpoints = (self.host, self.port, HOST, 0)
-            connection.sock = open_forwarded(self.node, "direct-tcpip", endpoints, current_deadline.get())
+            connection.sock = self.open_tunnel()
             content_type = {"Content-Type": "application/json"} if body else {}
             connection.request(request.split()[0], path, body or None, _HEADERS | content_type)
             with connection.getresponse() as response:
                 return response.status, response.read()
-        except ChannelRefused as error:
-            raise self._refusal_error(error) from error
         finally:
             connection.close()
 
@@ -113,7 +120,26 @@ class HttpNode:
         return UnexpectedOutput(message, details=f"{request}\n{error!r}")
 
 
-def _error_message(response: bytes) -> str:
+def status_hint(status: int, message: str) -> str:
+    """Name the connection setting that an error response points to, or return ""."""
+    if NO_TENANT in message:
+        return _("The server requires a tenant. Enter it with the server's URL in the profile.")
+    if status == HTTPStatus.UNAUTHORIZED:
+        return _("The server requires a login. Enter it with the server's URL in the profile.")
+    if status == HTTPStatus.FORBIDDEN:
+        return _("This login is not allowed to read from the server.")
+    if status == HTTPStatus.BAD_REQUEST and "HTTPS" in message:
+        return _("The server requires TLS. Enter its URL with https:// in the profile.")
+    if status == HTTPStatus.NOT_FOUND or "unsupported path" in message:
+        return _("The API is not at this path. Enter the server's URL with the right sub-path in the profile.")
+    if status // 100 == 3:
+        return _("The server redirects the request. Enter the final URL in the profile.")
+    if status in (HTTPStatus.BAD_GATEWAY, HTTPStatus.GATEWAY_TIMEOUT):
+        return _("A proxy responded, but the server behind it did not.")
+    return ""
+
+
+def error_message(response: bytes) -> str:
     """Extract the error message from a response. Prometheus wraps it in JSON, Alertmanager sometimes, Loki never."""
     text = response.decode("utf-8", "replace")
     try:

@@ -97,7 +97,11 @@ def is_service(subject: str) -> bool:
 
 
 def _testable_services(profile: Profile) -> list[Subsystem[Any, Any]]:
-    return [subsystem for subsystem in configured_subsystems(profile) if subsystem.has_connection_test]
+    return [
+        subsystem
+        for subsystem in configured_subsystems(profile)
+        if subsystem.has_connection_test or (subsystem.server_kind and profile.server(subsystem.server_kind).url)
+    ]
 
 
 def pending_result(subject: str) -> ConnectionResult:
@@ -189,13 +193,16 @@ def _failure_result(name: str, error: NasError) -> ConnectionResult:
 def _test_service(session: Session, service: Subsystem[Any, Any], report: ResultCallback, job: Job) -> None:
     report(pending_result(service.id))
     try:
-        is_healthy, text = service.connection_test_result(session.of(service).read(job))
+        if service.server_kind:
+            is_healthy, text = service.check_server(session.profile, session.nodes, job)
+        else:
+            is_healthy, text = service.connection_test_result(session.of(service).read(job))
     except NasError as error:
         report(
             ConnectionResult(
                 subject=service.id,
                 state="critical",
-                label=_("Not responding"),
+                label=_("Failed") if service.server_kind else _("Not responding"),
                 text=str(error),
                 hint=error.hint,
                 error=error,

@@ -210,6 +210,7 @@ def _dialog_texts(kind: PromptKind) -> tuple[str, str, str]:
         PromptKind.PASSWORD: (_("Log in"), _("Log in"), password),
         PromptKind.SUDO_PASSWORD: (_("sudo password"), _("Use password"), password),
         PromptKind.ETCD_PASSWORD: (_("Log in to etcd"), _("Log in"), password),
+        PromptKind.SERVER_SECRET: (_("Log in"), _("Log in"), _("Enter the password or token")),
         PromptKind.ANSWER: (_("Server prompt"), _("Send answer"), _("Enter the answer")),
     }[kind]
 

@@ -11,7 +11,7 @@ from PySide6.QtWidgets import QCheckBox, QComboBox, QLineEdit, QSpinBox, QWidget
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.core.profile import Environment, Profile, SshDefaults
+from nasclustergui.core.profile import Environment, Profile, ServerKind, SshDefaults
 from nasclustergui.registry import profile_parts
 from nasclustergui.ui.pages.profile_part import ProfilePart
 from nasclustergui.ui.theme import manager as theme
@@ -19,6 +19,7 @@ from nasclustergui.ui.widgets.environment import EnvironmentStripe, environment_
 from nasclustergui.ui.widgets.list_fields import FilesField, PathField
 from nasclustergui.ui.widgets.parts import Field, Panel, clear_layout, col, combo, label, row, side_by_side
 from nasclustergui.window.profile_form_nodes import MissingValue, NodesForm, form_problems
+from nasclustergui.window.profile_form_server import ServerForm
 
 # Each has a contrast of at least 4.5:1 with white text, and none is a status colour.
 STRIPE_COLOURS = ("#1E4E8C", "#4338CA", "#0E7490", "#4D7C0F", "#7C4A1E", "#9D174D", "#374151")
@@ -225,11 +226,13 @@ class ProfileForm(QWidget):
         self.nodes = NodesForm()
         self.login = SshLoginForm()
         self.services: tuple[ProfilePart, ...] = tuple(part() for part in profile_parts())
+        self.servers = tuple(ServerForm(kind) for kind in ServerKind)
         self.problems: tuple[InvalidInput, ...] = ()
         self._taken_names: frozenset[str] = frozenset()
-        self._parts: tuple[ProfilePart, ...] = (self.cluster, self.nodes, self.login, *self.services)
+        self._parts: tuple[ProfilePart, ...] = (self.cluster, self.nodes, self.login, *self.services, *self.servers)
         pair = row((_card(self.login), 1), *((_card(part), 1) for part in self.services), gap=12)
-        self.setLayout(col(_card(self.cluster), (self.nodes, 1), pair, gap=12, margins=(24, 16, 24, 16)))
+        servers = row(*((_card(part), 1) for part in self.servers), gap=12)
+        self.setLayout(col(_card(self.cluster), (self.nodes, 1), pair, servers, gap=12, margins=(24, 16, 24, 16)))
         for part in self._parts:
             part.edited.connect(self._validate)
         self._validate()

@@ -50,6 +50,7 @@ class FakeLoki:
     port = 3100
     max_bytes = 4 << 20
     tenant = ""
+    token = ""  # required by `serving`, like a proxy in front of Loki
 
     def __init__(self, *lines: Line, most: int = 5000) -> None:
         self.lines = list(lines)
@@ -187,6 +188,9 @@ def serving(loki: FakeLoki) -> Iterator[int]:
             if loki.tenant and not tenant:
                 status = 401
                 body = b"no org id\n"
+            if loki.token and self.headers["Authorization"] != f"Bearer {loki.token}":
+                status = 403
+                body = f"invalid: {self.headers['Authorization']}".encode()
             self.send_response(status)
             self.end_headers()
             self.wfile.write(body)

@@ -80,6 +80,9 @@ def _central_node_with(**fields: Any) -> MonitoringState:
 
 
 PROBLEM_STATES = {
+    "the existing Prometheus cannot be read": replace(
+        healthy_monitoring(), external_server="metrics:443", external_error="The password was rejected."
+    ),
     "Prometheus cannot scrape a node": _with_failing_target(),
     **{
         f"an alert: {name}": replace(healthy_monitoring(), alerts=(Alert(name, "node2", 97.0, time.time() - 900),))

@@ -38,6 +38,8 @@ class SshNodes:
         self.profile = profile
         self._known_hosts = known_hosts or own_known_hosts_file()
         self._credentials = CredentialCache(credentials or Credentials())
+        # Separate, so that an open prompt for an HTTP server does not hold up SSH logins.
+        self.server_credentials = CredentialCache(credentials or Credentials())
         self._config = SshConfig(profile.ssh)
         self._lock = threading.Lock()
         self._cached_connector: Connector | None = None
@@ -187,6 +189,7 @@ class SshNodes:
     def retry_now(self, name: str | None = None) -> None:
         """Reconnect now to one node, or to all disconnected ones, repeating any prompts that were dismissed."""
         self._credentials.forget_dismissed()
+        self.server_credentials.forget_dismissed()
         for node in self._nodes.values() if name is None else (self._nodes[name],):
             node.retry_now()
 

@@ -89,7 +89,7 @@ class LogSession:
     def __init__(self, nodes: SshNodes, query: LogQuery, *, count: int = PAGE_SIZE) -> None:
         self.query = query
         self.live = query.until is None
-        self.recorded = any(playback_of(nodes[name]) is not None for name in query.nodes)
+        self.recorded = any(playback_of(nodes[name]) is not None for name in query.nodes if name in nodes)
         self._nodes = nodes
         self._page_size = count
         self._job = Job("logs", quiet=True)
@@ -278,7 +278,7 @@ class LogSession:
         if logs is None or source is None:
             return None
         return read_page(
-            node=self._nodes[logs.collector or name],
+            node=self._nodes[logs.reading_node],
             logs=logs,
             source=source,
             query=self.query,
@@ -343,7 +343,7 @@ class LogSession:
 
     def _offline_since(self, name: str) -> float:
         """Return since when a node that never responded to this query has been offline, as Unix time."""
-        info = getattr(self._nodes[name], "info", None)
+        info = getattr(self._nodes[name], "info", None) if name in self._nodes else None
         offline = info is not None and info.state is not LinkState.ONLINE
         return float(info.since) if offline and info is not None else wall_time()
 

@@ -143,6 +143,11 @@ class NodeLogs:
     has_loki: bool = False
     loki_address: str = LOOPBACK
 
+    @property
+    def reading_node(self) -> str:
+        """The node on which the commands that read these logs run."""
+        return self.collector or self.node
+
     def source(self, name: str) -> LogSource | None:
         return next((source for source in self.sources if source.id == name), None)
 

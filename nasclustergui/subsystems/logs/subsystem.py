@@ -5,6 +5,7 @@ from __future__ import annotations
 from typing import Any
 
 from nasclustergui.core.i18n import _
+from nasclustergui.core.profile import ServerKind
 from nasclustergui.subsystem import NodeAction, Subsystem, lazy_hook
 
 
@@ -12,6 +13,8 @@ class LogsSubsystem(Subsystem[Any, Any]):
     """The logs subsystem; see `Subsystem` for the hooks."""
 
     id = name = "logs"
+    server_kind = ServerKind.LOKI
+    check_server = lazy_hook("external")
     drifts = lazy_hook("drift")  # `drift.drifts`, imported on first use
 
     def node_actions(self) -> tuple[NodeAction, ...]:

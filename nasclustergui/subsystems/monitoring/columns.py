@@ -111,6 +111,8 @@ def _rule_states(state: MonitoringState) -> Callable[[AlertRule], tuple[str, str
     managed_server_evaluates = node_state is not None and node_state in running and not node_state.error
     has_unmanaged_server = any(not other.error and not other.component(PROMETHEUS_SERVER).managed for other in running)
     may_have_server = any(other.error and (other in running or not other.components) for other in state.nodes)
+    has_unmanaged_server |= bool(state.external_server) and not state.external_error
+    may_have_server |= bool(state.external_error)
 
     def state_of(rule: AlertRule) -> tuple[str, str]:
         if rule.name in unloaded:

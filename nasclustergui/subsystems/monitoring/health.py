@@ -46,6 +46,16 @@ def problems(state: MonitoringState, unreachable: Collection[str]) -> Iterator[P
             action=setup_action,
             subject="monitoring",
         )
+    if state.external_error:
+        yield Problem(
+            key="monitoring/external-server",
+            severity=Severity.WARN,
+            title=_("{server} cannot be queried").format(server=state.external_server),
+            text=join_sentences(state.external_error, _("Its alerts and metrics are missing.")),
+            todo=(_("Check the server, and its settings in the cluster's profile."),),
+            action=Action("monitoring.targets", subject="", label=_("Show targets")),
+            subject="monitoring",
+        )
     yield from delivery_problems(state)
     for node_state in state.nodes:
         if not node_state.unreachable and node_state.node not in unreachable:

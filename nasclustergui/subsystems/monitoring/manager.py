@@ -16,12 +16,13 @@ from itertools import chain
 from typing import TYPE_CHECKING, Any, NamedTuple, TypeVar
 
 from nasclustergui.core.clock import wall_time
-from nasclustergui.core.errors import NasError, ServiceDown
+from nasclustergui.core.errors import CommandFailed, NasError, ServiceDown
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
+from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import Reader
 from nasclustergui.recording.states import recorded
 from nasclustergui.remote.http import DEFAULT_TIMEOUT, HttpNode
@@ -40,6 +41,7 @@ from nasclustergui.subsystems.monitoring.alerts.rules import (
     preview_on_history,
     prometheus_only_rules,
 )
+from nasclustergui.subsystems.monitoring.external import ExternalPrometheus, ExternalSnapshot
 from nasclustergui.subsystems.monitoring.labels import SeriesIdentity, identify_series
 from nasclustergui.subsystems.monitoring.model import (
     ALERTMANAGER,
@@ -105,6 +107,11 @@ class MonitoringManager(Manager[MonitoringState]):
 
         self._local_alerts: tuple[Alert, ...] = ()  # Alerts that the application evaluated itself
         self._query_values: dict[str, dict[SeriesIdentity, float]] = {}  # Latest query results of PromQL rules
+        self.apply_profile(cluster.profile)
+
+    def apply_profile(self, profile: Profile) -> None:
+        self._external = ExternalPrometheus(profile, self._cluster.nodes) if profile.prometheus.url else None
+        self._external_name = self._external.server.name if self._external else ""
 
     def plan_input_readers(self) -> Mapping[type, Reader]:
         """Return the function that re-reads the state when a plan is rebuilt."""
@@ -119,9 +126,11 @@ class MonitoringManager(Manager[MonitoringState]):
     def history(self) -> MetricHistory:
         from nasclustergui.subsystems.monitoring.history import MetricHistory
 
-        return MetricHistory(self._cluster, self.prometheus_nodes, self._query_range_on)
+        return MetricHistory(self._cluster, self.prometheus_nodes, self._query_chart)
 
     def expire(self) -> None:
+        if self._external:
+            self._external.expire()
         self._snapshots = {
             node: snapshot._replace(read_at=-IDLE_POLL_INTERVAL) for node, snapshot in self._snapshots.items()
         }
@@ -159,8 +168,10 @@ class MonitoringManager(Manager[MonitoringState]):
             max(snapshots, key=lambda snapshot: snapshot.retention),
         )
         settings = self._read_shared_settings(chain(*(snapshot.silences for snapshot in snapshots)), job)
+        external = self._external.read(job, max_age=POLL_INTERVAL) if self._external else ExternalSnapshot()
         all_alerts = chain(
-            self._evaluate_rules(settings.rules, central.node_state, bool(due), job),
+            self._evaluate_rules(settings.rules, self._rule_server(central.node_state, external), bool(due), job),
+            external.alerts,
             *(snapshot.alerts for snapshot in snapshots),
         )
         alerts = {(alert.rule, alert.subject, alert.labels): alert for alert in all_alerts}
@@ -168,13 +179,18 @@ class MonitoringManager(Manager[MonitoringState]):
             settings,
             nodes=node_states,
             targets=tuple(
-                sorted(chain(*(snapshot.targets for snapshot in snapshots)), key=lambda target: target.up is not False)
+                sorted(
+                    chain(external.targets, *(snapshot.targets for snapshot in snapshots)),
+                    key=lambda target: target.up is not False,
+                )
             ),
             alerts=tuple(sorted(alerts.values(), key=lambda alert: (not alert.firing, alert.since))),
             retention_days=central.retention[0],
             retention_size=central.retention[1],
             used_bytes=max(snapshot.used_bytes for snapshot in snapshots),
             read_at=wall_time(),
+            external_server=self._external_name,
+            external_error=external.error,
         )
         if not due and names and _shared_settings(state) != _shared_settings(self._state):
             self.expire()  # Another administrator changed the settings, so the central node's data is outdated too
@@ -183,9 +199,21 @@ class MonitoringManager(Manager[MonitoringState]):
         self._state = state
         return state
 
-    def _evaluate_rules(
-        self, rules: Iterable[AlertRule], central: MonitoringNode, requery: bool, job: Job
-    ) -> tuple[Alert, ...]:
+    def _rule_server(self, central: MonitoringNode, external: ExternalSnapshot) -> str:
+        """Return the server to query for PromQL rules, or "" if there is none or it evaluates them itself."""
+        server = central.component(PROMETHEUS_SERVER)
+        if (server.running and server.managed) or external.error:
+            return ""
+        return self._external_name or (central.node if server.running else "")
+
+    def _is_external(self, node_state: MonitoringNode) -> bool:
+        """Return whether the node's Prometheus is the profile's server, which needs that server's settings."""
+        if self._external is None or node_state.component(PROMETHEUS_SERVER).managed:
+            return False
+        server = self._external.server
+        return server.own_node == node_state.node and server.port == PORTS[PROMETHEUS_SERVER]
+
+    def _evaluate_rules(self, rules: Iterable[AlertRule], server: str, requery: bool, job: Job) -> tuple[Alert, ...]:
         """Evaluate rules against the latest samples.
 
         PromQL rules are evaluated by querying an unmanaged Prometheus, which does not have them and so raises no alerts
@@ -194,10 +222,9 @@ class MonitoringManager(Manager[MonitoringState]):
         prometheus_only = prometheus_only_rules()
         now = wall_time()
         rules = [rule for rule in rules if rule.enabled and rule != prometheus_only.get(rule.name)]
-        server = central.component(PROMETHEUS_SERVER)
         if requery:
-            query_rules = [rule for rule in rules if not rule.metric and server.running and not server.managed]
-            self._query_values = {rule.name: self._query_rule(central.node, rule, job) for rule in query_rules}
+            query_rules = [rule for rule in rules if not rule.metric and server]
+            self._query_values = {rule.name: self._query_rule(server, rule, job) for rule in query_rules}
         nodes = self._cluster.machines.read().nodes
         samples = {node.name: node.sample for node in nodes if node.online and node.sample is not None}
         before = self._local_alerts if now - self._state.read_at < MAX_READING_GAP else ()
@@ -217,7 +244,10 @@ class MonitoringManager(Manager[MonitoringState]):
 
     def _by_series(self, curves: Sequence[QuerySeries], server: str) -> dict[SeriesIdentity, QuerySeries]:
         """Key the query results by identity. A series that belongs to no node is named in PromQL notation."""
-        identities = identify_series([curve.labels for curve in curves], self._cluster.profile.hosts, server)
+        labels = [curve.labels for curve in curves]
+        if self._external and server == self._external_name:
+            labels = [self._external.with_node_label(item) for item in labels]
+        identities = identify_series(labels, self._cluster.profile.hosts, server)
         nodes = {node.name for node in self._cluster.profile.nodes}
         return {
             series if series.subject in nodes else SeriesIdentity(curve.name): curve
@@ -245,7 +275,7 @@ class MonitoringManager(Manager[MonitoringState]):
         components, used = run_query(self._cluster.nodes[node], components_query(), job)
         snapshot = MonitoringSnapshot(MonitoringNode(node, components), time.monotonic(), used_bytes=used)
         try:
-            if snapshot.node_state.component(PROMETHEUS_SERVER).running:
+            if snapshot.node_state.component(PROMETHEUS_SERVER).running and not self._is_external(snapshot.node_state):
                 snapshot = self._with_prometheus(snapshot, job)
             elif snapshot.node_state.component(ALERTMANAGER).managed:
                 files = run_query(self._cluster.nodes[node], alerting_files_query(), job)
@@ -258,7 +288,11 @@ class MonitoringManager(Manager[MonitoringState]):
             if any(alert.firing for alert in snapshot.alerts):
                 snapshot = snapshot._replace(node_state=self._with_notifications(snapshot.node_state, job))
         except NasError as error:
-            return snapshot._replace(node_state=replace(snapshot.node_state, error=str(error)))
+            return snapshot._replace(
+                node_state=replace(
+                    snapshot.node_state, error=error.with_hint if isinstance(error, CommandFailed) else str(error)
+                )
+            )
         return snapshot
 
     def _with_notifications(self, node_state: MonitoringNode, job: Job) -> MonitoringNode:
@@ -289,7 +323,12 @@ class MonitoringManager(Manager[MonitoringState]):
             or any(api.FEDERATION_PATH in target.address for target in targets)
         )
         if not (node_state.component(PROMETHEUS_SERVER).managed and federates):
-            retention, (_loaded_at, succeeded) = self._get(node, _RUNTIME_INFO, job, _retention_and_reload)
+            try:
+                retention, (_loaded_at, succeeded) = self._get(node, _RUNTIME_INFO, job, _retention_and_reload)
+            except CommandFailed as error:
+                if "unsupported path" not in error.stderr:  # the response of VictoriaMetrics
+                    raise
+                return snapshot._replace(targets=targets, alerts=alerts)
             node_state = replace(node_state, reload_failed=not succeeded)
             return snapshot._replace(node_state=node_state, targets=targets, alerts=alerts, retention=retention)
         files = run_query(self._cluster.nodes[node], alerting_files_query(), job)
@@ -346,6 +385,8 @@ class MonitoringManager(Manager[MonitoringState]):
         timeout: float = DEFAULT_TIMEOUT,
         query: Mapping[str, object] | None = None,
     ) -> T:
+        if self._external and node == self._external_name:
+            return self._external.get(path, job, parse, query, timeout)
         response = HttpNode(self._cluster.nodes[node], PORTS[component]).request(path, job, query, seconds=timeout)
         return api.parse_response(node, response, parse)
 
@@ -355,8 +396,11 @@ class MonitoringManager(Manager[MonitoringState]):
         """Return the nodes with a running Prometheus, the central one first. Reads the state if that has not happened
         yet.
 
-        An unresponsive server would block every query, so it is left out as long as another one responds.
+        An unresponsive server would block every query, so it is left out as long as another one responds. If the
+        profile names a server, only its name is returned.
         """
+        if self._external:
+            return (self._external_name,)
         state = self._state if self._state.nodes else self.read(job)
         running = [node_state for node_state in state.nodes if node_state.component(PROMETHEUS_SERVER).running]
         responsive = [node_state for node_state in running if not node_state.error] or running
@@ -413,6 +457,20 @@ class MonitoringManager(Manager[MonitoringState]):
 
         playback = self._cluster.playback
         return () if playback is None else query_results.recorded_queries(playback)
+
+    def _query_chart(
+        self, server: str, query: str, since: float, until: float, step: float, job: Job
+    ) -> Sequence[QuerySeries]:
+        external = self._external
+        query = external.adapt_chart_query(query) if external else query
+        result = self._query_range_on(server, query, since=since, until=until, step=step, job=job)
+        if external is None:
+            return result
+        return [
+            item._replace(labels=external.with_node_label(item.labels))
+            for item in result
+            if external.find_node(item.labels)
+        ]
 
     def _query_range_on(
         self, node: str, query: str, since: float, until: float, step: float, job: Job

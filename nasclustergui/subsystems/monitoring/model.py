@@ -246,6 +246,8 @@ class MonitoringState:
             administrators.
         etcd_error: Why those settings could not be read and are stale.
         invalid_keys: Keys of stored settings that cannot be parsed.
+        external_server: The name of the existing server in the profile, if any.
+        external_error: Why that server could not be read.
     """
 
     nodes: tuple[MonitoringNode, ...] = ()
@@ -262,6 +264,13 @@ class MonitoringState:
     etcd_error: str = ""
     invalid_keys: tuple[str, ...] = ()
     read_at: float = field(default=0.0, compare=False)
+    external_server: str = ""
+    external_error: str = ""
+
+    @property
+    def has_prometheus(self) -> bool:
+        """Whether there is a server to query."""
+        return bool(self.external_server) or any(node.component(PROMETHEUS_SERVER).running for node in self.nodes)
 
     @property
     def central_node(self) -> str:

@@ -8,6 +8,7 @@ from typing import TYPE_CHECKING, Any
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.events import Event, Problem
 from nasclustergui.core.i18n import _
+from nasclustergui.core.profile import ServerKind
 from nasclustergui.subsystem import Cluster, NodeAction, NodeActionGroup, Subsystem, lazy_hook
 from nasclustergui.subsystems.monitoring import health
 from nasclustergui.subsystems.monitoring.alerts.suppression import suppression_reason
@@ -21,6 +22,8 @@ class Monitoring(Subsystem[MonitoringState, "MonitoringManager"]):
     id = "monitoring"
     name = "Monitoring"
     search_items = lazy_hook("search")
+    server_kind = ServerKind.PROMETHEUS
+    check_server = lazy_hook("external")
     drifts = lazy_hook("drift")
     lifecycle_steps = lazy_hook("plans")
     check_reboot = lazy_hook("reboot")

@@ -99,7 +99,7 @@ def _read_timeline(
     for name in [name for name in nodes if name not in logs]:
         if not session.playback and (collected := find_collected_logs(session.nodes, name, job)) is not None:
             logs[name] = collected
-            nodes[name] = session.nodes[collected.collector]
+            nodes[name] = session.nodes[collected.reading_node]
             print_note(
                 _("{node}: showing the logs that {other} collected from it.").format(
                     node=name, other=collected.collector
@@ -139,7 +139,7 @@ def _read_timeline(
             job,
         )
         pages = [answer for answer in answers.values() if isinstance(answer, LogPage)]
-        errors += [page.error for page in pages if page.error is not None]
+        errors += [error for page in pages for error in (page.error, page.omission) if error is not None]
         for page in pages:
             timeline.add_page(page)
         if sum(map(match, timeline.entries[timeline.first_visible_index :])) >= count or timeline.is_full():

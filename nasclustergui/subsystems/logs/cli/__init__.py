@@ -5,7 +5,9 @@ from __future__ import annotations
 import argparse
 
 from nasclustergui.console.commands import CommandGroup, add_common_options, entry_count
+from nasclustergui.console.server_commands import add_server_commands
 from nasclustergui.core.i18n import _
+from nasclustergui.core.profile import ServerKind
 from nasclustergui.subsystems.logs.model import LogSeverity
 
 
@@ -54,3 +56,4 @@ def add(parser: argparse.ArgumentParser) -> None:
     commands.add_command(
         "stop-collecting", _("remove log collection, including the collected logs"), "collect.cli:stop", change=True
     )
+    add_server_commands(commands, ServerKind.LOKI)

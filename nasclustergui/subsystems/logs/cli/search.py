@@ -21,7 +21,14 @@ from nasclustergui.subsystems.logs.loki_session import LokiSession
 from nasclustergui.subsystems.logs.model import LogEntry, LogQuery, LogSeverity, NodeLogs
 from nasclustergui.subsystems.logs.read.formatting import entry_data, format_entry
 from nasclustergui.subsystems.logs.read.logql import build_logql
-from nasclustergui.subsystems.logs.read.loki import LOKI_SOURCE, LokiLogs, loki_on_node, query_loki, read_labels
+from nasclustergui.subsystems.logs.read.loki import (
+    LOKI_SOURCE,
+    LokiLogs,
+    loki_of_profile,
+    loki_on_node,
+    query_loki,
+    read_labels,
+)
 from nasclustergui.subsystems.logs.read.reader import read_logs
 
 
@@ -73,11 +80,13 @@ def _build_query(service: HttpService, options: Namespace, job: Job) -> str:
 
 
 def _find_loki(session: Session, node: str, job: Job) -> HttpService:
-    """Return the Loki on `node`, or the first one found if that is empty."""
+    """Return the Loki on `node`, or else the profile's, or else the first one found."""
     if node:
         if node not in session.nodes:
             raise InvalidInput(_("There is no node {node}.").format(node=node), field="on")
         return loki_on_node(session.nodes[node], read_logs(session.nodes[node], job).loki_address)
+    if loki := loki_of_profile(session.profile, session.nodes):
+        return loki
     results = gather({name: partial(read_logs, session.nodes[name]) for name in session.nodes}, job)
     for name, logs in results.items():
         if isinstance(logs, NodeLogs) and logs.has_loki:

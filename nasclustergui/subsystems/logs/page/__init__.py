@@ -4,10 +4,16 @@ from __future__ import annotations
 
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.logs.page.page import LogsPage
+from nasclustergui.subsystems.logs.read.loki import loki_of_profile
 from nasclustergui.ui.jobs.runner import Jobs
 
 __all__ = ["LogsPage"]
 
 
 def make(session: Session, jobs: Jobs) -> LogsPage:
-    return LogsPage(session.nodes, [node.name for node in session.profile.nodes], jobs)
+    return LogsPage(
+        session.nodes,
+        [node.name for node in session.profile.nodes],
+        jobs,
+        loki_of_profile(session.profile, session.nodes),
+    )

@@ -77,7 +77,8 @@ class LogsPage(ServicePage):
 
     page_id = "logs"
 
-    def __init__(self, nodes: SshNodes, names: list[str], jobs: Jobs) -> None:
+    def __init__(self, nodes: SshNodes, names: list[str], jobs: Jobs, loki: HttpService | None = None) -> None:
+        """`loki` is the server that the profile names, if any."""
         super().__init__()
         self._nodes = nodes
         self._jobs = jobs
@@ -89,6 +90,9 @@ class LogsPage(ServicePage):
         self._line_counts: LineCounts | None = None
         self.set_page_layout(PageLayout(_("Logs"), [Tab("logs", _("Logs"), self._create_tab)]))
         self.filters = LogFilterBar(names, search_field=self.page_layout.tabs.filter)
+        if loki is not None:
+            self._loki_services[loki.name] = loki
+            self.filters.add_loki(loki.name)
         self.model = LogModel(self)
         self.table = LogTable(self.model)
         self.detail = EntryDetail(self._read_fields)

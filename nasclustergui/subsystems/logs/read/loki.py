@@ -13,8 +13,11 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import CommandFailed, InvalidInput, NasError, UnexpectedOutput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
+from nasclustergui.core.profile import Profile, ServerKind
 from nasclustergui.remote.http import HttpNode, HttpService
+from nasclustergui.remote.http_server import HttpServer
 from nasclustergui.remote.node import Node
+from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.subsystems.logs.model import (
     LOKI,
     LOOPBACK,
@@ -77,6 +80,10 @@ class LokiLogs(NodeLogs):
     logql: str = ""
     node_names: frozenset[str] = frozenset()
 
+    @property
+    def reading_node(self) -> str:
+        return self.node  # The collector may be outside the cluster; `service` does the reading.
+
     @cached_property
     def pager(self) -> LokiPager:
         return LokiPager(self.read_lines)
@@ -127,7 +134,7 @@ class LokiLogs(NodeLogs):
         node = self.node
         offset = int(timestamp_ns)
         if self.node_names:
-            host = next((labels[name] for name in _NODE_LABELS if name in labels), "")
+            host = next((labels[name] for name in _node_labels(self.service) if name in labels), "")
             short = host.partition(".")[0]
             node = short if short in self.node_names else host
         unit = next((labels[name] for name in _UNIT_LABELS if name in labels), "")
@@ -187,18 +194,33 @@ def _severity(labels: Mapping[str, str]) -> LogSeverity:
     return LEVELS.get((labels.get("level") or labels.get("detected_level", "")).lower(), LogSeverity.INFO)
 
 
+def loki_of_profile(profile: Profile, nodes: SshNodes) -> HttpService | None:
+    return HttpServer(profile, ServerKind.LOKI, nodes) if profile.loki.url else None
+
+
 def loki_on_node(node: Node, address: str = LOOPBACK) -> HttpService:
     return HttpNode(node, PORT, address)
 
 
 def node_logs_in_loki(service: HttpService, name: str, job: Job | None) -> LokiLogs | None:
     """Return the logs that Loki has of the node `name`. Raises NasError if there is no Loki."""
-    for label, values in read_labels(service, job, _NODE_LABELS).items():
+    selector = read_node_selectors(service, job).get(name)
+    return LokiLogs(name, (LOKI_SOURCE,), collector=service.name, service=service, logql=selector) if selector else None
+
+
+def read_node_selectors(service: HttpService, job: Job | None) -> dict[str, str]:
+    """Return a stream selector for each machine that Loki knows, by its name with and without the domain."""
+    selectors: dict[str, str] = {}
+    for label, values in read_labels(service, job, _node_labels(service)).items():
         for value in values:
-            if name in (value, value.partition(".")[0]):
-                selector = f"{{{label}={json.dumps(value)}}}"
-                return LokiLogs(name, (LOKI_SOURCE,), collector=service.name, service=service, logql=selector)
-    return None
+            for name in (value, value.partition(".")[0]):
+                selectors.setdefault(name, f"{{{label}={json.dumps(value)}}}")
+    return selectors
+
+
+def _node_labels(service: HttpService | None) -> tuple[str, ...]:
+    configured = service.settings.node_label if isinstance(service, HttpServer) else ""
+    return (configured,) if configured else _NODE_LABELS
 
 
 def query_loki(nodes: Iterable[str], service: HttpService, query: str) -> LokiLogs:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from dataclasses import replace
 from functools import partial
 
@@ -12,6 +13,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather
 from nasclustergui.remote.node import Node, Nodes
+from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.subsystems.logs.collect.model import collected_directory_name
 from nasclustergui.subsystems.logs.commands.listing import COLLECTED_DIRECTORY, list_logs, parse_logs
 from nasclustergui.subsystems.logs.commands.pages import (
@@ -37,7 +39,7 @@ from nasclustergui.subsystems.logs.read.journal import (
     parse_collected_journal_header,
     parse_journal,
 )
-from nasclustergui.subsystems.logs.read.loki import LokiLogs, loki_on_node, node_logs_in_loki
+from nasclustergui.subsystems.logs.read.loki import LokiLogs, loki_of_profile, loki_on_node, node_logs_in_loki
 from nasclustergui.subsystems.logs.read.recorded import RecordedLogs, matches_query, playback_of, recorded_logs
 
 BLOCK_SIZE = 256 * 1024  # bytes per read
@@ -68,6 +70,9 @@ def find_collected_logs(nodes: Nodes, name: str, job: Job | None = None) -> Node
         candidates = [logs for logs in results if isinstance(logs, NodeLogs)]
         if candidates:
             return max(candidates, key=lambda logs: max(source.modified for source in logs.sources))
+    if isinstance(nodes, SshNodes) and (loki := loki_of_profile(nodes.profile, nodes)):
+        with suppress(NasError):
+            return node_logs_in_loki(loki, name, job)
     return None
 
 

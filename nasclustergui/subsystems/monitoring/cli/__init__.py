@@ -7,7 +7,9 @@ import re
 from functools import partial
 
 from nasclustergui.console.commands import CommandGroup, add_common_options, entry_count, time_span
+from nasclustergui.console.server_commands import add_server_commands
 from nasclustergui.core.i18n import _
+from nasclustergui.core.profile import ServerKind
 from nasclustergui.subsystems.monitoring.metrics import node_metrics
 
 
@@ -47,6 +49,7 @@ def add(parser: argparse.ArgumentParser) -> None:
     )
     folder = {"folder": _("the output folder; created if necessary")}
     commands.add_command("dashboards", _("export Grafana dashboards"), "run:dashboards", folder)
+    add_server_commands(commands, ServerKind.PROMETHEUS)
     _add_rule_commands(commands)
     _add_silence_commands(commands)
     _add_receiver_commands(commands)

@@ -145,6 +145,9 @@ class MonitoringPage(ServicePage):
 
 def summary_line(state: MonitoringState) -> str:
     """Return the summary line, such as "Prometheus on 4 nodes · central server on node1 · retention 15 days"."""
+    if state.external_server:
+        text = _("{server} cannot be queried") if state.external_error else _("Metrics from {server}")
+        return text.format(server=state.external_server)
     if not (n := sum(node_state.component(PROMETHEUS_SERVER).running for node_state in state.nodes)):
         return _("No Prometheus: charts show only what the application has recorded") if state.nodes else ""
     parts = (

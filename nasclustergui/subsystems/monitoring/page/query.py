@@ -16,7 +16,7 @@ from nasclustergui.core.units import count, duration
 from nasclustergui.subsystems.monitoring.alerts.status_text import format_number
 from nasclustergui.subsystems.monitoring.history import to_grid
 from nasclustergui.subsystems.monitoring.manager import MonitoringManager
-from nasclustergui.subsystems.monitoring.model import PROMETHEUS_SERVER, MonitoringState
+from nasclustergui.subsystems.monitoring.model import MonitoringState
 from nasclustergui.subsystems.monitoring.parse import QuerySeries
 from nasclustergui.subsystems.monitoring.query_results import POINTS, PromqlResult
 from nasclustergui.ui.charts.axis import Quantity
@@ -135,7 +135,7 @@ class QuerySection(Section):
 
     def show_state(self, state: MonitoringState | None, _error: NasError | None) -> None:
         """Enable or disable the tab, depending on whether any Prometheus is running."""
-        has_prometheus = state is not None and any(item.component(PROMETHEUS_SERVER).running for item in state.nodes)
+        has_prometheus = state is not None and state.has_prometheus
         if has_prometheus == self._has_prometheus:
             return
         self._has_prometheus = has_prometheus

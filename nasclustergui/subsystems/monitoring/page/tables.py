@@ -29,7 +29,7 @@ from nasclustergui.subsystems.monitoring.dialogs.notifications import ReceiversD
 from nasclustergui.subsystems.monitoring.dialogs.rules import RuleDialog
 from nasclustergui.subsystems.monitoring.dialogs.setup import PrometheusSetupDialog
 from nasclustergui.subsystems.monitoring.labels import describe_series
-from nasclustergui.subsystems.monitoring.model import PROMETHEUS_SERVER, AlertRule, MonitoringState, ScrapeTarget
+from nasclustergui.subsystems.monitoring.model import AlertRule, MonitoringState, ScrapeTarget
 from nasclustergui.subsystems.monitoring.plans import plan_remove_prometheus, plan_sync_targets
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.pages.detail_page import DetailsPane
@@ -96,7 +96,9 @@ class TargetsTable(ActionTable):
         return build_rows(columns.target_columns(), state.targets, _target_key(), stale)
 
     def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
-        if any(node.component(PROMETHEUS_SERVER).running for node in self.state.nodes):
+        if self.state.external_error:
+            text = self.state.external_error
+        elif self.state.has_prometheus:
             text = _("Prometheus is running, but has not reported any targets.")
         elif any(node.error for node in self.state.nodes):
             text = _("No Prometheus was found on the nodes that could be read.")

@@ -16,6 +16,7 @@ import pytest
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.core.errors import Cancelled, CommandFailed, InvalidInput, NotFound
 from nasclustergui.core.job import Job
+from nasclustergui.core.profile import Profile
 from nasclustergui.remote.http import HttpNode
 from nasclustergui.subsystems.logs import cli, loki_session
 from nasclustergui.subsystems.logs.cli import search
@@ -52,7 +53,9 @@ def run(*words: str, nodes: tuple[str, ...] = ("node1", "node2")) -> Exit:
     cli.add(parser)
     options = parser.parse_args(["search", *words])
     module, _colon, name = options.handler.partition(":")
-    session: Any = SimpleNamespace(nodes={name: SimpleNamespace(name=name) for name in nodes})
+    session: Any = SimpleNamespace(
+        profile=Profile("test", ()), nodes={name: SimpleNamespace(name=name) for name in nodes}
+    )
     status: Exit = getattr(import_module(module), name)(session, options)
     return status
 
