@@ -48,6 +48,7 @@ from nasclustergui.window.event_log import EventLog, PlaybackEventLog
 NODE_TICK_MS = 1000
 REFRESH_INTERVAL_MS = 3000
 DISK_POLL_MS = 30_000
+DISK_DEADLINE_MS = 120_000  # longer than a survey that waits for a hung disk
 DISCOVERY_POLL_MS = 20_000
 DISCOVERY_DEADLINE_MS = 60_000  # longer than the scan and etcd timeouts, so that their own errors are shown
 DISK_READ_DELAY_MS = 500  # nodes connect one by one; read the disks once for all that connect within this time
@@ -115,7 +116,9 @@ class ClusterController(QObject):
             name: Poller(jobs, manager.read, interval_ms, name=name, parent=self, aligned=True)
             for name, manager in session.managers().items()
         }
-        self.disk_poller = Poller(jobs, session.disks, DISK_POLL_MS, name="disks", parent=self)
+        self.disk_poller = Poller(
+            jobs, session.disks, DISK_POLL_MS, name="disks", deadline_ms=DISK_DEADLINE_MS, parent=self
+        )
         self.discovery_poller: Poller | None = None
         self._disk_read_timer = single_shot_timer(self, DISK_READ_DELAY_MS, self.disk_poller.poll_now)
         self._tick_timer = repeating_timer(self, NODE_TICK_MS, self._on_tick)

@@ -17,7 +17,8 @@ echo "$listing" | sort -u | {
     case $device:$size in /dev/zram* | /dev/ram* | /dev/fd* | *:0) continue ;; esac
     echo "@device $device $size $rotational"
     # A process that reads a dying disk cannot be killed, so the timeout is on the reader of its output.
-    { describe "$device" </dev/null 2>/dev/null & } | timeout 12 sed -u "s|^|@$device |" &
+    # It leaves time for a sleeping disk to spin up.
+    { exec </dev/null 2>/dev/null; describe "$device" & } | timeout 40 sed -u "s|^|@$device |" &
   done
   wait
 }

@@ -17,8 +17,11 @@ from nasclustergui.machines.block_devices.plans import plan_prepare_disks, plan_
 from nasclustergui.machines.block_devices.text import describe_contents
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.gluster.actions import VolumeAction
+from nasclustergui.subsystems.gluster.dialogs.draft import SlotPosition
+from nasclustergui.subsystems.gluster.dialogs.slot_paint import disk_mime_data
 from nasclustergui.subsystems.gluster.disk_replacement.remedy import BrickRemedy
 from nasclustergui.subsystems.gluster.model import VolumeType
+from tests.gui.drags import drop
 from tests.lab import disk_signatures as signatures
 from tests.lab import test_window_disk as wizard
 from tests.lab.app import App
@@ -153,6 +156,16 @@ def test_disk_that_cannot_be_checked_is_unknown(cluster: Lab, session: Session, 
 
 
 @pytest.mark.long
+def test_survey_ends_although_a_stand_in_for_cmp_hangs(cluster: Lab, session: Session, disk: str) -> None:
+    script = '#!/bin/sh\nwhile [ -e "$0" ]; do sleep 1; done; exit 2\n'
+    cluster.exec(1, "sh", "-c", "cat > $0 && chmod +x $0", "/usr/local/bin/cmp", text=script)
+    try:
+        assert survey(session).find(disk).state is DeviceState.UNKNOWN
+    finally:
+        cluster.exec(1, "rm", "/usr/local/bin/cmp")
+
+
+@pytest.mark.long
 def test_command_line_prepares_a_disk_that_returns_at_boot_and_may_die(cluster: Lab, disk: str) -> None:
     cluster.exec(1, "mkswap", disk)
     assert "--confirm node1:" in cli(cluster, "wipe", "node1", disk, "--yes").stderr
@@ -207,8 +220,9 @@ def test_volume_is_created_and_repaired_with_blank_disks(cluster: Lab, app: App,
     app.wait(lambda: sum(disk.is_blank for disk in controller.disks) == 3, "the blank disks")
     dialog = app.open_create()
     app.fill_volume_form(dialog, "data", VolumeType.REPLICATE)
-    for n in (1, 2, 3):
-        app.drag_disk(dialog, f"node{n}:/bricks/sdb", 0)
+    editor = dialog.set_editor
+    for slot, blank_disk in enumerate(disk for disk in controller.disks if disk.is_blank):
+        assert drop(editor, disk_mime_data(blank_disk), editor.slot_rect(SlotPosition(0, slot)).center().toPoint())
     app.shot(output, "lab-disks-create", dialog)
     plan = app.review(dialog)
     app.shot(output, "lab-disks-create-plan", plan)

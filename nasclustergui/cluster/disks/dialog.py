@@ -51,9 +51,11 @@ class PrepareDiskDialog(FormDialog):
             self.thin_box.setChecked(device.preparation.thin)
 
     def make_plan(self) -> Plan:
+        device = self._survey.find(self.disk_box.currentData())
         spec = BrickDiskSpec(
-            device=self.disk_box.currentData(),
+            device=device.path,
             mount_point=self.mount_point.text().strip().removesuffix("/"),
             thin=self.thin_box.isChecked(),
+            replaces_disk=device.preparation is not None,  # finishes an interrupted replacement
         )
         return plan_prepare_disks(self._survey, [spec], self._cluster_name)

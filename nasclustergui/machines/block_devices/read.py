@@ -21,7 +21,7 @@ from nasclustergui.remote.node import Node
 
 
 def survey_command() -> Command:
-    return shell(compact_script("disks", "probe.sh", "survey.sh"), timeout=45.0)
+    return shell(compact_script("disks", "probe.sh", "survey.sh"), timeout=75.0)
 
 
 def read_survey(node: Node, job: Job) -> DiskSurvey:
