@@ -28,7 +28,7 @@ say() { printf '%s\n' "$*" >&2; }
 
 now() { date -u +%Y-%m-%dT%H:%M:%SZ; }
 
-# The settings may hold a password: they are read here and by nobody else, and nothing of them is ever printed.
+# The settings may hold a password. They are read here and by nobody else, and nothing of them is ever printed.
 load() {
     set -a # etcdctl finds what begins with ETCDCTL_ in its environment
     # shellcheck source=/dev/null

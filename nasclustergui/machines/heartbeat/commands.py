@@ -27,7 +27,7 @@ from nasclustergui.core.postcondition import (
     unit_is_enabled,
 )
 from nasclustergui.machines.heartbeat import files
-from nasclustergui.machines.heartbeat.files import SCRIPT_PATH, SETTINGS_PATH, UNIT, UNIT_PATH, digests
+from nasclustergui.machines.heartbeat.files import SCRIPT_PATH, SETTINGS_PATH, UNIT, UNIT_PATH
 from nasclustergui.machines.heartbeat.model import HeartbeatLogin, HeartbeatSettings, HeartbeatStatus
 from nasclustergui.machines.scripts import parse_tagged_lines, shell
 from nasclustergui.remote.node import Node, Nodes
@@ -185,7 +185,7 @@ def parse_status(node: str, result: Result) -> HeartbeatStatus:
     version_text = first.get("version")
     return HeartbeatStatus(
         version=None if version_text is None else _parse_count(version_text),
-        files_up_to_date=tuple(first.get("digests", "").split()) == digests(),
+        files_up_to_date=files.are_up_to_date(tuple(first.get("digests", "").split())),
         active_state=first.get("active") or "inactive",
         enabled=first.get("enabled") == "enabled",
         since=float(first["since"]) if first.get("since", "").isdigit() else None,

@@ -20,6 +20,8 @@ CA_PATH = "/etc/nascluster/etcd-ca.crt"
 # Stored next to the heartbeat's settings, so that they are removed with it.
 CERTIFICATE_PATH = "/etc/nascluster/etcd-client.crt"
 KEY_PATH = "/etc/nascluster/etcd-client.key"
+# By version, the digest of a released script that differs from the bundled one only in a comment.
+_EQUIVALENT_SCRIPTS = {1: "cb8537a6b7d1f8f4e81215712e3a2d23a0106f5d4f9ed2bf9dd5d55287ff2aab"}
 _VERSION_PATTERN = re.compile(r"^# nascluster-heartbeat (\d+)$", re.MULTILINE)
 
 
@@ -44,3 +46,9 @@ def digests() -> tuple[str, str]:
     """Return the SHA-256 digests of the script and the unit, as `sha256sum` prints them."""
     script, unit = (hashlib.sha256(text.encode()).hexdigest() for text in (script_text(), unit_text()))
     return script, unit
+
+
+def are_up_to_date(installed: tuple[str, ...]) -> bool:
+    """Return whether the digests of a node's script and unit are those of the bundled version."""
+    script, unit = digests()
+    return installed in ((script, unit), (_EQUIVALENT_SCRIPTS.get(version(), script), unit))
