@@ -5,7 +5,7 @@ describe() {
   wwn_of "$1" | tag wwn
   attachment_of "$1" | tag attachment
   lsblk -dn -o MODEL "$1" | tag model
-  find -L /dev/disk/by-id /dev/disk/by-path -maxdepth 1 -samefile "$1" | tag link
+  find -L /dev/disk/by-id /dev/disk/by-path -maxdepth 1 -samefile "$1" ! -name 'lvm-pv-*' | tag link
   evidence_of "$1" | tag evidence
   echo complete
 }

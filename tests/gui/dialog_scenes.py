@@ -13,6 +13,7 @@ from unittest.mock import Mock
 from PySide6.QtWidgets import QDialog, QWidget
 
 from nasclustergui.cluster.add_service.dialog import InstallServiceDialog
+from nasclustergui.cluster.disks.dialog import PrepareDiskDialog
 from nasclustergui.cluster.membership.join.dialogs.add_node import AddNodeDialog
 from nasclustergui.cluster.membership.join.dialogs.join_node import JoinDialog
 from nasclustergui.cluster.membership.join.model import JoinCheck, JoinReport
@@ -60,6 +61,7 @@ from tests.recorded.docker_troubles import mostly_locked
 from tests.recorded.joining import inspection, verdict
 from tests.support import balancer_scenes, docker_states, monitoring_states
 from tests.support.cluster_scenes import PROFILE
+from tests.support.disk_surveys import disk_output, survey_of
 
 FINGERPRINT = "SHA256:YQm0VrXhAGLZ0c7b9xkKfD2QpJ4sN6tRuW8yE1iO3{:02}"
 HOLDER = LockHolder(
@@ -90,6 +92,7 @@ def unreachable_dialogs(opener: ClusterOpener, folder: Path) -> Iterator[QDialog
     yield connection_test.ConnectionTestDialog(PROFILE, partial(_report_failures, errors), opener.jobs, window)
     yield from _plan_dialogs(window)
     yield ErrorDialog(Unreachable("node1"), window)
+    yield PrepareDiskDialog(survey_of(disk_output("sdb")), "/dev/sdb", PROFILE, window)
     yield ErrorDialog(ZeroDivisionError("web"), window)
     yield confirm_profile_removal(StoredProfile(folder / "web-1.toml", PROFILE), bool, window)
     yield confirm_close([("node1", ["vim"]), ("node2", None)], bool, PROFILE, window)

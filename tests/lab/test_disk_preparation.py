@@ -232,6 +232,7 @@ def test_volume_is_created_and_repaired_with_blank_disks(cluster: Lab, app: App,
         mount.write_many(5, 4096)
     expected = wizard.checksums(cluster, 1, "/bricks/sdb/data")
 
+    app.wait(lambda: not any(disk.is_blank for disk in controller.disks), "the mounted disks")
     cluster.poweroff(3)
     cluster.swap_disk(3, "/dev/sdb")
     cluster.poweron(3)
@@ -239,7 +240,16 @@ def test_volume_is_created_and_repaired_with_blank_disks(cluster: Lab, app: App,
     app.wait_volume("data", lambda volume: volume.bricks[2].online is False, "its dead brick")
     assert cluster.sh(3, "ls -A /bricks/sdb").stdout == ""
     repair = wizard.open_wizard(app, "data", VolumeAction.FAILED_DISK)
-    app.click(repair.remedy_choice.radios[BrickRemedy.SAME_PATH])
+    same_path = repair.remedy_choice.radios[BrickRemedy.SAME_PATH]
+
+    def is_offered() -> bool:
+        """Check again until the rebooted node is back in the pool."""
+        wizard.wait_for_diagnosis(app, repair)
+        wizard.refresh_diagnosis(app, repair)
+        return same_path.isEnabled()
+
+    app.wait(is_offered, f"the blank disk at the same path; at first: {repair.diagnosis()}")
+    app.click(same_path)
     app.shot(output, "lab-disks-same-path", repair)
     app.finish(app.agree(wizard.review(app, repair)))
     assert wizard.checksums(cluster, 3, "/bricks/sdb/data") == expected

@@ -61,7 +61,9 @@ class RemedyChoice(QWidget):
         self._blank_disk_field = Field(_("Blank disk to format"), self.blank_disk_box)
         self._lines = {}
         for remedy, radio in self.radios.items():
-            self._lines[remedy] = box(col(radio, row((self.reason_labels[remedy], 1), margins=(24, 0, 0, 0)), gap=2))
+            options = [self._blank_disk_field] if remedy is BrickRemedy.SAME_PATH else []
+            details = col(self.reason_labels[remedy], *options, margins=(24, 0, 0, 0))
+            self._lines[remedy] = box(col(radio, details, gap=2))
         caption = label(_("Directory on the disk"), "label", "text2")
         caption.setBuddy(self.field)
         place = row(caption, (self.field, 1), gap=8)
@@ -73,7 +75,6 @@ class RemedyChoice(QWidget):
         self.setLayout(
             col(
                 *self._lines.values(),
-                self._blank_disk_field,
                 (self._elsewhere, 1),
                 (self._spacer, 1),
                 self.notes,

@@ -15,6 +15,7 @@ from pytestqt.qtbot import QtBot
 
 from nasclustergui.core.errors import CommandTimeout
 from nasclustergui.core.plan import Plan, Risk
+from nasclustergui.machines.block_devices.candidates import unused_disks
 from nasclustergui.subsystems.gluster.actions import VolumeAction
 from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyCopy
 from nasclustergui.subsystems.gluster.dialogs import slot_paint
@@ -28,6 +29,7 @@ from nasclustergui.subsystems.gluster.model import PeerState, Volume, VolumeType
 from nasclustergui.subsystems.gluster.page import StoragePage
 from nasclustergui.ui.theme import manager as theme
 from tests.support import storage_scenes as scenes
+from tests.support.disk_surveys import disk_output, survey_of
 from tests.support.storage_page import menu_items
 
 TIB = scenes.TIB
@@ -114,6 +116,25 @@ def answer_inspection(dialog: DiskWizard, requests: Requests, **more: object) ->
     dialog.show_destination(
         requests.inspections[-1], (BrickSpec(host, path, host, size=storage.size, free=storage.free), storage)
     )
+
+
+def test_blank_disk_takes_over_the_mount_point_or_gets_its_own(opened: Opened, output: Path) -> None:
+    unmounted = replace(EMPTY, mount=MountEntry("/dev/sda1", "/", "ext4"), fstab_mount="/bricks/sdd")
+    dialog, requests = opened(make_diagnosis(unmounted))
+    choice = dialog.remedy_choice
+    assert not choice.radios[BrickRemedy.SAME_PATH].isEnabled()
+    disks = unused_disks(survey_of(disk_output("sdx"), "@fstab /bricks/sdd UUID=old", node="node3"), rack="")
+    dialog.set_disks(disks, str)
+    choice.radios[BrickRemedy.SAME_PATH].click()
+    QApplication.processEvents()
+    dialog.grab().save(str(output / "disk-wizard-blank.png"))
+    titles = [step.title for step in dialog.make_plan().steps]
+    assert titles[:3] == ["Format /dev/sdx with XFS", "Add /bricks/sdd to /etc/fstab", "Mount /bricks/sdd"]
+    assert f"Commit the reset of {FAILED}" in titles
+    choice.radios[BrickRemedy.ELSEWHERE].click()
+    choice.slot.set_disk(disks[0])
+    assert (dialog.missing_input(), requests.inspections) == ("", [])
+    assert f"Replace {FAILED} with node3:/bricks/sdx/data" in [step.title for step in dialog.make_plan().steps]
 
 
 def test_broken_disk_blocks_same_path_until_new_disk_is_mounted(opened: Opened, output: Path) -> None:
