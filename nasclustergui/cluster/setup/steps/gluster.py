@@ -21,7 +21,7 @@ from nasclustergui.subsystems.gluster.model import GlusterState, Peer, PeerState
 from nasclustergui.subsystems.gluster.peers.commands import START_SCRIPT
 from nasclustergui.subsystems.gluster.placement import arrange_disks, brick_on_disk
 from nasclustergui.subsystems.gluster.plans.steps import start_step
-from nasclustergui.subsystems.gluster.postconditions import bricks_respond
+from nasclustergui.subsystems.gluster.postconditions import bricks_respond, volume_started
 from nasclustergui.subsystems.gluster.volumes.plans.create import plan_create_volume
 
 REPLICA = 3
@@ -91,11 +91,11 @@ def volume_steps(facts: SetupFacts) -> LifecycleSteps:
         raise InvalidInput(text, field="volume", hint=_("Add disks, or leave out the first volume."))
     spec = VolumeSpec(name, VolumeType.REPLICATE, bricks, set_size=REPLICA)
     plan = plan_create_volume(spec, pool, facts.description.name)
-    # A postcondition waits for the bricks, so that the exported script does not stop to ask. Cancelling keeps the
-    # volume, because its brick directories could not be used again.
-    plan = plan.verified_by(bricks_respond(name, [brick.name for brick in bricks]))
-    steps = (replace(step, follow="", undo=None, undo_text="", undo_postconditions=()) for step in plan.steps)
-    return LifecycleSteps(tuple(steps), plan.consequences)
+    # Cancelling keeps the volume, because its brick directories could not be used again.
+    create, start = (replace(step, undo=None, undo_text="", undo_postconditions=()) for step in plan.steps)
+    # A postcondition waits for the bricks instead of `follow`, so that the exported script does not stop to ask.
+    is_up = (volume_started(name), bricks_respond(name, [brick.name for brick in bricks]))
+    return LifecycleSteps((create, replace(start, follow="", postconditions=is_up)), plan.consequences)
 
 
 def _expected_pool(facts: SetupFacts) -> GlusterState:
