@@ -10,7 +10,7 @@ from tests.lab.cluster import Lab
 from tests.lab.new_cluster import MANAGERS, Workstation
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
-LAB = {"nodes": 4, "bare": True, "blank_disks": 1, "storage_network": True, "memory_mb": 3072}
+LAB = {"nodes": 4, "bare": True, "blank_disks": 1, "storage_network": True}
 VIRTUAL_IP = "10.77.0.200"
 SETTINGS = {
     "time_servers": ["10.77.0.1"],
