@@ -72,6 +72,7 @@ nav:
           - user/monitoring/alerts.md
           - user/monitoring/what-to-monitor.md
           - user/monitoring/logs.md
+          - user/monitoring/loki.md
           - user/monitoring/recordings.md
           - user/monitoring/incident-bundle.md
       - Operations:
@@ -140,6 +141,7 @@ nav:
           - de/monitoring/alerts.md
           - de/monitoring/what-to-monitor.md
           - de/monitoring/logs.md
+          - de/monitoring/loki.md
           - de/monitoring/recordings.md
           - de/monitoring/incident-bundle.md
       - Betrieb:

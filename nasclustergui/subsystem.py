@@ -477,6 +477,10 @@ class LifecycleHooks(Generic[S]):
         """Return the steps that the subsystem needs for a lifecycle event of the node."""
         return LifecycleSteps()
 
+    def read_lifecycle_steps(self, cluster: Cluster, node: str, event: LifecycleEvent, job: Job) -> LifecycleSteps:
+        """Like `lifecycle_steps`, for a subsystem without a state, which reads what it needs. Raises NasError."""
+        return LifecycleSteps()
+
     def drained_nodes(self, state: S) -> Mapping[str, str]:
         """Return the drained nodes, each with a sentence on who drained it, when and why."""
         return {}

@@ -27,6 +27,10 @@ def test_moving_virtual_ip_is_not_drift(cluster: Lab) -> None:
     move(cluster, "add", 2)
     nas(cluster, "logs", "collect", "node1", "--yes")
     assert "10.77.0.10" not in cluster.sh(1, "cat /etc/nascluster/logs.conf").stdout
+    cluster.exec(2, "logger", "needle (1)")
+    found = printed(cluster, "logs", "search", "--text", "NEEDLE (1", "--since", "1h")
+    assert "needle (1)" in found
+    assert "the log collector on node1" in found
     move(cluster, "del", 2)
     move(cluster, "add", 3)
     assert "Log collection" not in printed(cluster, "drift", status=None)

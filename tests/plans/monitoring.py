@@ -11,6 +11,8 @@ from nasclustergui.core.events import Problem, Severity
 from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.logs.collect import plans as logs
 from nasclustergui.subsystems.logs.collect.model import COLLECTOR_ROLE, LogCollectionState, NodeLogSetup
+from nasclustergui.subsystems.logs.loki_setup import plans as loki
+from nasclustergui.subsystems.logs.loki_setup.model import LokiNodeFacts, LokiSetupState, LokiSpec
 from nasclustergui.subsystems.monitoring import plans as setup
 from nasclustergui.subsystems.monitoring.alerts import plans as alerts
 from nasclustergui.subsystems.monitoring.drift import plan_sync_rules
@@ -72,3 +74,8 @@ def _logs() -> Iterator[Plan]:
     yield logs.plan_stop_collecting(
         LogCollectionState((replace(first, role=COLLECTOR_ROLE, promtail_digest="0"), second)), CLUSTER
     )
+    spec = LokiSpec("node1", "10.0.0.1", add_repository=True)
+    server = LokiNodeFacts("node1", ("10.0.0.1",))
+    yield loki.plan_set_up_loki(LokiSetupState((server,)), spec, CLUSTER)
+    server = replace(server, spec=spec, managed=("loki", "alloy"), has_own_repository=True)
+    yield loki.plan_remove_loki(LokiSetupState((server,)), CLUSTER)

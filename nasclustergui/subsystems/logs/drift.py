@@ -19,6 +19,10 @@ from nasclustergui.subsystems.logs.collect.model import (
 )
 from nasclustergui.subsystems.logs.collect.plans import plan_collect
 from nasclustergui.subsystems.logs.collect.read import read_log_collection
+from nasclustergui.subsystems.logs.loki_setup.config_files import alloy_files, loki_files
+from nasclustergui.subsystems.logs.loki_setup.model import LokiSetupState
+from nasclustergui.subsystems.logs.loki_setup.plans import plan_set_up_loki, with_current_senders
+from nasclustergui.subsystems.logs.loki_setup.read import read_loki_setup
 
 
 def drifts(_state: object, _manager: object, cluster: Cluster, job: Job) -> Iterator[Drift]:
@@ -28,8 +32,33 @@ def drifts(_state: object, _manager: object, cluster: Cluster, job: Job) -> Iter
     """
     state = read_log_collection(cluster.nodes, job)
     yield from collection_drifts(state)
-    if state.unreachable and any(setup.role for setup in state.setups):
+    uses_loki = any(setup.has_loki_setup for setup in state.setups)
+    if uses_loki:
+        yield from loki_drifts(read_loki_setup(cluster.nodes, job))
+    if state.unreachable and (uses_loki or any(setup.role for setup in state.setups)):
         raise NasError(join_sentences(*(str(error) for _node, error in state.unreachable)))
+
+
+def loki_drifts(state: LokiSetupState) -> Iterator[Drift]:
+    if state.spec is None:
+        return
+    spec = with_current_senders(state, state.spec)
+    for facts in state.nodes:
+        expected = {} if facts.runs_promtail else {"Alloy": alloy_files(facts, spec)}
+        if facts.node == spec.node:
+            expected["Loki"] = loki_files(spec)
+        for name, files in expected.items():
+            if files.digest not in facts.running_digests:
+                yield Drift(
+                    key=f"logs/{name.lower()}/{facts.node}",
+                    setting=name,
+                    node=facts.node,
+                    desired_value=_("collected on {node}").format(node=spec.node),
+                    file_value="",
+                    running_value=_("stopped or configured differently"),
+                    explanation=_("Logs may be missing in Loki."),
+                    enforce=partial(plan_set_up_loki, state, spec),
+                )
 
 
 def collection_drifts(state: LogCollectionState) -> Iterator[Drift]:

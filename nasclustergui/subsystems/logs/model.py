@@ -12,6 +12,7 @@ from nasclustergui.core.stored import stored_as
 from nasclustergui.core.units import NBSP, decimal, duration
 
 LOOPBACK = "127.0.0.1"
+LOKI_SETUP_RESOURCE = "logs/loki"  # touched by the plan that sets up Loki
 # source IDs
 JOURNAL = "journal"
 LOKI = "loki"

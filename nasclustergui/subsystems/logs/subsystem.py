@@ -4,7 +4,9 @@ from __future__ import annotations
 
 from typing import Any
 
+from nasclustergui.core.events import Action
 from nasclustergui.core.i18n import _
+from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import ServerKind
 from nasclustergui.subsystem import NodeAction, Subsystem, lazy_hook
 
@@ -15,7 +17,15 @@ class LogsSubsystem(Subsystem[Any, Any]):
     id = name = "logs"
     server_kind = ServerKind.LOKI
     check_server = lazy_hook("external")
+    read_lifecycle_steps = lazy_hook("loki_setup.lifecycle")
     drifts = lazy_hook("drift")  # `drift.drifts`, imported on first use
+
+    def next_action(self, plan: Plan) -> tuple[str, Action] | None:
+        from nasclustergui.subsystems.logs.model import LOKI_SETUP_RESOURCE
+
+        if LOKI_SETUP_RESOURCE not in plan.touches:
+            return None
+        return _("You can now search the logs in Loki."), Action("logs.loki", subject="", label=_("Show logs"))
 
     def node_actions(self) -> tuple[NodeAction, ...]:
         # The function would return the reason why the action is unavailable; it never is.

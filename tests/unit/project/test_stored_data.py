@@ -35,6 +35,7 @@ from nasclustergui.subsystems.etcd.drain import parse_drains
 from nasclustergui.subsystems.etcd.model import EtcdState
 from nasclustergui.subsystems.gluster import drivers
 from nasclustergui.subsystems.gluster.model import GlusterState
+from nasclustergui.subsystems.logs.loki_setup.model import LokiSpec
 from nasclustergui.subsystems.monitoring.model import Acknowledgement, AlertRule, MonitoringState, Receivers, Silence
 from nasclustergui.subsystems.scaling.model import ScalingPause, ScalingPolicy, ScalingState
 
@@ -60,6 +61,7 @@ STORED_TYPES = {
     "dismissed_service": Dismissal,
     "drift": Drift,
     "ignored_drift": Ignored,
+    "loki_settings": LokiSpec,
     "receivers": Receivers,
     "scaling_policy": ScalingPolicy,
     "scaling_stop": ScalingPause,

@@ -556,7 +556,9 @@ def read_lifecycle_steps(session: Session, node: str, event: LifecycleEvent, job
     for state in states.values():
         if isinstance(state, NasError):
             raise state
-    return merge_lifecycle_steps(((item, states[item.id]) for item in subsystems), node, event)
+    parts = [item.lifecycle_steps(states[item.id], node, event) for item in subsystems]
+    parts += [item.read_lifecycle_steps(session, node, event, job) for item in configured_subsystems(session.profile)]
+    return _concatenate(parts)
 
 
 def merge_lifecycle_steps(
@@ -564,6 +566,10 @@ def merge_lifecycle_steps(
 ) -> LifecycleSteps:
     """Merge the lifecycle steps of the subsystems that have any. No I/O."""
     parts = [item.lifecycle_steps(state, node, event) for item, state in states if item.has_lifecycle_steps]
+    return _concatenate(parts)
+
+
+def _concatenate(parts: list[LifecycleSteps]) -> LifecycleSteps:
     return LifecycleSteps(
         tuple(step for part in parts for step in part.steps),
         tuple(line for part in parts for line in part.consequences),

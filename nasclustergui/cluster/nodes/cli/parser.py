@@ -203,7 +203,7 @@ def _add_heartbeat_login_options(parser: argparse.ArgumentParser) -> None:
 
 def _add_logs_command(commands: CommandGroup) -> None:
     logs = commands.add_command(
-        "logs", _("show the nodes' journal and GlusterFS logs, merged by time"), "cluster.nodes.cli.logs:logs"
+        "logs", _("show the nodes' journal and GlusterFS logs, merged by time"), "subsystems.logs.cli.node_logs:logs"
     )
     logs.add_argument("names", nargs="+", metavar="NAME", help=_("nodes of the profile, or “all”"))
     source = _("journal, gluster, syslog, or part of a file name (bricks/, glusterd.log); may be repeated")

@@ -29,7 +29,7 @@ def add(parser: argparse.ArgumentParser) -> None:
     commands.add_command("promtail", promtail_help, "collect.cli:promtail", arguments, change=True).add_argument(
         "--address", metavar="IP", help=address_help
     )
-    search = commands.add_command("search", _("search the cluster's Loki by labels and text"), "cli.search:search")
+    search = commands.add_command("search", _("search Loki or, without one, the collected logs"), "cli.search:search")
     search.add_argument(
         "query",
         nargs="?",
@@ -57,3 +57,19 @@ def add(parser: argparse.ArgumentParser) -> None:
         "stop-collecting", _("remove log collection, including the collected logs"), "collect.cli:stop", change=True
     )
     add_server_commands(commands, ServerKind.LOKI)
+    _add_loki_commands(commands, address_help)
+
+
+def _add_loki_commands(commands: CommandGroup, address_help: str) -> None:
+    text = _("set up Loki on one node and Grafana Alloy on all nodes")
+    setup = commands.add_command(
+        "setup-loki", text, "loki_setup.cli:set_up", {"node": _("the node that runs Loki")}, change=True
+    )
+    setup.add_argument("--address", metavar="IP", help=address_help)
+    setup.add_argument("--days", type=int, metavar="N", help=_("retention in days (default: 30)"))
+    setup.add_argument("--storage", metavar="DIR", help=_("store the logs below this directory (default: /var/lib)"))
+    setup.add_argument("--add-repository", action="store_true", help=_("agree to add Grafana's package repository"))
+    for name in ("loki", "alloy"):
+        setup.add_argument(f"--{name}-file", metavar="PATH", help=_("install from this .deb file on the nodes"))
+        setup.add_argument(f"--{name}-sha256", metavar="HEX", help=_("the checksum of that file"))
+    commands.add_command("remove-loki", _("remove Loki, its logs and Alloy"), "loki_setup.cli:remove", change=True)

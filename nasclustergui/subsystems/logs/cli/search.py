@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import time
 from argparse import Namespace
 from collections.abc import Collection
@@ -16,7 +17,9 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather
 from nasclustergui.remote.http import HttpService
 from nasclustergui.session.session import Session
+from nasclustergui.subsystems.logs.cli import node_logs
 from nasclustergui.subsystems.logs.cli.printing import follow_and_print, last_entries, parse_time
+from nasclustergui.subsystems.logs.collect.read import read_log_collection
 from nasclustergui.subsystems.logs.loki_session import LokiSession
 from nasclustergui.subsystems.logs.model import LogEntry, LogQuery, LogSeverity, NodeLogs
 from nasclustergui.subsystems.logs.read.formatting import entry_data, format_entry
@@ -36,6 +39,9 @@ def search(session: Session, options: Namespace) -> Exit:
     """Print the most recent matching lines and, with `--follow`, new ones as they arrive."""
     query = LogQuery((), since=parse_time(options.since, "since"), until=parse_time(options.until, "until"))
     service = run_job(Job("logs", quiet=True), lambda job: _find_loki(session, options.on, job))
+    if service is None:
+        return _search_without_loki(session, options)
+    print_note(_("Searching Loki on {node}.").format(node=service.name))
     logql = run_job(Job("logs", quiet=True), lambda job: _build_query(service, options, job))
     loki = query_loki(session.nodes, service, logql)
     if options.follow:
@@ -79,7 +85,7 @@ def _build_query(service: HttpService, options: Namespace, job: Job) -> str:
     return build_logql(selected, labels, text=options.text, regex=False, severity=severity)
 
 
-def _find_loki(session: Session, node: str, job: Job) -> HttpService:
+def _find_loki(session: Session, node: str, job: Job) -> HttpService | None:
     """Return the Loki on `node`, or else the profile's, or else the first one found."""
     if node:
         if node not in session.nodes:
@@ -91,8 +97,19 @@ def _find_loki(session: Session, node: str, job: Job) -> HttpService:
     for name, logs in results.items():
         if isinstance(logs, NodeLogs) and logs.has_loki:
             return loki_on_node(session.nodes[name], logs.loki_address)
-    hint = _("Port 3100 was checked on all reachable nodes.")
-    raise NotFound(_("Loki is not running on any node."), hint=hint)
+    return None
+
+
+def _search_without_loki(session: Session, options: Namespace) -> Exit:
+    """Search like `node logs all` if the logs are collected with rsyslog."""
+    collector = run_job(Job("logs", quiet=True), partial(read_log_collection, session.nodes)).collector
+    if collector is None or options.query or options.label:
+        hint = _("Set it up with “logs setup-loki”, or search the nodes' own logs with “node logs all --grep TEXT”.")
+        raise NotFound(_("Loki is not running on any node."), hint=hint)
+    text = _("Searching the nodes' own logs and, for offline nodes, the log collector on {node}.")
+    print_note(text.format(node=collector.node))
+    selection = {"names": ["all"], "grep": re.escape(options.text), "unit": "", "source": []}
+    return node_logs.logs(session, Namespace(**vars(options) | selection))
 
 
 def _read_last_entries(loki: LokiLogs, query: LogQuery, number: int, job: Job) -> tuple[list[LogEntry], list[NasError]]:

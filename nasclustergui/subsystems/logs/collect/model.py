@@ -37,6 +37,7 @@ class NodeLogSetup:
         source_address: The source address of its connection to the collector.
         allowed_senders: The addresses that it accepts logs from, as the collector.
         has_collected_logs: Whether it stores logs of other nodes, possibly from an earlier time as the collector.
+        has_loki_setup: Whether the application has set up Loki or Alloy on it.
     """
 
     node: str
@@ -56,6 +57,7 @@ class NodeLogSetup:
     source_address: str = ""
     allowed_senders: tuple[str, ...] = ()
     has_collected_logs: bool = False
+    has_loki_setup: bool = False
 
 
 @dataclass(frozen=True)

@@ -120,7 +120,7 @@ def plan_collect(state: LogCollectionState, node: str, address: str, days: int, 
         consequences.insert(0, Consequence(Severity.WARN, title, _("No logs arrive while another node holds it.")))
     consequences[:0] = _unreachable_warnings(state)
     title = _("Collect all logs on {node}").format(node=node)
-    return _collection_plan(
+    return collection_plan(
         title, cluster, steps, consequences, undo=_("Stop the log collection, which removes everything.")
     )
 
@@ -132,7 +132,7 @@ def plan_promtail(state: LogCollectionState, node: str, address: str, cluster: s
     _check_address(address)
     senders = [setup for setup in state.setups if setup.has_promtail]
     if not senders:
-        hint = _("Install Grafana's promtail package on the nodes, then try again.")
+        hint = _("Promtail has reached its end of life. Set up Loki instead, which installs Grafana Alloy.")
         raise InvalidInput(_("Promtail is not installed on any node."), field="node", hint=hint)
     steps: list[Step] = []
     for setup in senders:
@@ -141,7 +141,7 @@ def plan_promtail(state: LogCollectionState, node: str, address: str, cluster: s
         exists = bool(setup.promtail_digest)
         if changed:
             steps.append(
-                _write_file_step(
+                write_file_step(
                     setup.node,
                     _("Write the Promtail configuration"),
                     _PROMTAIL_CONFIG_PATH,
@@ -172,7 +172,7 @@ def plan_promtail(state: LogCollectionState, node: str, address: str, cluster: s
             consequences.insert(0, Consequence(Severity.WARN, title, _("Repeat this after installing it there.")))
     consequences[:0] = _unreachable_warnings(state)
     title = _("Send all logs to Loki on {node}").format(node=node)
-    return _collection_plan(
+    return collection_plan(
         title, cluster, steps, consequences, undo=_("Stop the log collection, which removes everything.")
     )
 
@@ -240,7 +240,7 @@ def plan_stop_collecting(state: LogCollectionState, cluster: str) -> Plan:
         consequences.append(
             Consequence(Severity.WARN, _("{node} is skipped because it is not responding").format(node=node_name), text)
         )
-    return _collection_plan(
+    return collection_plan(
         title=_("Stop collecting logs"), cluster=cluster, steps=steps, consequences=consequences, undo=""
     )
 
@@ -265,12 +265,12 @@ def _role_steps(
             packages_are_installed(missing)
         )
     if config is not None:
-        yield _write_file_step(
+        yield write_file_step(
             node, _("Write the configuration"), _CONFIG_PATH, config, replaces=bool(setup.config_digest)
         )
     if days and (setup.role != role or setup.retention_days != days):
         text = resource_text("logs", "rotate.conf").replace("@DAYS@", str(days))
-        step = _write_file_step(node, _("Set the log retention"), _LOGROTATE_PATH, text, replaces=setup.role == role)
+        step = write_file_step(node, _("Set the log retention"), _LOGROTATE_PATH, text, replaces=setup.role == role)
         if setup.role == role and days < setup.retention_days:
             step = replace(step, risk=Risk.CAUTION, undo_text=_("No undo: older logs are deleted"))
         yield step
@@ -286,7 +286,7 @@ def _service_steps(
     """Yield the steps that install and (re)start a unit. Stopping it is the undo only if it is new."""
     file = path.rpartition("/")[2]
     unit = file.removesuffix(".service")
-    yield _write_file_step(node, _("Install the service"), path, resource_text("logs", file), replaces=exists)
+    yield write_file_step(node, _("Install the service"), path, resource_text("logs", file), replaces=exists)
     step = Step(_("Start the service"), node, Command(("sh", "-c", start_script)), "nodes")
     step = step.verified_by(postcondition, unit_is_active(unit), unit_is_enabled(unit))
     if not exists:
@@ -295,7 +295,7 @@ def _service_steps(
     yield step
 
 
-def _write_file_step(node: str, title: str, path: str, text: str, *, replaces: bool) -> Step:
+def write_file_step(node: str, title: str, path: str, text: str, *, replaces: bool) -> Step:
     """Return a step that writes a file. Deleting it is the undo only if it is new."""
     command = Command(("install", "-D", "-m", "0644", "--", "/dev/stdin", path), stdin=text.encode())
     step = Step(title, node, command, "nodes", args=SHOW_STDIN).verified_by(file_has_content(path, text))
@@ -309,7 +309,7 @@ def _node_step(title: str, node: str, command: Command, undo_text: str, risk: Ri
     return Step(title=title, node=node, command=command, driver="nodes", risk=risk, undo_text=undo_text)
 
 
-def _collection_plan(title: str, cluster: str, steps: list[Step], consequences: list[Consequence], undo: str) -> Plan:
+def collection_plan(title: str, cluster: str, steps: list[Step], consequences: list[Consequence], undo: str) -> Plan:
     touches = tuple(resource_path("node", node, "system") for node in dict.fromkeys(step.node for step in steps))
     effect = _("Nodes that are already done keep their changes. Run it again to continue.")
     icon = "scroll-text"

@@ -43,6 +43,7 @@ if [ -e /etc/nascluster/promtail.yml ]; then
   echo "@to_loki $(sha256sum < /etc/nascluster/promtail.yml | cut -c1-64)"
   echo "@sends $(systemctl is-active nascluster-promtail)"
 fi
+[ ! -e /etc/nascluster/loki.json ] && [ ! -e /etc/nascluster/config.alloy ] || echo "@loki_setup"
 echo "@end"
 """
 
@@ -103,5 +104,6 @@ def _read_node(node: Node, job: Job) -> NodeLogSetup:
         floating_addresses=tuple(address for address in addresses if address in floating),
         source_address=source,
         has_collected_logs="has_collected" in values_by_tag,
+        has_loki_setup="loki_setup" in values_by_tag,
         allowed_senders=tuple(values_by_tag.get("admitted", "").split()),
     )

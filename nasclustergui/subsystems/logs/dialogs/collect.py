@@ -31,7 +31,7 @@ class CollectLogsDialog(PlanForm):
         self._state = state
         collector = state.collector
         nodes = [(setup.node, setup.node) for setup in state.setups]
-        loki_nodes = [setup.node for setup in state.setups if setup.has_loki]
+        loki_nodes = [setup.node for setup in state.setups if setup.has_loki and not setup.has_loki_setup]
         nodes += [(_("Loki on {node}, via Promtail").format(node=node), _LOKI_PREFIX + node) for node in loki_nodes]
         self._is_set_up = collector is not None or any(setup.promtail_digest for setup in state.setups)
         self.node = combo([*nodes, *([(_("None (stop collecting)"), "")] if self._is_set_up else [])])

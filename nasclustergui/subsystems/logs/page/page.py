@@ -39,6 +39,7 @@ from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.layout import PageLayout
 from nasclustergui.ui.pages.page import ServicePage
 from nasclustergui.ui.pages.tabs import Tab, TabContent
+from nasclustergui.ui.plans.form import PlanForm
 from nasclustergui.ui.tables.tree import no_match_text
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
@@ -82,6 +83,7 @@ class LogsPage(ServicePage):
         super().__init__()
         self._nodes = nodes
         self._jobs = jobs
+        self._awaits_loki = False  # switch to Loki as soon as a node reports one
         self._loki_services: dict[str, HttpService] = {}
         self.session: LogSession | None = None
         self.paused: float | None = None
@@ -104,6 +106,7 @@ class LogsPage(ServicePage):
         self.collect_button.setToolTip(
             _("Collect all logs on one node so that they stay available while a node is offline")
         )
+        self.loki_button = button(_("Set up Loki…"), "normal", "database", on_click=self.configure_loki)
         self.older_button = button(_("Load older entries"), "quiet", "arrow-up", small=True, on_click=self.read_older)
         self.older_label = label("", "caption", "text3", wrap=True)
         self.older_label.setAlignment(Qt.AlignmentFlag.AlignRight | Qt.AlignmentFlag.AlignVCenter)
@@ -143,7 +146,7 @@ class LogsPage(ServicePage):
         return tab
 
     def header_actions(self) -> list[QWidget]:
-        return [self.collect_button, self.copy_button, self.save_button, self.pause_button]
+        return [self.loki_button, self.collect_button, self.copy_button, self.save_button, self.pause_button]
 
     # ---- Reading
 
@@ -211,6 +214,10 @@ class LogsPage(ServicePage):
                 if logs.has_loki:
                     self._loki_services[logs.node] = loki_on_node(self._nodes[logs.node], logs.loki_address)
                     self.filters.add_loki(logs.node)
+                    if self._awaits_loki:
+                        self._awaits_loki = False
+                        self.filters.origin.setCurrentIndex(self.filters.origin.findData(logs.node))
+                        return
                 self.model.timeline.remove_node(logs.node)
                 self.model.timeline.end_positions.update(
                     {(logs.node, name): position for name, position in logs.end_positions.items()}
@@ -267,6 +274,7 @@ class LogsPage(ServicePage):
             read_at=self._read_at,
             loki_node=self.filters.loki_node,
         )
+        self.loki_button.setVisible(not session.recorded)
         self.collect_button.setVisible(not session.recorded)
         if session.recorded:
             status_line = LogStatusLine("info", _("Recorded logs, not live"))
@@ -378,7 +386,22 @@ class LogsPage(ServicePage):
         )
 
     def _open_collect_dialog(self, state: LogCollectionState) -> None:
-        dialog = CollectLogsDialog(state, self._nodes.profile, self.window())
+        self._open_dialog(CollectLogsDialog(state, self._nodes.profile, self.window()))
+
+    def configure_loki(self) -> None:
+        """Read the setup of Loki and Alloy, then open the dialog."""
+        from nasclustergui.subsystems.logs.dialogs.loki import LokiSetupDialog
+        from nasclustergui.subsystems.logs.loki_setup.read import read_loki_setup
+
+        self._jobs.submit(
+            self,
+            Job(_("Read the log collection setup"), quiet=True),
+            partial(read_loki_setup, self._nodes, all_firewalls=True),
+            lambda state: self._open_dialog(LokiSetupDialog(state, self._nodes.profile, self.window())),
+            self._show_error,
+        )
+
+    def _open_dialog(self, dialog: PlanForm) -> None:
         dialog.plan_ready.connect(self.plan_proposed)
         dialog.refused.connect(self._show_error)
         dialog.finished.connect(dialog.deleteLater)
@@ -417,11 +440,15 @@ class LogsPage(ServicePage):
         self._jobs.submit_quiet(self, work, done, partial(show_error, self.window()))
 
     def run_action(self, action: str) -> bool:
-        """Run "logs.show:NODE" (one node's logs) or "logs.at:SECONDS:NODE,NODE" (the logs around that time)."""
+        """Run "logs.show:NODE" (one node's logs), "logs.loki" or "logs.at:SECONDS:NODE,NODE" (around that time)."""
         verb, _colon, subject = action.partition(":")
         if verb == "logs.show":
             self.filters.origin.setCurrentIndex(0)
             self.filters.nodes.select([subject] if subject else [])
+        elif verb == "logs.loki":
+            self.run_action("logs.show")
+            self._awaits_loki = True
+            self.restart()
         elif verb == "logs.at":
             at, _colon, nodes = subject.partition(":")
             self.filters.show_around(int(at), nodes.split(",") if nodes else [])

@@ -17,6 +17,8 @@ from nasclustergui.remote.http import HttpNode
 from nasclustergui.subsystems.logs import loki_session
 from nasclustergui.subsystems.logs.collect.model import LogCollectionState, NodeLogSetup
 from nasclustergui.subsystems.logs.dialogs.collect import CollectLogsDialog
+from nasclustergui.subsystems.logs.dialogs.loki import LokiSetupDialog
+from nasclustergui.subsystems.logs.loki_setup.model import LokiNodeFacts, LokiSetupState
 from nasclustergui.subsystems.logs.model import LogSeverity
 from nasclustergui.subsystems.logs.page.filter_bar import CUSTOM_RANGE, LAST_HOUR
 from nasclustergui.subsystems.logs.page.page import LogsPage
@@ -162,3 +164,23 @@ def test_unreadable_lines_are_reported(page: LogsPage, fake: FakeLoki, qtbot: Qt
     at = time.time_ns()
     fake.lines += [fake.lines[0]._replace(at=at, text=f"tie {n}") for n in range(25)]
     qtbot.waitUntil(lambda: "Some lines may be missing" in page.problems.toolTip(), timeout=PATIENCE_MS)
+
+
+def test_loki_action_finds_and_selects_loki(page: LogsPage, qtbot: QtBot) -> None:
+    page.run_action("logs.show:node1")
+    page.run_action("logs.loki")
+    qtbot.waitUntil(lambda: page.state.text() == "Live · Loki on node2", timeout=PATIENCE_MS)
+
+
+def test_setup_dialog_needs_consent_for_the_repository(qtbot: QtBot) -> None:
+    parent = QWidget()
+    qtbot.addWidget(parent)
+    state = LokiSetupState(tuple(LokiNodeFacts(f"node{n}", (f"10.0.0.{n}",), managed=("alloy",)) for n in (1, 2)))
+    dialog = LokiSetupDialog(state, Profile("web", ()), parent)
+    dialog.node.setCurrentIndex(1)
+    assert not dialog.review_button.isEnabled()
+    dialog.add_repository.setChecked(True)
+    assert dialog.review_button.isEnabled()
+    assert dialog.make_plan().title == "Set up Loki on node2"
+    dialog.node.setCurrentIndex(2)
+    assert dialog.make_plan().title == "Remove Loki and Alloy"

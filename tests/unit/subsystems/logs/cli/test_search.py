@@ -21,6 +21,7 @@ from nasclustergui.remote.http import HttpNode
 from nasclustergui.subsystems.logs import cli, loki_session
 from nasclustergui.subsystems.logs.cli import search
 from nasclustergui.subsystems.logs.cli.printing import follow_and_print
+from nasclustergui.subsystems.logs.collect.model import LogCollectionState
 from nasclustergui.subsystems.logs.loki_session import LokiSession
 from nasclustergui.subsystems.logs.model import LogQuery, NodeLogs
 from tests.support.fake_loki import FakeLoki
@@ -44,6 +45,7 @@ def fake(monkeypatch: pytest.MonkeyPatch) -> FakeLoki:
 
     monkeypatch.setattr(HttpNode, "request", ask)
     monkeypatch.setattr(search, "read_logs", lambda node, _job: NodeLogs(node.name, (), has_loki=node.name == "node2"))
+    monkeypatch.setattr(search, "read_log_collection", lambda _nodes, _job: LogCollectionState())
     return loki
 
 

@@ -7,7 +7,6 @@ from argparse import Namespace
 from collections.abc import Callable
 from dataclasses import replace
 
-from nasclustergui.cluster.nodes.cli.parser import SEVERITIES
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_job
 from nasclustergui.console.terminal import print_json, print_line, print_note
@@ -38,7 +37,7 @@ def logs(session: Session, options: Namespace) -> Exit:
         match = text_filter(options.grep, regex=True)
     except re.error as error:
         raise InvalidInput(_("Invalid regular expression: {reason}.").format(reason=error), field="grep") from error
-    severity = LogSeverity(SEVERITIES.index(options.severity))
+    severity = LogSeverity[options.severity.upper()]
     since = parse_time(options.since, "since")
     until = parse_time(options.until, "until")
     query = LogQuery(nodes=names, sources=frozenset(), unit=options.unit, severity=severity, since=since, until=until)

@@ -1,0 +1,98 @@
+"""The dialog that sets up or removes Loki and Alloy."""
+
+from __future__ import annotations
+
+from PySide6.QtCore import QSize
+from PySide6.QtWidgets import QCheckBox, QLineEdit, QSpinBox, QWidget
+
+from nasclustergui.core.i18n import _
+from nasclustergui.core.plan import Plan
+from nasclustergui.core.profile import Profile
+from nasclustergui.subsystems.logs.loki_setup.model import (
+    MAX_RETENTION_DAYS,
+    LogProgram,
+    LokiSetupState,
+    LokiSpec,
+    PackageFile,
+)
+from nasclustergui.subsystems.logs.loki_setup.plans import plan_remove_loki, plan_set_up_loki
+from nasclustergui.ui.plans.form import PlanForm
+from nasclustergui.ui.widgets.parts import box, col, combo, side_by_side
+
+
+class LokiSetupDialog(PlanForm):
+    """Starts with the stored settings. Selecting no node removes Loki."""
+
+    def __init__(self, state: LokiSetupState, profile: Profile, parent: QWidget) -> None:
+        description = _("Loki stores the logs on one node. Grafana Alloy sends them from every node.")
+        super().__init__(
+            title=_("Set up Loki"), description=description, profile=profile, size=QSize(680, 0), parent=parent
+        )
+        self._state = state
+        choices = [(facts.node, facts.node) for facts in state.nodes]
+        if any(facts.spec or facts.managed or facts.has_own_repository for facts in state.nodes):
+            choices.append((_("None (remove Loki)"), ""))
+        self.node = combo(choices)
+        spec = state.spec or state.spec_for(self.node.currentText())
+        self.node.setCurrentIndex(self.node.findData(spec.node))
+        self.address = QLineEdit(spec.address)
+        self.storage = QLineEdit(spec.storage)
+        self.retention_days = QSpinBox(minimum=1, maximum=MAX_RETENTION_DAYS)
+        self.retention_days.setValue(spec.retention_days)
+        self.add_repository = QCheckBox(_("Add Grafana's package repository"))
+        self.add_repository.setChecked(spec.add_repository)
+        self.paths = {program: QLineEdit(spec.package_file(program).path) for program in LogProgram}
+        self.checksums = {program: QLineEdit(spec.package_file(program).sha256) for program in LogProgram}
+        self.node.currentIndexChanged.connect(
+            lambda _index: self.address.setText(state.spec_for(self.node.currentData()).address)
+        )
+        self._build()
+
+    def _build(self) -> None:
+        titles = {
+            LogProgram.LOKI: _("Loki's .deb file on its node"),
+            LogProgram.ALLOY: _("Alloy's .deb file on every node"),
+        }
+        files = [
+            side_by_side(
+                self.field(f"{program}-file", title, self.paths[program]),
+                self.field(f"{program}-sha256", "SHA-256", self.checksums[program]),
+            )
+            for program, title in titles.items()
+        ]
+        self._files = box(col(*files, gap=12))
+        storage = side_by_side(
+            self.field("storage", _("Store below"), self.storage),
+            self.field("days", _("Retention (days)"), self.retention_days),
+        )
+        self._settings = box(col(storage, self.add_repository, self._files, gap=12))
+        self.watch(self.add_repository)
+        self.build_form(
+            side_by_side(self.field("node", _("Node"), self.node), self.field("address", _("Address"), self.address)),
+            self._settings,
+        )
+
+    def refresh(self) -> None:
+        self._files.setVisible(not self.add_repository.isChecked())
+        for widget in (self._settings, self.address):
+            widget.setEnabled(bool(self.node.currentData()))
+        super().refresh()
+
+    def make_plan(self) -> Plan:
+        if not self.node.currentData():
+            return plan_remove_loki(self._state, self._cluster_name)
+        spec = LokiSpec(
+            node=self.node.currentData(),
+            address=self.address.text().strip(),
+            retention_days=self.retention_days.value(),
+            storage=self.storage.text().strip(),
+            add_repository=self.add_repository.isChecked(),
+            loki_file=self._package_file(LogProgram.LOKI),
+            alloy_file=self._package_file(LogProgram.ALLOY),
+        )
+        return plan_set_up_loki(self._state, spec, self._cluster_name)
+
+    def _package_file(self, program: LogProgram) -> PackageFile:
+        if self.add_repository.isChecked():
+            return PackageFile()
+        return PackageFile(self.paths[program].text().strip(), self.checksums[program].text().strip())

@@ -1,0 +1,55 @@
+"""Delete the firewall rules that opened Loki's port."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+from dataclasses import replace
+
+from nasclustergui.core.i18n import _
+from nasclustergui.core.plan import Risk, Step
+from nasclustergui.core.postcondition import command_succeeds
+from nasclustergui.machines.firewall import firewalld, nftables, ufw
+from nasclustergui.machines.firewall.model import FirewallFacts, FirewallKind, PortRule
+from nasclustergui.machines.scripts import shell
+from nasclustergui.subsystems.logs.collect.postconditions import LOKI_PORT
+
+_NFT_DELETE = f"""chain=$(echo "$rule" | cut -d' ' -f3-5) file={nftables.RULES_FILE}
+for handle in $(nft --handle "list chain $chain" | grep -F "comment ${{rule##* comment }}" | sed 's/.* //'); do
+  nft "delete rule $chain handle $handle" || exit
+done
+sed -i "$(grep -nxF "$rule" "$file" | sed 's/:.*/d/')" "$file" """
+_NFT_EXISTS = f'{{ nft list ruleset; cat {nftables.RULES_FILE}; }} | grep -F "comment ${{rule##* comment }}"'
+_FIREWALLD = 'firewall-cmd --zone="${rule%% *}" --ACTION-rich-rule="${rule#* }"'
+# For each firewall: the rules of an opening, the script that deletes $rule, and one that succeeds if it exists.
+_BACKENDS = {
+    FirewallKind.NFTABLES: (nftables.missing_rules, _NFT_DELETE, _NFT_EXISTS),
+    FirewallKind.UFW: (ufw.missing_rules, "ufw delete $rule", 'ufw show added | grep -xF "ufw $rule"'),
+    FirewallKind.FIREWALLD: (
+        firewalld.missing_rules,
+        f"{_FIREWALLD} --permanent && {_FIREWALLD}".replace("ACTION", "remove"),
+        f"{_FIREWALLD} --permanent || {_FIREWALLD}".replace("ACTION", "query"),
+    ),
+}
+
+
+def close_port_steps(node: str, facts: FirewallFacts, sources: Collection[str]) -> Iterator[Step]:
+    """Yield the step that deletes the rules for these addresses, if there are any."""
+    if not sources or facts.kind not in _BACKENDS:
+        return
+    missing_rules, delete, exists = _BACKENDS[facts.kind]
+    without_rules = replace(facts, rule_lists=tuple(replace(item, rules=frozenset()) for item in facts.rule_lists))
+    rules = sorted(
+        rule
+        for opening in PortRule(LOKI_PORT, sources=tuple(sources)).openings()
+        for rule in set(missing_rules(without_rules, opening)).difference(missing_rules(facts, opening))
+    )
+    if rules:
+        verify = shell(f"for rule; do if {exists}; then exit 1; fi; done", *rules, timeout=600)
+        yield Step(
+            title=_("Delete Loki's rules in {firewall}").format(firewall=facts.kind),
+            node=node,
+            command=shell(f"for rule; do {delete} || exit; done", *rules, timeout=600),
+            driver="nodes",
+            risk=Risk.CAUTION,
+            undo_text=_("Undo: set up Loki again"),
+        ).verified_by(command_succeeds(_("The firewall rules are deleted"), verify, timeout=120))

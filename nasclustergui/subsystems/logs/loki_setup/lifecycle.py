@@ -1,0 +1,76 @@
+"""Set up Alloy on a node that joins the cluster, and remove it from one that leaves."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from nasclustergui.core.command import Command
+from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _, join_sentences
+from nasclustergui.core.job import Job
+from nasclustergui.core.plan import Consequence
+from nasclustergui.machines.firewall.steps import firewall_warnings
+from nasclustergui.subsystem import Cluster, LifecycleEvent, LifecycleSteps
+from nasclustergui.subsystems.logs.loki_setup import steps
+from nasclustergui.subsystems.logs.loki_setup.model import LokiNodeFacts, LokiSetupState, LokiSpec
+from nasclustergui.subsystems.logs.loki_setup.plans import repository_warnings
+from nasclustergui.subsystems.logs.loki_setup.read import read_loki_setup
+
+
+def read_lifecycle_steps(cluster: Cluster, node: str, event: LifecycleEvent, job: Job) -> LifecycleSteps:
+    """See `Subsystem.read_lifecycle_steps`. A missing package is a warning, so that it does not prevent the join."""
+    if event not in (LifecycleEvent.JOIN, LifecycleEvent.LEAVE):
+        return LifecycleSteps()
+    state = read_loki_setup(cluster.nodes, job)
+    if event is LifecycleEvent.LEAVE:
+        return _leave_steps(state, node)
+    spec = state.spec
+    facts = state.node(node)
+    if facts is None or not any(other.managed for other in state.nodes):
+        return LifecycleSteps()
+    if spec is None or (server := state.node(spec.node)) is None:
+        return _skipped(node, _("The application has not set up Loki on any reachable node."))
+    if not server.port_in_use:
+        return _skipped(node, _("Loki is not listening on port 3100 of {node}.").format(node=server.node))
+    path = spec.alloy_file.path
+    if (
+        path
+        and steps.missing_programs(facts, spec)
+        and cluster.nodes[node].run(Command(("test", "-f", path)), job).status
+    ):
+        return _skipped(node, _("The package file {file} is not on the node.").format(file=path))
+    try:
+        return _join_steps(server, facts, replace(spec, senders={**spec.senders, node: facts.addresses}))
+    except InvalidInput as error:
+        return _skipped(node, str(error))
+
+
+def _join_steps(server: LokiNodeFacts, facts: LokiNodeFacts, spec: LokiSpec) -> LifecycleSteps:
+    return LifecycleSteps(
+        steps=(*steps.install_steps(facts, spec), *steps.loki_steps(server, spec), *steps.alloy_steps(facts, spec)),
+        consequences=(
+            *repository_warnings([facts], spec),
+            *firewall_warnings(server.node, server.firewall, steps.port_rules(spec)),
+        ),
+    )
+
+
+def _leave_steps(state: LokiSetupState, node: str) -> LifecycleSteps:
+    facts = state.node(node) or LokiNodeFacts(node)
+    if facts.spec:
+        title = _("Loki and its logs stay on {node}").format(node=node)
+        text = _("The nodes keep sending their logs there until you set up Loki on another node.")
+        return LifecycleSteps(consequences=(Consequence(Severity.WARN, title, text),))
+    result = list(steps.removal_steps(facts))
+    for server in state.nodes:
+        if server.spec and node in server.spec.senders:
+            senders = {name: addresses for name, addresses in server.spec.senders.items() if name != node}
+            result += steps.loki_steps(server, replace(server.spec, senders=senders))
+    return LifecycleSteps(tuple(result))
+
+
+def _skipped(node: str, reason: str) -> LifecycleSteps:
+    title = _("{node} will not send its logs to Loki").format(node=node)
+    text = join_sentences(reason, _("Set up Loki again afterwards."))
+    return LifecycleSteps(consequences=(Consequence(Severity.WARN, title, text),))

@@ -1,0 +1,64 @@
+"""Read the setup of Loki and Alloy from the nodes."""
+
+from __future__ import annotations
+
+import json
+from dataclasses import replace
+from functools import partial
+
+from nasclustergui.core.codec import from_plain
+from nasclustergui.core.errors import NasError, UnexpectedOutput
+from nasclustergui.core.i18n import _
+from nasclustergui.core.job import Job
+from nasclustergui.core.parallel import gather
+from nasclustergui.core.resources import compact_script
+from nasclustergui.machines.firewall.facts import read_firewall
+from nasclustergui.machines.firewall.model import FirewallFacts
+from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
+from nasclustergui.remote.node import Node, Nodes
+from nasclustergui.subsystems.logs.collect.read import floating_addresses
+from nasclustergui.subsystems.logs.loki_setup.model import SETTINGS_FILE, LokiNodeFacts, LokiSetupState, LokiSpec
+
+
+def read_loki_setup(nodes: Nodes, job: Job, *, all_firewalls: bool = False) -> LokiSetupState:
+    """Read all nodes. Only the firewall of Loki's node is read, unless a node is still to be chosen."""
+    results = gather({name: partial(_read_node, nodes[name], all_firewalls) for name in nodes}, job)
+    return LokiSetupState(
+        nodes=tuple(result for result in results.values() if isinstance(result, LokiNodeFacts)),
+        unreachable=tuple((name, result) for name, result in results.items() if isinstance(result, NasError)),
+    )
+
+
+def _read_node(node: Node, with_firewall: bool, job: Job) -> LokiNodeFacts:
+    result = node.run(shell(compact_script("logs", "read_loki.sh")), job)
+    tags = parse_tagged_lines(result)
+    if not tags:
+        raise unexpected_output_error(node.name, result)
+    interfaces = tags.get("interface", ())
+    floating = floating_addresses(interfaces)
+    addresses = (line.split()[3].partition("/")[0] for line in interfaces)
+    spec = _parse_settings(node.name, tags["settings"][0]) if "settings" in tags else None
+    return LokiNodeFacts(
+        node=node.name,
+        addresses=tuple(address for address in addresses if address not in floating),
+        installed=tuple(tags.get("installed", ())),
+        managed=tuple(tags.get("managed", ())),
+        running_digests=tuple(tags.get("running", ())),
+        spec=spec,
+        port_in_use="port_in_use" in tags,
+        has_apt="apt" in tags,
+        has_repository="repository" in tags,
+        has_own_repository="own_repository" in tags,
+        has_docker="docker" in tags,
+        runs_promtail="promtail" in tags,
+        firewall=read_firewall(node, job) if with_firewall or spec else FirewallFacts(),
+    )
+
+
+def _parse_settings(node: str, text: str) -> LokiSpec:
+    try:
+        spec: LokiSpec = from_plain(LokiSpec, json.loads(text))
+    except (ValueError, TypeError, LookupError) as error:
+        message = _("{node}: {file} cannot be parsed.").format(node=node, file=SETTINGS_FILE)
+        raise UnexpectedOutput(message, details=repr(error)) from error
+    return replace(spec, node=node)

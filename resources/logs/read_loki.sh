@@ -1,0 +1,18 @@
+# Describe the Loki and Alloy setup of a node in tagged lines.
+describe() {
+  ! command -v "$1" >/dev/null || dpkg-query -W -f '${db:Status-Status}' "$1" 2>/dev/null | grep -qE 'half|unpacked' || echo "@installed $1"
+  [ ! -e "$2" ] && [ ! -e "/var/lib/nascluster-packages/$1" ] || echo "@managed $1"
+  digest=$(cat "$2" "/etc/systemd/system/nascluster-$1.service" 2>/dev/null | sha256sum | cut -c1-64)
+  if grep -qsx "$digest" "$2.started" && systemctl -q is-active "nascluster-$1"; then echo "@running $digest"; fi
+}
+describe loki /etc/nascluster/loki.yml
+describe alloy /etc/nascluster/config.alloy
+[ ! -e /etc/nascluster/loki.json ] || printf '@settings %s\n' "$(tr -d '\n' </etc/nascluster/loki.json)"
+ip -o addr show scope global | grep -vE '^[0-9]+: (docker|br-[0-9a-f]{12})' | sed 's/^/@interface /'
+! grep -qsE ':(0C1C|2387) 0*:0000 0A' /proc/net/tcp /proc/net/tcp6 || echo @port_in_use
+! command -v apt-get >/dev/null || echo @apt
+! grep -qs '^[^#]*apt\.grafana\.com' /etc/apt/sources.list /etc/apt/sources.list.d/*.list /etc/apt/sources.list.d/*.sources || echo @repository
+[ ! -e /etc/apt/sources.list.d/nascluster-grafana.list ] || printf '@repository\n@own_repository\n'
+[ ! -S /run/docker.sock ] || echo @docker
+! systemctl -q is-active nascluster-promtail || echo @promtail
+echo @end

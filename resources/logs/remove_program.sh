@@ -1,0 +1,19 @@
+# Remove the service of the program $1, its configuration $2, its data $3, and its package if that is ours.
+name=$1
+marker=/var/lib/nascluster-packages/$name
+unit=/etc/systemd/system/nascluster-$name.service
+[ ! -e "$unit" ] || systemctl disable --now "nascluster-$name" || exit
+if [ -e "$marker" ]; then
+  systemctl disable "$name" 2>/dev/null
+  when_unlocked dpkg --purge "$name" || exit
+  if grep -q new "$marker"; then
+    userdel "$name" 2>/dev/null
+    rm -rf "/var/lib/${name:?}" "/etc/${name:?}"
+  fi
+fi
+rm -rf --one-file-system -- "$3" || exit
+userdel "nascluster-$name" 2>/dev/null
+rm -f "$unit" "$2" "$2.started" "/etc/nascluster/$name.json" "/etc/systemd/system/$name.service.d/nascluster.conf" "$marker"
+rmdir "/etc/systemd/system/$name.service.d" "${marker%/*}" /etc/nascluster 2>/dev/null
+systemctl reset-failed "nascluster-$name" 2>/dev/null
+systemctl daemon-reload

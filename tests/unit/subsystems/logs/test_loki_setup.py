@@ -1,0 +1,58 @@
+"""Planning the setup of Loki and Alloy."""
+
+from dataclasses import replace
+from typing import Any
+
+import pytest
+
+from nasclustergui.core.errors import InvalidInput, Unreachable
+from nasclustergui.core.plan import Risk
+from nasclustergui.subsystems.logs.loki_setup.model import LokiNodeFacts, LokiSetupState, LokiSpec, PackageFile
+from nasclustergui.subsystems.logs.loki_setup.plans import plan_set_up_loki, with_current_senders
+
+SPEC = LokiSpec("node1", "10.0.0.1", add_repository=True)
+FIRST = LokiNodeFacts("node1", ("10.0.0.1",))
+SECOND = LokiNodeFacts("node2", ("10.0.0.2",))
+
+
+@pytest.mark.parametrize(
+    ("changes", "field"),
+    [
+        ({"add_repository": False}, "add-repository"),
+        ({"node": "node9"}, "node"),
+        ({"address": "10.0.0.2"}, "address"),
+        ({"retention_days": 0}, "days"),
+        ({"storage": "/srv/../etc"}, "storage"),
+        ({"storage": "/srv\nUser=root"}, "storage"),
+        ({"loki_file": PackageFile("/loki.deb")}, "loki-sha256"),
+        ({"alloy_file": PackageFile("alloy.deb", "0" * 64)}, "alloy-file"),
+    ],
+)
+def test_invalid_settings_are_refused(changes: dict[str, Any], field: str) -> None:
+    with pytest.raises(InvalidInput) as refused:
+        plan_set_up_loki(LokiSetupState((FIRST, SECOND)), replace(SPEC, **changes), "test")
+    assert refused.value.field == field
+
+
+def test_other_loki_is_left_alone() -> None:
+    with pytest.raises(InvalidInput, match="already in use"):
+        plan_set_up_loki(LokiSetupState((replace(FIRST, port_in_use=True),)), SPEC, "test")
+
+
+def test_node_with_promtail_is_admitted_and_unchanged() -> None:
+    plan = plan_set_up_loki(LokiSetupState((FIRST, replace(SECOND, runs_promtail=True))), SPEC, "test")
+    assert {step.node for step in plan.steps} == {"node1"}
+    assert any(b"IPAddressAllow=127.0.0.1 10.0.0.1 10.0.0.2\n" in step.command.stdin for step in plan.steps)
+
+
+def test_offline_node_stays_admitted_and_removed_node_does_not() -> None:
+    stored = replace(SPEC, senders={"node2": ("10.0.0.2",), "removed": ("10.0.0.3",)})
+    state = LokiSetupState((replace(FIRST, spec=stored),), (("node2", Unreachable("node2")),))
+    assert with_current_senders(state, SPEC).allowed_addresses == ("10.0.0.1", "10.0.0.2")
+
+
+def test_stored_logs_are_protected() -> None:
+    state = LokiSetupState((replace(FIRST, spec=SPEC),))
+    assert plan_set_up_loki(state, replace(SPEC, retention_days=7), "test").risk is Risk.DESTRUCTIVE
+    with pytest.raises(InvalidInput, match="remove it first"):
+        plan_set_up_loki(state, replace(SPEC, storage="/srv"), "test")
