@@ -16,6 +16,7 @@ import subprocess
 import sys
 import threading
 import traceback
+import weakref
 from collections.abc import Sequence
 from contextlib import suppress
 from importlib import import_module
@@ -38,10 +39,6 @@ class Program:
         self._lock = threading.Lock()
         self._calls = 0
         self._parent: socket.socket | None = None
-
-    def __del__(self) -> None:
-        if self._parent is not None:
-            self._parent.close()
 
     def run(self, words: Sequence[str], timeout: float) -> Completed:
         """Run the command line and return its result, whatever the exit status. Raises LabError on timeout."""
@@ -69,6 +66,7 @@ class Program:
         """Return the connection to the fork server, starting it if needed. It exits with this process or the lab."""
         if self._parent is None:
             self._parent, theirs = socket.socketpair(socket.AF_UNIX, socket.SOCK_SEQPACKET)
+            weakref.finalize(self, self._parent.close)  # In a reference cycle, __del__ may run after the socket's own
             with theirs:
                 number = theirs.fileno()
                 words = ("setsid", "--fork", sys.executable, "-m", "tests.lab.program", str(number))
