@@ -6,6 +6,7 @@ import json
 import re
 import subprocess
 import time
+from pathlib import Path
 from tempfile import TemporaryFile
 
 import pytest
@@ -58,6 +59,19 @@ def test_full_disk(cluster: Lab, workstation: Workstation) -> None:
         assert re.search("nas2.*free", refusal(workstation, Exit.INVALID))
     finally:
         cluster.sh(2, "rm /var/filler")
+
+
+def test_unattended_check_needs_the_fingerprints(cluster: Lab, tmp_path: Path) -> None:
+    stranger = Workstation(cluster, tmp_path)
+    stranger.describe(MANAGERS, ssh={"user": "admin", "config": ""})
+    password = tmp_path / "password"
+    password.write_text(cluster.credentials["ssh"]["admin"])
+    check = ("--check", "--password-file", str(password))
+    refused = stranger.setup(*check, status=Exit.UNREACHABLE)
+    assert refused["code"] == "host-key-unknown"
+    trust = {f"--trust={fingerprint}" for fingerprint in re.findall(r"SHA256:[\w+/]+", str(refused["findings"]))}
+    assert stranger.setup(*check, *trust, status=Exit.OK)["reason"] == "The machines are ready."
+    assert cluster.sh(1, "test -e /var/lib/nascluster", check=False).returncode == 1
 
 
 def run_until_killed(workstation: Workstation, killed_at: set[str]) -> str:
