@@ -185,6 +185,7 @@ nav:
           - design/polling.md
           - design/recordings.md
           - design/scaling.md
+          - design/setup.md
           - design/ssh.md
           - design/terminal.md
           - design/ui.md
