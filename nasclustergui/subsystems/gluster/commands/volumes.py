@@ -6,6 +6,7 @@ The plain text parser is the fallback for when a path that is not UTF-8 empties 
 from __future__ import annotations
 
 import re
+from collections.abc import Iterable
 
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.gluster.commands.document import Element
@@ -41,7 +42,12 @@ def parse_volumes(response: GlusterResponse) -> tuple[Volume, ...]:
         reported = required_integer(root, "volInfo/volumes/count")
         if reported != len(volumes):
             raise ValueError(_("it reports {reported} volumes but lists {n}").format(reported=reported, n=len(volumes)))
-    return volumes
+    return _without_duplicates(volumes)
+
+
+def _without_duplicates(volumes: Iterable[Volume]) -> tuple[Volume, ...]:
+    """Keep the last volume of each name. A snapshot restore appends the restored volume, then removes the old one."""
+    return tuple({volume.name: volume for volume in volumes}.values())
 
 
 def split_brick(name: str) -> tuple[str, str]:
@@ -149,7 +155,7 @@ def parse_volumes_plain(response: GlusterResponse) -> tuple[Volume, ...]:
         with parsing(response):
             raise ValueError(_("it lists no volumes"))
     with parsing(response):
-        return tuple(_parse_plain_volume(block) for block in blocks)
+        return _without_duplicates(_parse_plain_volume(block) for block in blocks)
 
 
 def _parse_plain_volume(block: str) -> Volume:

@@ -85,6 +85,24 @@ Brick4: node4:/b/disp
     assert volumes.parse_volumes_plain(make_response("gluster volume info", "No volumes present\n")) == ()
 
 
+def test_volume_that_is_listed_twice_is_returned_once() -> None:
+    listing = "".join(
+        "<volume><name>data</name><id>5b</id><status>2</status><brickCount>1</brickCount>"
+        f"<bricks><brick><name>node1:{path}</name></brick></bricks></volume>"
+        for path in ("/old", "/restored")
+    )
+    output = xml(f"<volInfo><volumes>{listing}<count>2</count></volumes></volInfo>")
+    (volume,) = volumes.parse_volumes(make_response("gluster --xml volume info", output))
+    assert volume.bricks[0].path == "/restored"
+
+
+def test_volume_that_is_listed_twice_in_plain_output_is_returned_once() -> None:
+    head = "Volume Name: data\nType: Distribute\nVolume ID: 5b\nStatus: Stopped\nNumber of Bricks: 1\n"
+    output = f"{head}Brick1: node1:/old\n\n{head}Brick1: node1:/restored\n"
+    (volume,) = volumes.parse_volumes_plain(make_response("gluster volume info", output))
+    assert volume.bricks[0].path == "/restored"
+
+
 TIERED = """<name>old</name><typeStr>Tier</typeStr><brickCount>2</brickCount><bricks>
 <hotBricks><hotBrickType>Distribute</hotBrickType><brick>node1:/fast/old<name>node1:/fast/old</name></brick></hotBricks>
 <coldBricks><coldBrickType>Distribute</coldBrickType><brick>node2:/b/old<name>node2:/b/old</name></brick></coldBricks>
