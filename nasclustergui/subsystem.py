@@ -264,11 +264,15 @@ class LifecycleEvent(StrEnum):
 
 
 class LifecycleSteps(NamedTuple):
-    """A subsystem's contribution to the plan for a lifecycle event. Any blocker prevents the whole plan."""
+    """A subsystem's contribution to the plan for a lifecycle event. Any blocker prevents the whole plan.
+
+    A joining node must be able to connect to each (address, TCP port) of `required_ports`, or the join is refused.
+    """
 
     steps: tuple[Step, ...] = ()
     consequences: tuple[Consequence, ...] = ()
     blockers: tuple[Problem, ...] = ()
+    required_ports: tuple[tuple[str, int], ...] = ()
 
 
 class OverviewTile(NamedTuple):

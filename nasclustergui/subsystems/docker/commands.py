@@ -14,6 +14,7 @@ _WITH_ENV_FROM_STDIN = 'set -a; eval "$(cat)"; exec "$@"'
 _WITH_SOCKET_ACCESS = 'test -w /var/run/docker.sock && exec "$@"; exec sudo "$@"'
 _BEST_SHELL = "command -v bash >/dev/null && exec bash; exec sh"
 _COMMAND_LINES = ("args", "entrypoint", "health-cmd")  # settings whose value is a command line
+SWARM_PORT = 2377
 
 
 def docker(*words: str, timeout: float = DEFAULT_TIMEOUT, stdin: bytes = b"", secret: Secret | None = None) -> Command:
@@ -44,7 +45,7 @@ def join_swarm(address: str, role: str) -> Command:
     The real join token for the role is fetched and substituted only when the step runs.
     """
     address = f"[{address}]" if ":" in address else address
-    return docker("swarm", "join", "--token", Secret(f"token of a {role}"), f"{address}:2377", timeout=60)
+    return docker("swarm", "join", "--token", Secret(f"token of a {role}"), f"{address}:{SWARM_PORT}", timeout=60)
 
 
 def container_shell(container_id: str, *, terminal: bool = True) -> tuple[str, ...]:

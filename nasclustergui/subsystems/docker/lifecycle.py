@@ -7,8 +7,9 @@ from nasclustergui.core.events import Problem, Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Risk
 from nasclustergui.subsystem import LifecycleEvent, LifecycleSteps
+from nasclustergui.subsystems.docker.commands import SWARM_PORT
 from nasclustergui.subsystems.docker.model import Availability, DockerState
-from nasclustergui.subsystems.docker.plans.swarm import plan_availability, plan_join, plan_leave
+from nasclustergui.subsystems.docker.plans.swarm import join_address, plan_availability, plan_join, plan_leave
 
 
 def lifecycle_steps(state: DockerState, node: str, event: LifecycleEvent) -> LifecycleSteps:
@@ -44,4 +45,5 @@ def lifecycle_steps(state: DockerState, node: str, event: LifecycleEvent) -> Lif
         title = _("Removing {node} would destroy the swarm")
         text = _("Promote another node first, or destroy the swarm separately.")
         return LifecycleSteps(blockers=(Problem("docker/leave", Severity.CRITICAL, title.format(node=node), text),))
-    return LifecycleSteps(plan.steps, plan.consequences)
+    required_ports = ((join_address(state), SWARM_PORT),) if member is None else ()
+    return LifecycleSteps(plan.steps, plan.consequences, required_ports=required_ports)

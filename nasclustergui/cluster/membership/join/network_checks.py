@@ -7,7 +7,7 @@ from ipaddress import ip_address
 
 from nasclustergui.cluster.membership.join.model import JoinCheck, JoinFacts, JoinFinding
 from nasclustergui.core.events import Severity
-from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.profile import NodeRole
 from nasclustergui.machines.joining.model import MachineInspection, PortStatus
 
@@ -103,7 +103,7 @@ def required_inbound_ports(facts: JoinFacts) -> list[int]:
 
 def required_outbound_ports(facts: JoinFacts) -> list[tuple[str, int]]:
     """Return the (address, port) pairs that the machine must reach."""
-    pairs: list[tuple[str, int]] = []
+    pairs = list(facts.lifecycle_steps.required_ports)
     if facts.hosts_bricks:
         pairs += [
             (address, port)
@@ -130,7 +130,9 @@ def check_ports(facts: JoinFacts, machine: MachineInspection) -> Iterator[JoinFi
     names = {address: name for name, address in facts.node_addresses.items()}
     outbound: dict[int, dict[str, PortStatus]] = {}
     for (host, port), state in facts.outbound_ports.items():
-        outbound.setdefault(port, {})[names.get(host, host)] = state
+        # These ports have a listener, so a refusal comes from a firewall.
+        is_rejected = state is PortStatus.REFUSED and (host, port) in facts.lifecycle_steps.required_ports
+        outbound.setdefault(port, {})[names.get(host, host)] = PortStatus.UNREACHABLE if is_rejected else state
     yield from _blocked_ports(machine, outbound, outward=True)
     inbound: dict[int, dict[str, PortStatus]] = {}
     for node, results in facts.inbound_ports.items():
@@ -154,7 +156,13 @@ def _blocked_ports(
     machine: MachineInspection, results: Mapping[int, Mapping[str, PortStatus]], outward: bool
 ) -> Iterator[JoinFinding]:
     """Yield, for each port, the nodes that are blocked and those where a required service is not listening."""
-    hint = _("Open the port between the nodes. Bricks use 49152 and up, glusterd 24007, and etcd 2379 and 2380.")
+    hint = join_sentences(
+        _("Open the port between the nodes. Bricks use 49152 and up, glusterd 24007, and etcd 2379 and 2380."),
+        _(
+            "If the application set up this cluster, "
+            "add the machine to its description and run the setup again, which opens the ports."
+        ),
+    )
     for port, states in results.items():
         unreachable = [node for node, state in states.items() if state in (PortStatus.SILENT, PortStatus.UNREACHABLE)]
         if unreachable:

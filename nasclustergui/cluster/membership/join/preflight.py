@@ -574,4 +574,5 @@ def _concatenate(parts: list[LifecycleSteps]) -> LifecycleSteps:
         tuple(step for part in parts for step in part.steps),
         tuple(line for part in parts for line in part.consequences),
         tuple(problem for part in parts for problem in part.blockers),
+        tuple(pair for part in parts for pair in part.required_ports),
     )

@@ -77,7 +77,7 @@ def plan_init(state: DockerState, node: str, address: str, cluster: str) -> Plan
 @replannable
 def plan_join(state: DockerState, nodes: Collection[str], as_manager: bool, cluster: str) -> Plan:
     """Plan joining nodes as managers or workers. A node that is still in another swarm leaves it first."""
-    address = require_engine(state, command_node(state)).address
+    address = join_address(state)
     steps: list[Step] = []
     consequences: list[Consequence] = []
     if as_manager:
@@ -100,6 +100,11 @@ def plan_join(state: DockerState, nodes: Collection[str], as_manager: bool, clus
     return docker_plan(
         title, cluster, _SWARM_RESOURCE, steps, consequences=consequences, undo=_("Remove the nodes from the swarm.")
     )
+
+
+def join_address(state: DockerState) -> str:
+    """Return the address of the manager that joining nodes connect to. Raises InvalidInput."""
+    return require_engine(state, command_node(state)).address
 
 
 def join_step(node: str, address: str, *, as_manager: bool) -> Step:

@@ -28,6 +28,7 @@ from nasclustergui.machines.heartbeat.model import HeartbeatLogin, HeartbeatSett
 from nasclustergui.machines.joining import prepare, read
 from nasclustergui.machines.joining.model import ClockOffset, PortStatus
 from nasclustergui.machines.scripts import shell
+from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.etcd.model import EtcdState, Member, Registration
 from nasclustergui.subsystems.gluster.model import GlusterState, Peer, PeerState
 from nasclustergui.subsystems.gluster.peers.model import NodeConfig, VolumeConfig
@@ -330,6 +331,22 @@ def test_probed_ports() -> None:
     assert required_inbound_ports(look) == [22, 24007, 49152, 2379, 2380]
     assert ("10.0.0.1", 2380) in required_outbound_ports(look)
     assert ("10.0.0.2", 24007) in required_outbound_ports(look)
+
+
+@pytest.mark.parametrize("status", [PortStatus.SILENT, PortStatus.UNREACHABLE, PortStatus.REFUSED])
+def test_join_is_refused_if_a_firewall_blocks_the_swarm(status: PortStatus) -> None:
+    manager = ("10.0.0.1", 2377)
+    facts = inspection(lifecycle_steps=LifecycleSteps(required_ports=(manager,)))
+    assert manager in required_outbound_ports(facts)
+    assert join(replace(facts, outbound_ports={manager: PortStatus.OPEN})).steps
+    with pytest.raises(InvalidInput, match="cannot reach port 2377 on node1") as refusal:
+        join(replace(facts, outbound_ports={manager: status}))
+    assert "run the setup again" in refusal.value.hint
+
+
+def test_names_do_not_pass_while_a_node_cannot_be_asked() -> None:
+    (finding,) = run_checks(inspection(node_errors={"node3": "connection timeout"}), (JoinCheck.NAMES,))
+    assert (finding.severity, finding.hint) == (Severity.WARN, "connection timeout")
 
 
 # ---- Plans

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from nasclustergui.cluster.membership.join.preflight import merge_lifecycle_steps
 from nasclustergui.core.events import Severity
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.docker.model import DockerState
@@ -27,6 +28,8 @@ def test_node_joins_as_worker() -> None:
     state = replace(state, members=state.members[:3])
     (step,) = DOCKER.lifecycle_steps(state, "node4", "join").steps
     assert (step.node, step.args["is"]) == ("node4", "worker")
+    ((address, port),) = merge_lifecycle_steps([(DOCKER, state)], "node4", "join").required_ports
+    assert step.command.argv[-1] == f"{address}:{port}"
     assert DOCKER.lifecycle_steps(healthy(), "node4", "join") == LifecycleSteps()
     bare = replace(state, engines=(*state.engines[:3], replace(state.engines[3], docker_missing=True)))
     assert DOCKER.lifecycle_steps(bare, "node4", "join") == LifecycleSteps()
