@@ -3,7 +3,7 @@
 export LC_ALL=C PATH="$PATH:/usr/sbin:/sbin"
 # One file per prepared disk, named after the UUID that the disk was given. It contains the mount point.
 # shellcheck disable=SC2034
-records=/var/lib/nasclustergui/disks
+records=/var/lib/nascluster/disks
 tag() { sed -n "s/^ *//; s/ *\$//; s/^./$1 &/p"; }
 sysfs_of() { echo "/sys/class/block/$(basename "$(readlink -m "$1")")"; }
 
