@@ -9,7 +9,7 @@ from nasclustergui.cluster.setup.description import ClusterDescription, MachineD
 from nasclustergui.cluster.setup.model import MachineFacts, SetupFacts, SystemFacts, chosen_parts, disk_entry
 from nasclustergui.cluster.setup.profile import described_profile
 from nasclustergui.core.profile import NodeRole
-from nasclustergui.machines.block_devices.model import BlockDevice, DiskSurvey, Evidence, EvidenceKind
+from nasclustergui.machines.block_devices.model import DiskSurvey, Evidence, EvidenceKind, SurveyedDevice
 from nasclustergui.machines.firewall.model import FirewallFacts
 from nasclustergui.machines.packages import PackageFacts, PackageManager
 from nasclustergui.subsystems.balancer.model import BalancerState, HaproxyNode
@@ -20,7 +20,7 @@ from nasclustergui.subsystems.monitoring.model import MonitoringNode, Monitoring
 
 ALL_SERVICES = ServicesDescription("data", "10.0.0.100/24", swarm=True, prometheus=True, logs=True)
 ONLY_VOLUME = ServicesDescription("data")
-BLANK_DISK = BlockDevice("/dev/sdb", 1 << 40, serial="S1", evidence=(Evidence(EvidenceKind.ZEROS),))
+BLANK_DISK = SurveyedDevice("/dev/sdb", 1 << 40, serial="S1", evidence=(Evidence(EvidenceKind.ZEROS),))
 
 
 def fresh_facts(services: ServicesDescription = ONLY_VOLUME) -> SetupFacts:

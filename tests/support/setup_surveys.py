@@ -10,7 +10,7 @@ from nasclustergui.cluster.setup.checks.report import build_report
 from nasclustergui.cluster.setup.description import ClusterDescription, MachineDescription
 from nasclustergui.cluster.setup.workflow import SetupInspection
 from nasclustergui.core.profile import NodeRole
-from nasclustergui.machines.block_devices.model import BlockDevice, DiskSurvey, Evidence, EvidenceKind
+from nasclustergui.machines.block_devices.model import DiskSurvey, Evidence, EvidenceKind, SurveyedDevice
 from nasclustergui.machines.joining.model import MachineInspection
 
 NUMBERS = (1, 2, 3)
@@ -18,8 +18,8 @@ DESCRIPTION = ClusterDescription(
     "web", tuple(MachineDescription(f"node{n}", f"192.0.2.{n}", NodeRole.MANAGER) for n in NUMBERS)
 )
 DISKS = (
-    BlockDevice("/dev/sda", 64 << 30, evidence=(Evidence(EvidenceKind.MOUNTED, "/"),)),
-    BlockDevice("/dev/sdb", 4 << 40, serial="4711", evidence=(Evidence(EvidenceKind.ZEROS),)),
+    SurveyedDevice("/dev/sda", 64 << 30, evidence=(Evidence(EvidenceKind.MOUNTED, "/"),)),
+    SurveyedDevice("/dev/sdb", 4 << 40, serial="4711", evidence=(Evidence(EvidenceKind.ZEROS),)),
 )
 
 

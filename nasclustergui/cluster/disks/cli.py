@@ -16,7 +16,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather
 from nasclustergui.core.units import DASH, size
-from nasclustergui.machines.block_devices.model import BlockDevice, BrickDiskSpec, DiskSurvey
+from nasclustergui.machines.block_devices.model import BrickDiskSpec, DiskSurvey, SurveyedDevice
 from nasclustergui.machines.block_devices.plans import plan_prepare_disks, plan_wipe_disk
 from nasclustergui.machines.block_devices.text import describe_contents, state_label
 from nasclustergui.session.session import Session
@@ -65,12 +65,12 @@ def _read_survey(session: Session, node: str) -> DiskSurvey:
     return run_job(Job("disks", quiet=True), partial(session.machines.survey_disks, node))
 
 
-def _disk_line(node: str, device: BlockDevice) -> tuple[str, ...]:
+def _disk_line(node: str, device: SurveyedDevice) -> tuple[str, ...]:
     status = state_label(device.state)
     return (node, device.path, size(device.size), device.serial or DASH, status, describe_contents(device))
 
 
-def _disk_data(node: str, device: BlockDevice) -> dict[str, object]:
+def _disk_data(node: str, device: SurveyedDevice) -> dict[str, object]:
     return {
         "node": node,
         "device": device.path,

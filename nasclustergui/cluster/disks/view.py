@@ -10,7 +10,7 @@ from nasclustergui.cluster.disks.dialog import PrepareDiskDialog
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
-from nasclustergui.machines.block_devices.model import BlockDevice, DiskSurvey
+from nasclustergui.machines.block_devices.model import DiskSurvey, SurveyedDevice
 from nasclustergui.machines.block_devices.plans import check_wipeable, plan_wipe_disk
 from nasclustergui.machines.block_devices.text import describe_contents
 from nasclustergui.machines.manager import NodesManager
@@ -94,7 +94,7 @@ class DiskActionBar(ActionBar):
         self.plan_ready.emit(plan_wipe_disk(self.survey, self._selected_path, self._profile.name))
 
 
-def _wipe_blocker(survey: DiskSurvey, device: BlockDevice | None) -> str:
+def _wipe_blocker(survey: DiskSurvey, device: SurveyedDevice | None) -> str:
     if device is None:
         return _("Select a disk first.")
     try:

@@ -9,10 +9,10 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.units import size
 from nasclustergui.machines.block_devices.model import (
     MIN_XFS_BYTES,
-    BlockDevice,
     BrickDiskSpec,
     DeviceState,
     DiskSurvey,
+    SurveyedDevice,
 )
 from nasclustergui.machines.block_devices.text import describe_contents
 
@@ -34,7 +34,7 @@ def unused_disks(survey: DiskSurvey, rack: str) -> tuple[Disk, ...]:
     return tuple(_as_disk(survey, device, rack) for device in survey.devices if not device.is_in_use)
 
 
-def _as_disk(survey: DiskSurvey, device: BlockDevice, rack: str) -> Disk:
+def _as_disk(survey: DiskSurvey, device: SurveyedDevice, rack: str) -> Disk:
     disk = Disk(
         node=survey.node,
         device=device.path,
@@ -50,7 +50,7 @@ def _as_disk(survey: DiskSurvey, device: BlockDevice, rack: str) -> Disk:
     return BlankDisk(**vars(disk), survey=survey) if disk.is_blank else disk
 
 
-def _unusable_reason(device: BlockDevice) -> str:
+def _unusable_reason(device: SurveyedDevice) -> str:
     if device.state is DeviceState.UNFINISHED:
         return _("it is partly prepared; finish that on the node's Disks tab")
     if device.state is DeviceState.UNKNOWN:

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.resources import compact_script
-from nasclustergui.machines.block_devices.model import BlockDevice, Preparation
+from nasclustergui.machines.block_devices.model import Preparation, SurveyedDevice
 from nasclustergui.machines.fstab import BOOT_OPTIONS, WRITE_FSTAB_SCRIPT
 from nasclustergui.machines.scripts import shell
 
@@ -32,25 +32,25 @@ def volume_group(preparation: Preparation) -> str:
     return f"brick_{preparation.uuid[:8]}"
 
 
-def filesystem_device(device: BlockDevice, preparation: Preparation) -> str:
+def filesystem_device(device: SurveyedDevice, preparation: Preparation) -> str:
     """Return the device that holds the file system, as the kernel's mount table names it."""
     return f"/dev/mapper/{volume_group(preparation)}-brick" if preparation.thin else device.path
 
 
-def format_disk(device: BlockDevice, preparation: Preparation) -> Command:
+def format_disk(device: SurveyedDevice, preparation: Preparation) -> Command:
     """Return the command that checks that this is still the same blank disk, and formats it."""
     group = volume_group(preparation) if preparation.thin else ""
     arguments = (preparation.uuid, preparation.mount_point, group)
     return _guarded("format.sh", device, arguments, same_attachment=not (device.serial or device.wwn))
 
 
-def wipe_disk(device: BlockDevice) -> Command:
+def wipe_disk(device: SurveyedDevice) -> Command:
     """Return the command that checks that this is still the same disk with the same contents, and wipes it."""
     # Some enclosures report their own serial number for any disk, so the attachment is always compared.
     return _guarded("wipe.sh", device, tuple(finding.line for finding in device.evidence), same_attachment=True)
 
 
-def _guarded(script: str, device: BlockDevice, arguments: tuple[str, ...], *, same_attachment: bool) -> Command:
+def _guarded(script: str, device: SurveyedDevice, arguments: tuple[str, ...], *, same_attachment: bool) -> Command:
     identity = (device.path, device.serial, device.wwn, str(device.size), device.attachment if same_attachment else "")
     return shell(compact_script("disks", "probe.sh", "guard.sh", script), *identity, *arguments, timeout=_WRITE_TIMEOUT)
 
@@ -81,5 +81,5 @@ def read_fstab_source(mount_point: str) -> Command:
     return Command(("findmnt", "--fstab", "--noheadings", "--output", "SOURCE", "--mountpoint", mount_point))
 
 
-def read_evidence(device: BlockDevice) -> Command:
+def read_evidence(device: SurveyedDevice) -> Command:
     return shell(compact_script("disks", "probe.sh") + 'evidence_of "$1"', device.path)

@@ -73,7 +73,7 @@ class Preparation:
 
 
 @dataclass(frozen=True)
-class BlockDevice:
+class SurveyedDevice:
     """A whole disk or a multipath device.
 
     Attributes:
@@ -137,26 +137,26 @@ class DiskSurvey:
     """
 
     node: str
-    devices: tuple[BlockDevice, ...] = ()
+    devices: tuple[SurveyedDevice, ...] = ()
     mount_points: frozenset[str] = frozenset()
     fstab: Mapping[str, str] = field(default_factory=dict)
     tools: frozenset[str] = frozenset()
     supports_thin: bool = False
 
     @property
-    def blank_devices(self) -> tuple[BlockDevice, ...]:
+    def blank_devices(self) -> tuple[SurveyedDevice, ...]:
         """The blank disks that are large enough for a brick."""
         return tuple(disk for disk in self.devices if disk.state is DeviceState.BLANK and disk.size >= MIN_XFS_BYTES)
 
     @property
-    def preparable_devices(self) -> tuple[BlockDevice, ...]:
+    def preparable_devices(self) -> tuple[SurveyedDevice, ...]:
         """The partly prepared disks, followed by the blank ones."""
         return (*(disk for disk in self.devices if disk.state is DeviceState.UNFINISHED), *self.blank_devices)
 
-    def at_path(self, path: str) -> BlockDevice | None:
+    def at_path(self, path: str) -> SurveyedDevice | None:
         return next((disk for disk in self.devices if disk.path == path), None)
 
-    def find(self, name: str) -> BlockDevice:
+    def find(self, name: str) -> SurveyedDevice:
         """Return the disk with this path, kernel name, link, serial number or WWN. Raises InvalidInput."""
         matches = [
             disk
@@ -173,7 +173,7 @@ class DiskSurvey:
             raise InvalidInput(text.format(name=name, node=self.node), hint=hint, field="device")
         raise NotFound(_("{node} has no disk “{name}”.").format(node=self.node, name=name), hint=hint, field="device")
 
-    def default_mount_point(self, device: BlockDevice) -> str:
+    def default_mount_point(self, device: SurveyedDevice) -> str:
         """Return the mount point that the disk was prepared for, or else an unused one such as /bricks/sdb."""
         if device.preparation is not None:
             return device.preparation.mount_point

@@ -13,7 +13,13 @@ from nasclustergui.core.postcondition import command_succeeds
 from nasclustergui.core.recipe import replannable
 from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.machines.block_devices import commands
-from nasclustergui.machines.block_devices.model import BlockDevice, BrickDiskSpec, DeviceState, DiskSurvey, EvidenceKind
+from nasclustergui.machines.block_devices.model import (
+    BrickDiskSpec,
+    DeviceState,
+    DiskSurvey,
+    EvidenceKind,
+    SurveyedDevice,
+)
 from nasclustergui.machines.block_devices.steps import (
     DRIVER,
     brick_disk_consequences,
@@ -108,7 +114,7 @@ def plan_wipe_disk(survey: DiskSurvey, name: str, cluster: str) -> Plan:
     )
 
 
-def check_wipeable(survey: DiskSurvey, device: BlockDevice) -> None:
+def check_wipeable(survey: DiskSurvey, device: SurveyedDevice) -> None:
     """Raise InvalidInput unless the disk is known to hold something that nothing on the node uses."""
     values = {"disk": device.path, "node": survey.node, "contents": describe_contents(device)}
     if device.is_in_use:

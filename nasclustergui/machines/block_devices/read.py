@@ -10,11 +10,11 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.resources import compact_script
 from nasclustergui.machines.block_devices.model import (
     LVM_SIGNATURE,
-    BlockDevice,
     DiskSurvey,
     Evidence,
     EvidenceKind,
     Preparation,
+    SurveyedDevice,
 )
 from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
 from nasclustergui.remote.node import Node
@@ -64,7 +64,7 @@ def _split_pairs(lines: Sequence[str]) -> list[tuple[str, str]]:
     return [(first, rest) for first, _space, rest in (line.partition(" ") for line in lines)]
 
 
-def _parse_device(line: str, tags: Mapping[str, list[str]]) -> BlockDevice:
+def _parse_device(line: str, tags: Mapping[str, list[str]]) -> SurveyedDevice:
     path, size, rotational = line.split()
     pairs = _split_pairs(tags.get(path, ()))
     facts = dict(pairs)
@@ -72,7 +72,7 @@ def _parse_device(line: str, tags: Mapping[str, list[str]]) -> BlockDevice:
     evidence = [Evidence(EvidenceKind(kind), detail) for kind, detail in findings]
     if "complete" not in facts or not evidence:
         evidence.append(Evidence(EvidenceKind.UNREADABLE, path))
-    return BlockDevice(
+    return SurveyedDevice(
         path=path,
         size=int(size),
         serial=facts.get("serial", ""),
@@ -85,7 +85,7 @@ def _parse_device(line: str, tags: Mapping[str, list[str]]) -> BlockDevice:
     )
 
 
-def _find_duplicates(device: BlockDevice, devices: Sequence[BlockDevice]) -> tuple[Evidence, ...]:
+def _find_duplicates(device: SurveyedDevice, devices: Sequence[SurveyedDevice]) -> tuple[Evidence, ...]:
     """Name the devices that may be other paths to the same disk, unless a multipath device already combines them."""
     if not (device.serial or device.wwn) or device.details(EvidenceKind.HOLDER):
         return ()
@@ -96,7 +96,9 @@ def _find_duplicates(device: BlockDevice, devices: Sequence[BlockDevice]) -> tup
     )
 
 
-def _find_preparation(device: BlockDevice, records: Mapping[str, str], fstab: Mapping[str, str]) -> Preparation | None:
+def _find_preparation(
+    device: SurveyedDevice, records: Mapping[str, str], fstab: Mapping[str, str]
+) -> Preparation | None:
     """Recognise a disk whose only signature has a UUID that this application recorded on the node."""
     signatures = _split_pairs(device.details(EvidenceKind.SIGNATURE))
     if len(signatures) != 1 or signatures[0][0] not in ("xfs", LVM_SIGNATURE):

@@ -18,11 +18,11 @@ from nasclustergui.machines.block_devices import commands
 from nasclustergui.machines.block_devices.model import (
     MIN_THIN_BYTES,
     MIN_XFS_BYTES,
-    BlockDevice,
     BrickDiskSpec,
     DeviceState,
     DiskSurvey,
     Preparation,
+    SurveyedDevice,
 )
 from nasclustergui.machines.block_devices.text import describe_contents, describe_device, thin_lvm_notice
 
@@ -80,7 +80,7 @@ def check_mount_point(path: str) -> None:
         raise InvalidInput(text, hint=hint, field="mount_point")
 
 
-def resolve_spec(survey: DiskSurvey, spec: BrickDiskSpec) -> tuple[BlockDevice, Preparation]:
+def resolve_spec(survey: DiskSurvey, spec: BrickDiskSpec) -> tuple[SurveyedDevice, Preparation]:
     """Return the disk and its preparation, which is new for a blank disk. Raises InvalidInput."""
     device = survey.find(spec.device)
     check_preparable(survey, device)
@@ -95,7 +95,7 @@ def resolve_spec(survey: DiskSurvey, spec: BrickDiskSpec) -> tuple[BlockDevice, 
     return device, preparation
 
 
-def check_preparable(survey: DiskSurvey, device: BlockDevice) -> None:
+def check_preparable(survey: DiskSurvey, device: SurveyedDevice) -> None:
     """Raise InvalidInput unless the disk is blank or was formatted by this application."""
     if device.state is DeviceState.UNKNOWN:
         text = _("It is not known whether {disk} on {node} is blank: {contents}.")
@@ -108,7 +108,7 @@ def check_preparable(survey: DiskSurvey, device: BlockDevice) -> None:
     raise InvalidInput(text, hint=hint, field="device")
 
 
-def _new_preparation(survey: DiskSurvey, device: BlockDevice, spec: BrickDiskSpec) -> Preparation:
+def _new_preparation(survey: DiskSurvey, device: SurveyedDevice, spec: BrickDiskSpec) -> Preparation:
     if spec.thin and not survey.supports_thin:
         text = _("The kernel of {node} does not support thin LVM (module dm-thin-pool).")
         raise InvalidInput(text.format(node=survey.node), field="thin")
@@ -133,7 +133,7 @@ def _check_mount_point_is_free(survey: DiskSurvey, spec: BrickDiskSpec, preparat
     raise InvalidInput(text.format(path=path, node=survey.node), field="mount_point")
 
 
-def _pending(survey: DiskSurvey, specs: Sequence[BrickDiskSpec]) -> list[tuple[BlockDevice, Preparation]]:
+def _pending(survey: DiskSurvey, specs: Sequence[BrickDiskSpec]) -> list[tuple[SurveyedDevice, Preparation]]:
     for first, second in combinations(specs, 2):
         if (device := survey.find(first.device)) == survey.find(second.device):
             text = _("{disk} on {node} is named twice.").format(disk=device.path, node=survey.node)
@@ -145,7 +145,7 @@ def _pending(survey: DiskSurvey, specs: Sequence[BrickDiskSpec]) -> list[tuple[B
     return [(device, preparation) for device, preparation in resolved if device.state is not DeviceState.PREPARED]
 
 
-def _steps(node: str, device: BlockDevice, preparation: Preparation) -> Iterator[Step]:
+def _steps(node: str, device: SurveyedDevice, preparation: Preparation) -> Iterator[Step]:
     if not preparation.mounted:
         yield _format_step(node, device, preparation)
     if not preparation.in_fstab:
@@ -154,7 +154,7 @@ def _steps(node: str, device: BlockDevice, preparation: Preparation) -> Iterator
         yield _mount_step(node, preparation)
 
 
-def _format_step(node: str, device: BlockDevice, preparation: Preparation) -> Step:
+def _format_step(node: str, device: SurveyedDevice, preparation: Preparation) -> Step:
     if device.preparation is not None:
         title = _("Finish formatting {disk} if that was interrupted")
     elif preparation.thin:

@@ -4,7 +4,13 @@ from __future__ import annotations
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import size
-from nasclustergui.machines.block_devices.model import LVM_SIGNATURE, BlockDevice, DeviceState, Evidence, EvidenceKind
+from nasclustergui.machines.block_devices.model import (
+    LVM_SIGNATURE,
+    DeviceState,
+    Evidence,
+    EvidenceKind,
+    SurveyedDevice,
+)
 
 
 def state_label(state: DeviceState) -> str:
@@ -18,13 +24,13 @@ def state_label(state: DeviceState) -> str:
     }[state]
 
 
-def describe_device(device: BlockDevice) -> str:
+def describe_device(device: SurveyedDevice) -> str:
     """Return for example "/dev/sdb (3.6 TiB, ST4000NM, serial number ZC1)"."""
     serial = _("serial number {serial}").format(serial=device.serial) if device.serial else _("no serial number")
     return f"{device.path} ({', '.join(filter(None, (size(device.size), device.model, serial)))})"
 
 
-def describe_contents(device: BlockDevice) -> str:
+def describe_contents(device: SurveyedDevice) -> str:
     """List the evidence for the disk's state, without a full stop."""
     mounts = device.details(EvidenceKind.MOUNTED)
     findings = (item for item in device.evidence if item.kind is not EvidenceKind.FSTAB or item.detail not in mounts)

@@ -12,7 +12,7 @@ from nasclustergui.cluster.setup.workflow import SetupInspection
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import size
-from nasclustergui.machines.block_devices.model import BlockDevice, DeviceState, DiskSurvey
+from nasclustergui.machines.block_devices.model import DeviceState, DiskSurvey, SurveyedDevice
 from nasclustergui.machines.block_devices.text import describe_contents, state_label, thin_lvm_notice
 from nasclustergui.ui.widgets.parts import Panel, button, clear_layout, col, label, row
 from nasclustergui.window.setup_wizard.step import WizardStep
@@ -120,7 +120,7 @@ class DisksStep(WizardStep):
         return [InvalidInput(choice.problem) for choice in selected if choice.problem]
 
 
-def _details(device: BlockDevice, is_usable: bool) -> str:
+def _details(device: SurveyedDevice, is_usable: bool) -> str:
     state = state_label(device.state)
     if not is_usable:
         state = _("Too small") if device.state is DeviceState.BLANK else f"{state}: {describe_contents(device)}"
