@@ -262,7 +262,8 @@ def _port_tasks(store: Store, draft: PromotionCandidate) -> dict[str, Callable[[
         for member in others
         if isinstance(installation := draft.installations.get(member.node), EtcdInstallation) and installation.has_perl
     ]
-    if free and draft.host:
+    # A leftover etcd either answers the members itself or, like the package's default, listens only on localhost.
+    if draft.host and (free or draft.installation.running):
         tasks["listen"] = _command_task(store, draft.node, probe.listen_command(draft.host, ports, len(testers)))
         node_targets = [Endpoint(draft.host, port, tls=False).target for port in ports]
         tasks |= {

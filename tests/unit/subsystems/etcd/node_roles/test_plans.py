@@ -3,11 +3,15 @@
 from __future__ import annotations
 
 from dataclasses import replace
+from functools import partial
+from unittest.mock import Mock
 
 import pytest
 
+from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
+from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.core.profile import EtcdProfile, NodeProfile, Profile
 from nasclustergui.subsystems.etcd.model import EtcdState, Member
@@ -20,7 +24,8 @@ from nasclustergui.subsystems.etcd.node_roles.model import (
 )
 from nasclustergui.subsystems.etcd.node_roles.plans import DemotionCandidate, plan_demote, plan_promote, quorum_rows
 from nasclustergui.subsystems.etcd.node_roles.preflight import minor_version, run_preflight_checks
-from nasclustergui.subsystems.etcd.node_roles.read import assess_promotion, stage_of
+from nasclustergui.subsystems.etcd.node_roles.probe import connect_command
+from nasclustergui.subsystems.etcd.node_roles.read import assess_promotion, read_candidate, stage_of
 from nasclustergui.subsystems.etcd.node_roles.settings import (
     choose_listen_host,
     derive_settings,
@@ -194,6 +199,28 @@ def test_blocking_findings(seen: PromotionCandidate, said: str) -> None:
     assert any(finding.text.replace("\xa0", " ").startswith(said) for finding in blockers(seen)), run_preflight_checks(
         seen
     )
+
+
+@pytest.mark.parametrize("source", ["node1", "node4"])
+def test_firewall_blocks_the_promotion_while_the_default_etcd_runs(
+    source: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    default_etcd = replace(INSTALLATION, active_state="active", listening_ports={2379: "etcd", 2380: "etcd"})
+    member_etcd = replace(INSTALLATION, settings=TEMPLATE)
+    monkeypatch.setattr(
+        "nasclustergui.subsystems.etcd.node_roles.read.read_installation",
+        lambda _store, node, _job: default_etcd if node == "node4" else member_etcd,
+    )
+
+    def run(node: str, command: Command, _job: Job) -> Result:
+        is_blocked = node == source and command.argv[:3] == connect_command([]).argv[:3]
+        return Result(0, f"no {command.argv[-1]} timeout" if is_blocked else "")
+
+    nodes = {f"node{n}": Mock(run=partial(run, f"node{n}")) for n in (1, 2, 3, 4)}
+    candidate = read_candidate(Mock(nodes=nodes, read=lambda _job: STATE), "node4", Job("read"), host="10.0.0.4")
+    (finding,) = blockers(candidate)
+    assert finding.text.startswith(f"{source} cannot reach")
+    assert "firewall" in finding.details
 
 
 def test_wrong_version_suggests_the_install_command() -> None:
