@@ -52,7 +52,7 @@ def plan_setup(facts: SetupFacts) -> Plan:
     """
     name = facts.description.name
     _reject_unknown_members(facts)
-    completion = in_parallel("completion", _completion_steps(facts))
+    completion = in_parallel(_("Record what has been set up"), _completion_steps(facts))
     if not completion and not facts.key_steps:
         raise AlreadyInEffect(_("Cluster {name} has already been set up. Nothing was changed.").format(name=name))
     preparation = [step for machine in facts.machines for step in _machine_steps(facts, machine)]
@@ -62,7 +62,7 @@ def plan_setup(facts: SetupFacts) -> Plan:
         *_profile_steps(facts),
         *etcd.authority_steps,
         *facts.key_steps,
-        *in_parallel("machines", (*ownership_steps(facts.description, facts.report), *preparation)),
+        *in_parallel(_("Prepare the machines"), (*ownership_steps(facts.description, facts.report), *preparation)),
         *etcd.steps,
         *pool_steps(facts),
         *(_with_shown_input(step) for service in services for step in service.steps),

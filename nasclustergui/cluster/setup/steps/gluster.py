@@ -12,8 +12,8 @@ from nasclustergui.cluster.setup.model import MachineFacts, SetupFacts, SetupPar
 from nasclustergui.cluster.setup.steps.disks import brick_filesystems
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.core.plan import Step
-from nasclustergui.core.postcondition import command_succeeds, unit_is_active, unit_is_enabled
+from nasclustergui.core.plan import Step, in_parallel
+from nasclustergui.core.postcondition import Postcondition, command_succeeds, unit_is_active, unit_is_enabled
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.gluster.layout import VolumeSpec
@@ -50,7 +50,7 @@ def _pool_member(facts: SetupFacts) -> MachineFacts:
 
 
 def pool_steps(facts: SetupFacts) -> Iterator[Step]:
-    """Yield a probe for each new machine.
+    """Yield a probe for each new machine, then wait for the connections.
 
     The GlusterFS driver may run a command on any node. That is wrong while each is still a pool of its own, so these
     steps are plain commands.
@@ -65,12 +65,21 @@ def pool_steps(facts: SetupFacts) -> Iterator[Step]:
     for peer_count, machine in enumerate(joining, len(peers) + 1):
         title = _("Add {host} to the pool").format(host=machine.name)
         probe = shell(_PROBE, str(peer_count), machine.storage_address, timeout=_TIMEOUT)
-        connected = command_succeeds(
-            _("{node} is connected to all peers").format(node=machine.name),
-            shell(_WAIT_FOR_PEERS, str(peer_count), timeout=_TIMEOUT),
-            node=machine.name,
-        )
-        yield Step(title, member.name, probe, "nodes", postconditions=(connected,))
+        yield Step(title, member.name, probe, "nodes").verified_by(_is_connected(machine.name, peer_count))
+    if any(machine.is_storage for machine in facts.pending(SetupPart.BASE)):
+        yield from _wait_steps(facts, peer_count=len(peers) + len(joining))
+
+
+def _wait_steps(facts: SetupFacts, peer_count: int) -> tuple[Step, ...]:
+    """Wait on every machine. Each direction connects by itself, and creating a volume needs all of them."""
+    title = _("Wait until all peers are connected")
+    wait = shell(_WAIT_FOR_PEERS, str(peer_count), timeout=_TIMEOUT)
+    return in_parallel(title, [Step(title, machine.name, wait, "nodes") for machine in facts.storage_machines])
+
+
+def _is_connected(node: str, peer_count: int) -> Postcondition:
+    description = _("{node} is connected to all peers").format(node=node)
+    return command_succeeds(description, shell(_WAIT_FOR_PEERS, str(peer_count), timeout=_TIMEOUT), node=node)
 
 
 def volume_steps(facts: SetupFacts) -> LifecycleSteps:

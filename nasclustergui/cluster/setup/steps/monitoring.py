@@ -27,7 +27,7 @@ def prometheus_steps(facts: SetupFacts) -> LifecycleSteps:
         return LifecycleSteps()
     nodes = {central_node, *(machine.name for machine in facts.pending(SetupPart.PROMETHEUS))}
     steps = (step for step in plan.steps if step.node in nodes)
-    return LifecycleSteps(in_parallel("prometheus", steps), plan.consequences)
+    return LifecycleSteps(in_parallel(plan.title, steps), plan.consequences)
 
 
 def log_collector(facts: SetupFacts) -> str:
@@ -49,4 +49,4 @@ def log_steps(facts: SetupFacts) -> LifecycleSteps:
         return LifecycleSteps()
     collector_steps = (step for step in plan.steps if step.node == collector)
     sender_steps = (step for step in plan.steps if step.node in nodes - {collector})
-    return LifecycleSteps((*collector_steps, *in_parallel("logs", sender_steps)), plan.consequences)
+    return LifecycleSteps((*collector_steps, *in_parallel(plan.title, sender_steps)), plan.consequences)

@@ -54,7 +54,7 @@ def bootstrap_steps(facts: BootstrapFacts) -> BootstrapSteps:
     node_steps += _member_steps(facts, [node for node in facts.managers if node not in joining])
     node_steps += _joining_steps(facts, joining)
     node_steps += in_parallel(
-        "etcd-heartbeat", [step for node in facts.nodes for step in _heartbeat_steps(facts, node)]
+        _("Install the heartbeat"), [step for node in facts.nodes for step in _heartbeat_steps(facts, node)]
     )
     etcd = facts.profile.etcd
     if not etcd.cert or not set(facts.endpoints) <= set(etcd.endpoints):
@@ -107,11 +107,13 @@ def _member_steps(facts: BootstrapFacts, members: Sequence[EtcdNodeFacts]) -> It
     for node in members:
         settings = node.installation.file_settings if facts.cluster_exists else _initial_settings(facts, node.spec)
         preparation += _preparation_steps(node, settings)
-    yield from in_parallel("etcd-configure", preparation)
+    yield from in_parallel(_("Configure etcd"), preparation)
     stopped = [node for node in members if not _is_up(node)]
-    yield from in_parallel("etcd-start", [steps.start_member(node.spec.name) for node in stopped])
+    yield from in_parallel(_("Enable and start etcd"), [steps.start_member(node.spec.name) for node in stopped])
     unconfirmed = stopped if facts.members else members
-    yield from in_parallel("etcd-quorum", [steps.wait_until_healthy(node.spec) for node in unconfirmed])
+    yield from in_parallel(
+        _("Wait until etcd has quorum"), [steps.wait_until_healthy(node.spec) for node in unconfirmed]
+    )
 
 
 def _joining_steps(facts: BootstrapFacts, joining: Sequence[EtcdNodeFacts]) -> Iterator[Step]:

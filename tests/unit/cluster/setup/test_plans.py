@@ -39,6 +39,13 @@ def test_edge_node_is_no_peer_and_opens_no_port() -> None:
     assert not list(port_rules(facts, facts.machines[4]))
 
 
+def test_every_peer_waits_for_the_others_before_the_volume_is_created() -> None:
+    steps = plan_setup(fresh_facts()).steps
+    create = [step.title for step in steps].index("Create volume data")
+    waits = [(step.title, step.node, step.command.argv[-1]) for step in steps[create - 4 : create]]
+    assert waits == [("Wait until all peers are connected", f"nas{n}", "3") for n in (1, 2, 3, 4)]
+
+
 def test_completed_machines_are_left_alone() -> None:
     with pytest.raises(AlreadyInEffect):
         plan_setup(completed_facts())
@@ -46,7 +53,11 @@ def test_completed_machines_are_left_alone() -> None:
 
 def test_completed_machines_only_learn_of_a_new_one() -> None:
     facts = completed_facts(but="nas4")
-    assert titles(facts, "nas1") == ["Add the nodes to /etc/hosts", "Add nas4 to the pool"]
+    assert titles(facts, "nas1") == [
+        "Add the nodes to /etc/hosts",
+        "Add nas4 to the pool",
+        "Wait until all peers are connected",
+    ]
     assert list(port_rules(facts, facts.machines[0])) == [PortRule(2380, sources=("10.0.0.4",))]
     assert plan_setup(facts).takes_cluster_lock
 
