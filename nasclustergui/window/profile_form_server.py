@@ -22,7 +22,7 @@ class ServerForm(ProfilePart):
         self.edits["url"].setPlaceholderText(f"https://monitoring.example.org/{kind}")
         self.token = QCheckBox(_("Log in with a token"))
         fields = {
-            "url": Field("URL", self.edits["url"], _("If empty, the server is looked for on the nodes.")),
+            "url": Field(_("Server URL"), self.edits["url"], _("If empty, the server is looked for on the nodes.")),
             "node": Field(_("Through node"), self.edits["node"], _("Empty for a direct connection")),
             "user": Field(_("User"), self.edits["user"], _("You are prompted for the password")),
             "tenant": Field(_("Tenant"), self.edits["tenant"]),
