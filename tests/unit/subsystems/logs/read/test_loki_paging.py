@@ -158,3 +158,15 @@ def test_fake_answers_like_the_real_loki(exchange: dict[str, Any]) -> None:
     status, body = fake.answer(exchange["path"], {"limit": 100} | exchange["query"])
     parse = unordered if status == 200 else str
     assert (status, parse(body.decode())) == (exchange["status"], parse(exchange["body"]))
+
+
+def test_fake_answers_the_generated_queries_like_the_real_loki() -> None:
+    """Covers level filters, range boundaries and counts. The first recorded response has all lines."""
+    exchanges = json.loads((Path(__file__).parents[4] / "recorded/loki_client.json").read_text())
+    fake = FakeLoki()
+    for stream in exchanges[0]["body"]["data"]["result"]:
+        for at, text in stream["values"]:
+            fake.write(int(at), text, **stream["stream"])
+    for exchange in exchanges:
+        body = fake.request(exchange["path"], JOB, exchange["query"])
+        assert unordered(body.decode()) == unordered(json.dumps(exchange["body"]))
