@@ -33,6 +33,7 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import EtcdProfile, NodeProfile, Profile
 from nasclustergui.execution.executor import Executor
+from nasclustergui.execution.plan_run import PlanRun
 from nasclustergui.local.paths import clusters_dir
 from nasclustergui.local.profile_toml import format_profile
 from nasclustergui.machines.details.read import MachineInspector
@@ -53,6 +54,7 @@ PROFILE = Profile(
     balancers=("node1", "node2"),
     etcd=EtcdProfile(("http://10.0.0.1:2379",)),
 )
+REAL = (Executor, PlanRun)  # Their methods take a job, but only call the drivers.
 OPENED = session.open_session
 
 
@@ -118,7 +120,7 @@ class Offline:
                 patch.setattr(holder, name, self._opened)
             elif isinstance(value, FunctionType) and name not in ("__init__", "__repr__") and _is_reader(value):
                 patch.setattr(holder, name, self._fake_reader(value))
-            elif inspect.isclass(value) and value.__module__ == getattr(holder, "__name__", "") and value != Executor:
+            elif inspect.isclass(value) and value.__module__ == getattr(holder, "__name__", "") and value not in REAL:
                 self._patch_readers(value, patch)
 
     def _fake_reader(self, real: Callable[..., Any]) -> Callable[..., Any]:
