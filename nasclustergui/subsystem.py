@@ -122,16 +122,14 @@ class Manager(ABC, Generic[S]):
 
     def run(self, node: str, command: Command, job: Job) -> Result:
         """Run a step's command."""
-        raise InvalidInput(_("No driver can run “{command}”.").format(command=" ".join(command.argv)))
+        raise InvalidInput(_("“{command}” is not supported.").format(command=" ".join(command.argv)))
 
     def follow(self, step: Step, job: Job) -> None:
         """Wait for the work that the step started. By default a step is complete when its command returns."""
 
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
         """Check a postcondition. Return "" if it holds, otherwise what was observed."""
-        raise InvalidInput(
-            _("No driver can verify this postcondition: {condition}.").format(condition=condition.description)
-        )
+        raise InvalidInput(_("This result cannot be verified: {condition}.").format(condition=condition.description))
 
     def past_events(self, job: Job) -> tuple[Event, ...]:
         """Return the events from before the window was opened, as far as the service keeps them."""
@@ -207,6 +205,11 @@ class NodeComponent(NamedTuple):
     removal_blocker: str = ""
     stale: bool = False
     virtual_ip: bool = False
+
+    @property
+    def row_state(self) -> str:
+        """The severity shown in its own row, such as "critical"."""
+        return self.row[0]
 
 
 class Role(NamedTuple):

@@ -203,7 +203,7 @@ def _add_incident_arguments(parser: argparse.ArgumentParser) -> None:
     )
     without_help = _("leave out this part; may be repeated")
     parser.add_argument("--without", action="append", choices=OPTIONAL_PARTS, default=[], help=without_help)
-    parser.add_argument("--anonymize", action="store_true", help=_("replace the cluster's names and addresses"))
+    parser.add_argument("--anonymize", action="store_true", help=_("anonymize names and addresses"))
     parser.add_argument("--other-names", dest="anonymize", action="store_true", help=argparse.SUPPRESS)  # earlier name
     replace_help = _("also replace this word, such as a customer's name; may be repeated")
     parser.add_argument("--replace", action="append", metavar="WORD", default=[], help=replace_help)

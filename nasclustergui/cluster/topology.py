@@ -92,7 +92,7 @@ def _rows_from_edges(
         return
     entry = next(entry for entry, candidate in subsystem_entries() if candidate is subsystem)
     components = [
-        TopologyMember(component.node, state=component.row[0], label=component.row[1], detail=component.name)
+        TopologyMember(component.node, state=component.row_state, label=component.row[1], detail=component.name)
         for component in subsystem.node_components(state.of(subsystem), state.profile)
         if component.name
     ]

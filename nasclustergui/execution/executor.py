@@ -70,7 +70,7 @@ class Executor:
             raise InvalidInput(_("The plan “{title}” has no steps.").format(title=plan.title))
         for step in plan.steps:
             if step.driver not in self._drivers:
-                raise InvalidInput(_("The driver “{driver}” is not available.").format(driver=step.driver))
+                raise InvalidInput(_("The component “{driver}” is not available.").format(driver=step.driver))
             is_local = not step.node and getattr(self._drivers[step.driver], "runs_locally", False)
             if not is_local and self.profile.node(step.node) is None:
                 text = _("The profile {cluster} has no node “{node}”.")

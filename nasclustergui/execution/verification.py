@@ -59,7 +59,7 @@ def _difference(condition: Postcondition, step: Step, drivers: Mapping[str, Driv
     name = condition.driver or step.driver
     driver = drivers.get(name)
     if not isinstance(driver, Verifier):
-        raise InvalidInput(_("The driver “{driver}” is not available.").format(driver=name))
+        raise InvalidInput(_("The component “{driver}” is not available.").format(driver=name))
     return driver.verify(condition, step, job)
 
 

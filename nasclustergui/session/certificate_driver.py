@@ -87,7 +87,7 @@ class CertificateDriver:
             case ("add-admin", name, folder):
                 self._add_administrator(name, Path(folder))
             case _:
-                raise InvalidInput(_("No driver can run “{command}”.").format(command=command))
+                raise InvalidInput(_("“{command}” is not supported.").format(command=command))
         return Result(0, stdout="")
 
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:

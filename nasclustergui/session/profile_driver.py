@@ -74,4 +74,4 @@ def parse_profile_edit(arguments: tuple[str, ...]) -> ProfileEdit:
             return lambda profile: with_role(profile, node, role)
         case ("node", "remove", node):
             return lambda profile: without_node(profile, node)
-    raise InvalidInput(_("No driver can run “{command}”.").format(command=" ".join(arguments)))
+    raise InvalidInput(_("“{command}” is not supported.").format(command=" ".join(arguments)))

@@ -130,7 +130,7 @@ class FilesDriver:
     def run(self, node: str, command: Command, job: Job) -> Result:
         path = Path(command.argv[-1])
         if path.parent.parent != data_dir() / "chosen":
-            raise InvalidInput(_("No driver can run “{command}”.").format(command=command))
+            raise InvalidInput(_("“{command}” is not supported.").format(command=command))
         if command.argv[0] == "tee":
             save_text(path, command.stdin.decode())
         else:

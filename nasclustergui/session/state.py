@@ -71,11 +71,16 @@ class ClusterState:
         return tuple((subsystem, state) for subsystem, state in candidates if state is not None)
 
     @cached_property
-    def available_fresh(self) -> tuple[tuple[Subsystem[Any, Any], Any], ...]:
+    def fresh_subsystem_states(self) -> tuple[tuple[Subsystem[Any, Any], Any], ...]:
         """The subsystems whose latest reading succeeded, each with its state."""
         return tuple(
             (subsystem, state) for subsystem, state in self.subsystem_states if subsystem.id not in self.errors
         )
+
+    @property
+    def available_fresh(self) -> tuple[tuple[Subsystem[Any, Any], Any], ...]:
+        """The deprecated name of `fresh_subsystem_states`."""
+        return self.fresh_subsystem_states
 
     @cached_property
     def unread(self) -> tuple[Subsystem[Any, Any], ...]:
@@ -93,7 +98,7 @@ class ClusterState:
         return frozenset(
             node.name
             for node in unreachable
-            if not any(subsystem.is_serving(state, node) for subsystem, state in self.available_fresh)
+            if not any(subsystem.is_serving(state, node) for subsystem, state in self.fresh_subsystem_states)
         )
 
     @cached_property
@@ -107,7 +112,7 @@ class ClusterState:
         since = (node.seen_at or 0.0) + READING_MARGIN
         newer = (
             (subsystem, state)
-            for subsystem, state in self.available_fresh
+            for subsystem, state in self.fresh_subsystem_states
             if self.read_at.get(subsystem.id, 0.0) > since
         )
         return any(node.name in subsystem.responding_nodes(state) for subsystem, state in newer)

@@ -1,6 +1,8 @@
 """The resource paths of plans about nodes, and the subsystems that a plan may have changed. No I/O.
 
 A plan lists the resources that it changes as paths in `Plan.touches`. Plans whose paths overlap never run together.
+These are not file paths: "node/NAME/system" stands for a node's /etc/hosts and systemd units, and "node/NAME" for
+everything on that node.
 """
 
 from __future__ import annotations
@@ -16,7 +18,7 @@ def system_paths(node: str, steps: Iterable[Step]) -> tuple[str, ...]:
 
     Bricks are not included, because work on them can take days.
     """
-    # The gluster CLI can run on any node.
+    # A GlusterFS step only uses its node to run the gluster CLI, and does not change that node's system.
     others = (step.node for step in steps if step.node and step.driver != "gluster")
     return tuple(resource_path("node", name, "system") for name in dict.fromkeys((node, *others)))
 

@@ -169,7 +169,7 @@ class _CauseFinder:
         failed = {
             component.key
             for component in self._state.components_on(node)
-            if component.belongs_to == problem.subject and component.row[0] == "critical"  # row[0] is its severity
+            if component.belongs_to == problem.subject and component.row_state == "critical"
         }
         if reading is None or not failed:
             return None

@@ -35,7 +35,7 @@ MIN_FAILURE_POLLS = 4
 RECOVERY_TIMEOUT = 1200.0  # seconds allowed for a boot, or for a recovery without progress
 MAX_ETCD_LAG = 1000  # etcd log entries that a member may lag behind
 _READ_BOOT_ID = Command(("cat", "/proc/sys/kernel/random/boot_id"), timeout=5.0, root=False)
-_FAILED_STATES = ("critical", "stale", "unknown")  # values of `component.row[0]` that mean: not known to work
+_FAILED_STATES = ("critical", "stale", "unknown")  # values of `component.row_state` that mean: not known to work
 ComponentNames = Mapping[tuple[str, str], str]  # display name by (node, component key)
 
 
@@ -196,10 +196,10 @@ class MaintenanceDriver:
     def _not_recovered(self, before: ClusterState | None, state: ClusterState, node: str, job: Job) -> str:
         """Name the first thing that a subsystem is still waiting for, or a subsystem that has become unreadable."""
         session = self._session
-        for subsystem, _reading in before.available_fresh if before is not None else ():
+        for subsystem, _reading in before.fresh_subsystem_states if before is not None else ():
             if state.fresh(subsystem) is None:
                 return subsystem.name
-        for subsystem, reading in state.available_fresh:
+        for subsystem, reading in state.fresh_subsystem_states:
             earlier = before.fresh(subsystem) if before is not None else None
             try:
                 missing = list(
@@ -234,7 +234,7 @@ def node_components(state: ClusterState, node: str, working_only: bool = False) 
     included = (
         item
         for item in components
-        if not working_only or not (item.unresponsive or item.stale or item.row[0] in _FAILED_STATES)
+        if not working_only or not (item.unresponsive or item.stale or item.row_state in _FAILED_STATES)
     )
     return {(node, component.key): f"{component.name} ({node})" for component in included}
 

@@ -45,7 +45,7 @@ def join_unavailable_reason(state: ClusterState, node: NodeState) -> str:
         return _("{node} is not responding.").format(node=node.name)
     is_incomplete = any(
         node.name in subsystem.incomplete_nodes(subsystem_state, state.profile)
-        for subsystem, subsystem_state in state.available_fresh
+        for subsystem, subsystem_state in state.fresh_subsystem_states
     )
     return "" if is_incomplete else _("{node} has fully joined the cluster.").format(node=node.name)
 

@@ -109,7 +109,7 @@ def component_facts(state: ClusterState, node: NodeState) -> list[Fact]:
     facts = []
     components = [component for component in state.components_on(node.name) if component.name]
     # a component's `row` is (severity, status, remark)
-    components.sort(key=lambda component: SEVERITY.get(component.row[0], len(SEVERITY)))
+    components.sort(key=lambda component: SEVERITY.get(component.row_state, len(SEVERITY)))
     # the line that counts the rest must save more than the one line that it takes
     listed = components[:MAX_LISTED_COMPONENTS] if len(components) > MAX_LISTED_COMPONENTS + 1 else components
     for component in listed:

@@ -16,7 +16,7 @@ FirstStep = tuple[str, str, Action]  # title, explanation and button
 def first_step(state: ClusterState) -> FirstStep | None:
     """Return the suggested first step, or None if the cluster is already set up or that is unknown."""
     online = [node.name for node in state.nodes.nodes if node.online]
-    for subsystem, subsystem_state in state.available_fresh:
+    for subsystem, subsystem_state in state.fresh_subsystem_states:
         not_yet_joined = subsystem.incomplete_nodes(subsystem_state, state.profile)
         if step := subsystem.setup_suggestion(subsystem_state, [name for name in online if name in not_yet_joined]):
             return step

@@ -79,12 +79,14 @@ def run_live_checks(
     tasks: dict[str, Callable[[Job], Any]] = {}
     for name in online:
         tasks[f"node {name}"] = partial(_probe, session, state, name, will_reboot and name in nodes)
-    for subsystem, reading in state.available_fresh:
+    for subsystem, reading in state.fresh_subsystem_states:
         tasks[subsystem.id] = partial(_check_subsystem, session, subsystem, reading, frozenset(nodes))
     results: dict[str, Any] = gather(tasks, job)
 
     reasons = [
-        SubsystemEffect(item.id, effect) for item, _reading in state.available_fresh for effect in results[item.id]
+        SubsystemEffect(item.id, effect)
+        for item, _reading in state.fresh_subsystem_states
+        for effect in results[item.id]
     ]
     probes = {}
     effects: list[Effect] = []

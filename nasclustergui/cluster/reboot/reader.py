@@ -36,7 +36,7 @@ class LiveCheckReader(QObject):
     def reasons(self, state: ClusterState, node: str) -> tuple[SubsystemEffect, ...]:
         """Return the latest result, or a reason to wait if there is none yet. Starts a check if one is due."""
         online = frozenset(node_state.name for node_state in state.nodes.nodes if node_state.online)
-        subject = (node, online, frozenset(subsystem.id for subsystem, _reading in state.available_fresh))
+        subject = (node, online, frozenset(subsystem.id for subsystem, _reading in state.fresh_subsystem_states))
         if subject != self._cache_key:
             self.reset()
             self._cache_key = subject

@@ -213,7 +213,7 @@ def _find_handler(command: Command) -> CommandHandler:
     """Return the handler whose subcommand is the longest match for the `etcdctl` command."""
     handler: CommandHandler | None = lookup_by_subcommand(DRIVERS.runs, command)
     if handler is None:
-        raise InvalidInput(_("No driver can run “{command}”.").format(command=command))
+        raise InvalidInput(_("“{command}” is not supported.").format(command=command))
     return handler
 
 

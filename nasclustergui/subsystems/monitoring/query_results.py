@@ -48,7 +48,8 @@ def record_result(recorder: Recorder, query: str, result: PromqlResult) -> None:
         series = [_to_plain(item, result) for item in result.series[:MAX_RECORDED_SERIES]]
         return dump_masked({"seconds": result.seconds, "count": result.series_count, "series": series})
 
-    recorder.record_answer(SOURCE, mask_secrets(query), hash(result.queried_at), serialize)
+    # The recorder skips a result whose fingerprint is unchanged, but every run of a query counts as new.
+    recorder.record_answer(SOURCE, mask_secrets(query), fingerprint=hash(result.queried_at), write=serialize)
 
 
 def recorded_queries(playback: Playback) -> tuple[str, ...]:
@@ -69,9 +70,10 @@ def replay_result(playback: Playback, query: str) -> PromqlResult:
         seconds = float(data["seconds"])
         if not 1 <= seconds <= MAX_RANGE:
             raise ValueError(f"invalid time range: {seconds}")
-        times = _grid(answer.since, seconds)
+        queried_at = answer.since
+        times = _grid(queried_at, seconds)
         series = tuple(_from_plain(item, times) for item in data["series"][:MAX_SERIES])
-        return PromqlResult(answer.since, seconds, int(data["count"]), series)
+        return PromqlResult(queried_at, seconds, int(data["count"]), series)
 
 
 def _grid(end: float, seconds: float) -> npt.NDArray[np.float64]:

@@ -138,7 +138,7 @@ def _engine_badge(engine: ScalingEngine) -> tuple[str, str]:
         return DisplayState.INFO, _("Other version")
     if engine.is_leader:
         return DisplayState.OK, _("Leader")
-    return DisplayState.OK, _("Standby") if engine.is_manager else _("Measuring")
+    return DisplayState.OK, _("Standby") if engine.is_manager else _("Collecting metrics")
 
 
 def preview_text(preview: PolicyPreview) -> str:

@@ -109,7 +109,7 @@ def _disk_action(node: str, components: tuple[NodeComponent, ...]) -> Action:
     """Return the repair action of an offline brick, else of the first movable one, else a link to the disks."""
     repairable = sorted(
         (component for component in components if component.repair_action),
-        key=lambda component: component.row[0] != "critical",  # row[0] is its severity
+        key=lambda component: component.row_state != "critical",
     )
     return (repairable[0].repair_action if repairable else None) or _show_disks_action(node)
 

@@ -70,7 +70,7 @@ def _parse_arguments(command: Command, positional_count: int) -> tuple[dict[str,
     """Return the command's options and its positional arguments after "--"."""
     words = [str(word) for word in command.argv[3:]]
     if "--" not in words or len(words) - words.index("--") - 1 != positional_count:
-        raise InvalidInput(_("No driver can run “{command}”.").format(command=command))
+        raise InvalidInput(_("“{command}” is not supported.").format(command=command))
     separator = words.index("--")
     options = [word for word in words[:separator] if word != "--yes"]
     return dict(zip(options[::2], options[1::2], strict=True)), words[separator + 1 :]

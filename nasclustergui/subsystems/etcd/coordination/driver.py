@@ -48,7 +48,7 @@ def run_lock(store: Store, command: Command, job: Job) -> Result:
     options = [word for word in command.argv[2:] if word.startswith("--ttl=")]
     names = [word for word in command.argv[2:] if word not in options]
     if len(names) != 1:
-        raise InvalidInput(_("No driver can run “{command}”.").format(command=command))
+        raise InvalidInput(_("“{command}” is not supported.").format(command=command))
     ttl = int(options[0].removeprefix("--ttl=")) if options else LOCK_TTL
     holding = acquire(store.client, holdings=store.holdings, kind=HoldingKind.LOCK, name=names[0], ttl=ttl, job=job)
     return Result(0, f"{decoded(holding.key)}\n")
@@ -57,7 +57,7 @@ def run_lock(store: Store, command: Command, job: Job) -> Result:
 def run_elect(store: Store, command: Command, job: Job) -> Result:
     """Campaign, wait to be elected, and stay leader until the application exits."""
     if len(command.argv) != 4:
-        raise InvalidInput(_("No driver can run “{command}”.").format(command=command))
+        raise InvalidInput(_("“{command}” is not supported.").format(command=command))
     name, value = command.argv[2:]
     holding = acquire(
         store.client, holdings=store.holdings, kind=HoldingKind.ELECTION, name=name, ttl=LOCK_TTL, job=job, value=value

@@ -106,7 +106,7 @@ def _cached_help(pool: Pool, pool_values: Mapping[str, ReportedValue], job: Job)
     """
     release = pool_values[MAX_OP_VERSION].value if MAX_OP_VERSION in pool_values else ""
     if not release or release not in pool.option_help:
-        # During playback, keep the time of this response from counting towards the age of the option values.
+        # Collect this response's time separately and discard it, or playback would show the values as that old.
         with collect_response_times():
             pool.option_help[release] = {
                 entry.name: entry for entry in pool.query(volume_set_help(), parse_option_help, job)

@@ -144,7 +144,7 @@ def answer(monkeypatch, node2: NodeProbe | Exception) -> RebootAnswer:
 
     monkeypatch.setattr(checks, "_probe", fake_probe)
     state = cluster()
-    monkeypatch.setitem(state.__dict__, "available_fresh", ())
+    monkeypatch.setitem(state.__dict__, "fresh_subsystem_states", ())
     session = SimpleNamespace(playback=None, profile=state.profile, user="admin@desk")
     reasons = checks.run_live_checks(session, state, ["node1"], Job("test")).reasons
     return decide_reboot(state, ["node1"], LockStatus(), {("node1",): reasons}).answer
