@@ -12,9 +12,9 @@ MOUNT_OPTIONS = ("rw", "inode64", "noatime", *BOOT_OPTIONS, "x-systemd.device-ti
 _WRITE_TIMEOUT = 1800.0  # mkfs.xfs discards the whole of an SSD first
 
 # Takes the arguments of WRITE_FSTAB_SCRIPT. The directory under the mount is made immutable, so that nothing can be
-# written to the root file system while the disk is missing.
+# written to the root file system while the disk is missing. Its parents must be accessible to the node exporter.
 _ADD_MOUNT_POINT = """if ! mountpoint -q "$1"; then
-  mkdir -p "$1" || exit
+  (umask 022 && mkdir -p "$1") || exit
   [ -z "$(ls -A "$1")" ] || { echo "$1 is not an empty directory." >&2; exit 1; }
   chattr +i "$1" || echo "$1 could not be made immutable." >&2
 fi

@@ -175,7 +175,8 @@ def _list_members(
     node: Node, pid: int, options: Mapping[str, str], endpoint: str, job: Job
 ) -> list[tuple[list[str], list[str]]]:
     """Return the peer and client URLs of each member, or an empty list if etcd cannot be queried from the node."""
-    argv = ["env", "ETCDCTL_API=3", "etcdctl", f"--endpoints={endpoint}", "--command-timeout=3s", "--write-out=json"]
+    argv = ["env", "ETCDCTL_API=3", "NO_PROXY=*", "etcdctl"]
+    argv += [f"--endpoints={endpoint}", "--command-timeout=3s", "--write-out=json"]
     if endpoint.startswith("https://"):
         files = {"cacert": "trusted-ca-file", "cert": "cert-file", "key": "key-file"}
         argv += [

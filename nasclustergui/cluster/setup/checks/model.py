@@ -14,6 +14,8 @@ from nasclustergui.machines.firewall.model import FirewallFacts
 from nasclustergui.machines.joining.model import ClockOffset, MachineInspection, PortStatus
 from nasclustergui.subsystems.gluster.peers.model import NodeConfig
 
+DEFAULT_BRICK_PORTS = (49152, 60999)
+
 
 class SetupCheck(StrEnum):
     """The checks, in display order."""
@@ -110,10 +112,13 @@ class MachineSurvey:
         address: Where the other nodes reach it.
         storage_address: Its address in the separate storage network, or "".
         distribution: The ID in /etc/os-release.
-        tools: Which of systemd, apt-get, dnf, ip and ss it has.
+        tools: Which of systemd, apt-get, dnf, ip, ss and ntp (any time service but systemd's) it has.
         free_bytes: The free space of the system's file systems, by mount point.
         listeners: The program that listens on each TCP port.
         is_member: Whether it belongs to the described cluster, whose setup may be unfinished.
+        is_set_up: Whether a run of the setup has completed it. Later runs do not repair it.
+        has_generated_hosts: Whether cloud-init rewrites /etc/hosts at every boot.
+        brick_ports: The first and the last port that glusterd may give to a brick.
         resolved_names: The addresses to which it resolves the machines' names.
         paths: What it can send to each address of the other machines, and to the virtual IP.
         connections: The result of connecting to each (address, port) of the other machines.
@@ -135,6 +140,10 @@ class MachineSurvey:
     firewall: FirewallFacts = field(default_factory=FirewallFacts)
     owner: ClusterOwner | None = None
     is_member: bool = False
+    is_set_up: bool = False
+    has_generated_hosts: bool = False
+    masked_units: frozenset[str] = frozenset()
+    brick_ports: tuple[int, int] = DEFAULT_BRICK_PORTS
     resolved_names: Mapping[str, tuple[str, ...]] = field(default_factory=dict)
     paths: Mapping[str, PathStatus] = field(default_factory=dict)
     connections: Mapping[tuple[str, int], PortStatus] = field(default_factory=dict)

@@ -14,7 +14,7 @@ from nasclustergui.cluster.membership.join.network_checks import (
 from nasclustergui.cluster.setup.checks.model import CheckResult, InterfaceAddress, MachineSurvey, PathStatus
 from nasclustergui.cluster.setup.description import ClusterDescription
 from nasclustergui.core.events import Severity
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.profile import NodeRole
 from nasclustergui.machines.firewall.model import FirewallKind
 from nasclustergui.machines.joining.model import PortStatus
@@ -29,6 +29,11 @@ def core_ports(role: NodeRole) -> dict[int, str]:
     """Return the TCP ports of GlusterFS and etcd on a node, each with the program that will listen on it."""
     ports = {} if role is NodeRole.EDGE else {GLUSTERD_PORT: "glusterd"}
     return ports | {ETCD_CLIENT_PORT: "etcd", ETCD_PEER_PORT: "etcd"} if role is NodeRole.MANAGER else ports
+
+
+def ports_to_probe(machine: MachineSurvey, role: NodeRole) -> dict[int, str]:
+    """Return the core ports and both ends of the range from which each brick gets a random port."""
+    return core_ports(role) | dict.fromkeys(() if role is NodeRole.EDGE else machine.brick_ports, "glusterfsd")
 
 
 def _optional_ports(description: ClusterDescription, role: NodeRole) -> dict[int, str]:
@@ -61,7 +66,8 @@ def check_ports(
         )
     elif machine.firewall.kind is not FirewallKind.NONE:
         text = _("The firewall {name} is active").format(name=machine.firewall.kind)
-        yield CheckResult(Severity.INFO, text, _("The setup opens the ports that the cluster needs."))
+        remedy = "" if machine.is_set_up else _("The setup opens the ports that the cluster needs.")
+        yield CheckResult(Severity.INFO, text, remedy)
     if "ss" in machine.tools:
         yield CheckResult(Severity.OK, _("No other program uses the cluster's ports"))
 
@@ -72,13 +78,17 @@ def check_names(
     yield from _check_addresses(description, machine, others)
     if machine.inspection.hostname.partition(".")[0] != machine.name:
         text = _("The host name is {name}").format(name=machine.inspection.hostname)
-        yield CheckResult(Severity.INFO, text, _("The setup changes it to {name}.").format(name=machine.name))
+        remedy = "" if machine.is_set_up else _("The setup changes it to {name}.").format(name=machine.name)
+        yield CheckResult(Severity.INFO, text, remedy)
+    if machine.has_generated_hosts:
+        text = _("cloud-init rewrites /etc/hosts at every boot, which removes the names of the nodes")
+        remedy = _("Put the names in DNS or in its template, or create /etc/cloud/cloud-init.disabled.")
+        yield CheckResult(Severity.WARN, text, remedy)
     for target in (machine, *others):
-        found = machine.resolved_names.get(target.name, ())
-        if found and not any(map(target.own_address, found)):
+        if found := _wrong_addresses(machine, target):
             text = _("The machine resolves {name} to {found} instead of {address}")
             text = text.format(name=target.name, found=", ".join(found), address=target.address)
-            if all(map(is_loopback, found)):
+            if all(map(is_loopback, found)) and not (machine.is_set_up and target.is_set_up):
                 yield CheckResult(Severity.INFO, text, _("The setup corrects this entry in /etc/hosts."))
             else:
                 yield CheckResult(
@@ -87,6 +97,16 @@ def check_names(
     if description.services.virtual_ip:
         yield from _check_virtual_ip(description, machine, others)
     yield CheckResult(Severity.OK, _("The other nodes will use the address {address}").format(address=machine.address))
+
+
+def _wrong_addresses(machine: MachineSurvey, target: MachineSurvey) -> list[str]:
+    """Return the foreign addresses to which the machine resolves the target's name.
+
+    Next to a correct one, only IPv4 addresses count, because a machine's own name also yields its link-local ones.
+    """
+    found = machine.resolved_names.get(target.name, ())
+    wrong = [ip for ip in found if not target.own_address(ip)]
+    return wrong if len(wrong) == len(found) else [ip for ip in wrong if ":" not in ip]
 
 
 def _check_addresses(
@@ -171,16 +191,7 @@ def _check_link(
             _("Check cables, VLANs, netmasks and routes."),
         )
         return
-    blocked = [
-        str(port)
-        for (ip, port), status in machine.connections.items()
-        if ip == target.ip and status in (PortStatus.SILENT, PortStatus.UNREACHABLE)
-    ]
-    if blocked and other.firewall.kind is FirewallKind.NONE:
-        text = _("The machine cannot reach port {port} on {nodes}").format(port=", ".join(blocked), nodes=other.name)
-        yield CheckResult(
-            Severity.CRITICAL, text, _("Open the ports in the firewall or security group between the machines.")
-        )
+    yield from _check_blocked_ports(machine, other, target.ip)
     remedy = _("Set the same MTU on all machines and on the switch ports between them.")
     if path is PathStatus.SMALL_ONLY:
         yield CheckResult(
@@ -191,3 +202,24 @@ def _check_link(
     elif path is not PathStatus.FULL_SIZE:
         remedy = _("A firewall probably drops them. If you use jumbo frames, test them with “ping -M do -s SIZE”.")
         yield CheckResult(Severity.UNKNOWN, _("Test packets to other machines were not answered"), remedy)
+
+
+def _check_blocked_ports(machine: MachineSurvey, other: MachineSurvey, address: str) -> Iterator[CheckResult]:
+    """Report the blocked ports of the other machine, unless the setup is going to open them."""
+    blocked = sorted(
+        port
+        for (ip, port), status in machine.connections.items()
+        if ip == address and status in (PortStatus.SILENT, PortStatus.UNREACHABLE)
+    )
+    are_set_up = machine.is_set_up and other.is_set_up
+    can_be_opened = other.firewall.kind is not FirewallKind.NONE and not other.firewall.problem
+    if not blocked or (can_be_opened and not are_set_up):
+        return
+    ports = ", ".join(map(str, blocked))
+    text = _("The machine cannot reach port {port} on {nodes}").format(port=ports, nodes=other.name)
+    remedy = _("Open the ports in the firewall or security group between the machines.")
+    first, last = other.brick_ports
+    if first in blocked or last in blocked:
+        reason = _("Each brick uses a random port from {first} to {last}.").format(first=first, last=last)
+        remedy = join_sentences(remedy, reason)
+    yield CheckResult(Severity.WARN if are_set_up else Severity.CRITICAL, text, remedy)

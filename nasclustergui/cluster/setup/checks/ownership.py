@@ -57,6 +57,9 @@ def check_leftovers(
         remedy = _("Check the address and both names. If the machine has left that cluster, delete {file} on it.")
         text = text.format(node=machine.owner.node, cluster=machine.owner.cluster)
         yield CheckResult(Severity.CRITICAL, text, remedy.format(file=OWNER_FILE))
+    elif machine.is_member and machine.is_set_up:
+        text = _("Already part of {cluster}; what has been set up is not repaired")
+        yield CheckResult(Severity.OK, text.format(cluster=description.name))
     elif machine.is_member:
         yield CheckResult(
             Severity.OK,

@@ -8,16 +8,18 @@ from functools import partial
 from ipaddress import ip_address
 
 from nasclustergui.cluster.setup.checks.model import (
+    DEFAULT_BRICK_PORTS,
     CheckReport,
     ClusterOwner,
     InterfaceAddress,
     MachineSurvey,
     PathStatus,
 )
-from nasclustergui.cluster.setup.checks.network import core_ports, virtual_ip_of
+from nasclustergui.cluster.setup.checks.network import ports_to_probe, virtual_ip_of
 from nasclustergui.cluster.setup.checks.ownership import OWNER_FILE, is_member
 from nasclustergui.cluster.setup.checks.report import build_report
 from nasclustergui.cluster.setup.description import ClusterDescription
+from nasclustergui.cluster.setup.model import COMPLETED_FILE
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import CommandTimeout, NasError
 from nasclustergui.core.i18n import _
@@ -63,7 +65,7 @@ def check_machines(
 
 
 def _survey_machine(description: ClusterDescription, node: Node, job: Job) -> MachineSurvey:
-    command = shell(resource_text("setup", "survey.sh"), OWNER_FILE).as_read_only()
+    command = shell(resource_text("setup", "survey.sh"), OWNER_FILE, COMPLETED_FILE).as_read_only()
     survey = parse_machine_survey(node.name, node.run(command, job))
     storage = survey.address_in(description.storage.network) if description.storage.network else None
     address = description.machine(node.name).address
@@ -94,6 +96,7 @@ def parse_machine_survey(node: str, result: Result) -> MachineSurvey:
     try:
         free_space = (line.partition(" ") for line in tags["free-kib"])
         listeners = (line.partition(" ") for line in tags.get("listener", ()))
+        base_port, max_port = DEFAULT_BRICK_PORTS
         return MachineSurvey(
             node,
             distribution=tags["distribution"][0],
@@ -104,6 +107,10 @@ def parse_machine_survey(node: str, result: Result) -> MachineSurvey:
             interfaces=tuple(_parse_address(line) for line in tags.get("address", ())),
             listeners={int(port): program for port, _space, program in listeners},
             owner=ClusterOwner(tags["owner"][0], tags["owner"][-1]) if "owner" in tags else None,
+            is_set_up="set-up" in tags,
+            has_generated_hosts="generated-hosts" in tags,
+            masked_units=frozenset(unit.removesuffix(".service") for unit in tags.get("masked", ())),
+            brick_ports=(int(tags.get("base-port", [base_port])[-1]), int(tags.get("max-port", [max_port])[-1])),
         )
     except (KeyError, ValueError) as error:
         raise unexpected_output_error(node, result) from error
@@ -125,7 +132,7 @@ def _test_network(
             payload_sizes[target.ip] = source.mtu - _HEADER_BYTES[ip_address(target.ip).version]
             ports += [
                 (target.ip, port)
-                for port, program in core_ports(description.machine(other.name).role).items()
+                for port, program in ports_to_probe(other, description.machine(other.name).role).items()
                 if target.ip == (other.address if program == "etcd" else other.storage_address or other.address)
             ]
     virtual_ip = virtual_ip_of(description)

@@ -1,4 +1,4 @@
-"""Checks of a machine's distribution, clock and size. No I/O."""
+"""Checks of a machine's distribution, services, clock and size. No I/O."""
 
 from __future__ import annotations
 
@@ -10,17 +10,20 @@ from nasclustergui.cluster.setup.checks.model import CheckResult, MachineSurvey
 from nasclustergui.cluster.setup.description import ClusterDescription
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.profile import NodeRole
 from nasclustergui.core.units import decimal, size
+from nasclustergui.machines.heartbeat.files import UNIT as HEARTBEAT_UNIT
 
 TESTED_RELEASE = ("debian", "13")
 RECOMMENDED_CORES = 4
 RECOMMENDED_MEMORY = 7 << 30  # What the kernel and the firmware leave of 8 GB.
 RECOMMENDED_FREE_SPACE = 10 << 30
 REQUIRED_FREE_SPACE = 400 << 20  # For the packages and etcd's write-ahead log.
+_INSPECTED_UNITS = ("glusterd", "etcd", HEARTBEAT_UNIT)
 
 
 def check_distribution(
-    _description: ClusterDescription, machine: MachineSurvey, others: Sequence[MachineSurvey]
+    description: ClusterDescription, machine: MachineSurvey, others: Sequence[MachineSurvey]
 ) -> Iterator[CheckResult]:
     name = machine.inspection.os_name or _("Unknown")
     if "systemd" not in machine.tools or not machine.tools & {"apt-get", "dnf"}:
@@ -42,7 +45,30 @@ def check_distribution(
             text,
             _("Install the same release everywhere, so that GlusterFS and etcd have the same version."),
         )
+    yield from _check_units(description, machine)
     yield CheckResult(Severity.OK, name)
+
+
+def _check_units(description: ClusterDescription, machine: MachineSurvey) -> Iterator[CheckResult]:
+    """Warn of services that the setup could not start, and of stopped ones that it will not start again."""
+    role = description.machine(machine.name).role
+    has_balancer = bool(description.services.virtual_ip) and role is NodeRole.MANAGER
+    is_needed = {
+        "glusterd": role is not NodeRole.EDGE,
+        "etcd": role is NodeRole.MANAGER,
+        HEARTBEAT_UNIT: True,
+        "systemd-timesyncd": "ntp" not in machine.tools,
+        "haproxy": has_balancer,
+        "keepalived": has_balancer,
+        "docker": description.services.swarm,
+    }
+    for unit in filter(is_needed.get, is_needed):
+        if unit in machine.masked_units:
+            text = _("{unit} is masked, so it cannot be started").format(unit=unit)
+            yield CheckResult(Severity.WARN, text, _("Run: systemctl unmask {unit}").format(unit=unit))
+        elif machine.is_set_up and unit in _INSPECTED_UNITS and not machine.inspection.is_unit_active(unit):
+            remedy = _("The setup does not start it again. See “systemctl status {unit}”.").format(unit=unit)
+            yield CheckResult(Severity.WARN, _("{unit} is not running").format(unit=unit), remedy)
 
 
 def _release(machine: MachineSurvey) -> tuple[str, str]:

@@ -10,7 +10,9 @@ from nasclustergui.machines.heartbeat.model import HeartbeatLogin
 from nasclustergui.machines.scripts import shell
 
 _RETRY_SECONDS = 120
+# Without NO_PROXY, etcdctl would connect through a web proxy that is set in /etc/environment.
 _PRELUDE = f"""export ETCDCTL_API=3 ETCDCTL_ENDPOINTS="$1" ETCDCTL_CACERT="$2" ETCDCTL_CERT="$3" ETCDCTL_KEY="$4"
+export NO_PROXY='*'
 shift 4
 retry() {{
     end=$(($(date +%s) + {_RETRY_SECONDS}))
@@ -21,7 +23,7 @@ retry() {{
     done
 }}
 """
-_REGISTERED_ROLE_SCRIPT = """set -a; . "$1"; ETCDCTL_API=3
+_REGISTERED_ROLE_SCRIPT = """set -a; . "$1"; ETCDCTL_API=3 NO_PROXY='*'
 etcdctl get --print-value-only "/cluster/nodes/$NODE_NAME/role"
 """
 

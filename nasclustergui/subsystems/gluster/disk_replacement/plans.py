@@ -45,7 +45,7 @@ if [ -n "$3" ]; then
   [ ! -e "$3" ] || no "$3 exists already"
   mv -T -- "$1" "$3" || exit 1
 fi
-mkdir -p -- "$1" || exit 1
+(umask 022 && mkdir -p -- "$1") || exit 1
 [ "$(stat -c %m -- "$1/.")" = "$2" ] || no "$1 does not lie on the disk that is mounted at $2"
 [ -z "$(ls -A -- "$1")" ] || no "$1 is not empty\""""
 # $1: the path. $2: where the old directory was moved to, or "". Only an empty directory is removed.

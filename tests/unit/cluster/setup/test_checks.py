@@ -43,6 +43,11 @@ def test_healthy_machines_pass_every_check() -> None:
         ({"listeners": {2379: "nginx"}}, Severity.CRITICAL, "2379 is in use by nginx"),
         ({"resolved_names": {"node1": ("127.0.1.1",)}}, Severity.INFO, "127.0.1.1"),
         ({"resolved_names": {"node2": ("192.0.2.9",)}}, Severity.WARN, "192.0.2.9 instead of 192.0.2.2"),
+        ({"resolved_names": {"node2": ("192.0.2.2", "192.0.2.9", "fe80::2")}}, Severity.WARN, "to 192.0.2.9 instead"),
+        ({"resolved_names": {"node1": ("127.0.1.1",)}, "is_set_up": True}, Severity.WARN, "127.0.1.1"),
+        ({"has_generated_hosts": True}, Severity.WARN, "cloud-init"),
+        ({"masked_units": frozenset({"etcd", "docker"})}, Severity.WARN, "is masked"),
+        ({"is_set_up": True}, Severity.WARN, "glusterd is not running"),
         ({"address": "192.0.2.9"}, Severity.CRITICAL, "not one of"),
         ({"address": "192.0.2.2", "interfaces": survey(2).interfaces}, Severity.CRITICAL, "also an address of node2"),
         ({"interfaces": (InterfaceAddress("192.0.2.1/24", "eth0", is_dynamic=True),)}, Severity.WARN, "dynamically"),
@@ -90,6 +95,23 @@ def test_ports_behind_the_machines_own_firewall_do_not_block() -> None:
     assert not report_with(
         survey(1, connections=BLOCKED), survey(2, firewall=FirewallFacts(FirewallKind.UFW))
     ).obstacles
+
+
+def test_ports_that_the_setup_cannot_open_block() -> None:
+    prober = survey(1, connections={("192.0.2.2", 60999): PortStatus.SILENT})
+    (obstacle,) = report_with(prober, survey(2, firewall=FirewallFacts(FirewallKind.UFW, "Two firewalls"))).obstacles
+    assert "from 49152 to 60999" in obstacle.remedy
+
+
+def test_port_that_was_closed_after_the_setup_is_a_warning() -> None:
+    closed = survey(2, is_set_up=True, firewall=FirewallFacts(FirewallKind.UFW))
+    report = report_with(survey(1, is_set_up=True, connections=BLOCKED), closed)
+    assert [finding.severity for finding in report.findings if "port 24007" in finding.text] == [Severity.WARN]
+
+
+def test_timesyncd_may_be_masked_in_favour_of_another_time_service() -> None:
+    report = report_with(survey(1, masked_units=frozenset({"systemd-timesyncd"}), tools=survey(1).tools | {"ntp"}))
+    assert {finding.severity for finding in report.findings} == {Severity.OK}
 
 
 def test_workstation_is_suspected_if_all_clocks_agree() -> None:
