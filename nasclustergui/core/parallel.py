@@ -53,3 +53,13 @@ def gather(tasks: Mapping[str, Callable[[Job], T]], job: Job | None = None) -> d
         if isinstance(result, Exception) and not isinstance(result, NasError | Cancelled):
             raise result
     return {name: results[name] for name in tasks if not isinstance(results[name], Cancelled)}
+
+
+def gather_or_raise(tasks: Mapping[str, Callable[[Job], T]], job: Job | None = None) -> dict[str, T]:
+    """Like `gather`, but raise the first NasError once all tasks have ended."""
+    results = {}
+    for name, result in gather(tasks, job).items():
+        if isinstance(result, NasError):
+            raise result
+        results[name] = result
+    return results

@@ -10,7 +10,7 @@ from dataclasses import replace
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import resource_text
-from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
+from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.remote.node import Node, run_checked
 
 # Prints only the certificates, since a file may also contain the private key.
@@ -60,9 +60,7 @@ def find_certificate_problem(node: Node, job: Job, *, certificate: str, key: str
     """Return why a handshake with these files would fail, or "". Without openssl only missing files are found."""
     command = shell(resource_text("reboot", "certificate.sh"), certificate, key, authority)
     result = node.run(replace(command, recorded=False, only_reads=True), job)
-    tags = parse_tagged_lines(result)
-    if not tags:
-        raise unexpected_output_error(node.name, result)
+    tags = require_tagged_lines(node.name, result)
     if "missing" in tags:
         return _("{file} on {node} is missing or empty.").format(file=tags["missing"][0], node=node.name)
     texts = {

@@ -16,7 +16,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition, command_succeeds
 from nasclustergui.core.resources import compact_script
-from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
+from nasclustergui.machines.scripts import require_tagged_lines, shell
 
 if TYPE_CHECKING:
     from nasclustergui.remote.node import Node
@@ -56,9 +56,7 @@ class PackageFacts:
 def read_packages(node: Node, packages: Sequence[str], job: Job | None = None) -> PackageFacts:
     """Read which of the packages are installed. Raises NasError."""
     result = node.run(_query(_READ, packages).as_read_only(), job)
-    tags = parse_tagged_lines(result)
-    if not tags:
-        raise unexpected_output_error(node.name, result)
+    tags = require_tagged_lines(node.name, result)
     entries = (line.partition(" ") for line in tags.get("installed", ()))
     return PackageFacts(
         manager=PackageManager(tags["manager"][0]) if "manager" in tags else None,

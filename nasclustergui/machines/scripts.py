@@ -32,3 +32,10 @@ def parse_tagged_lines(result: Result) -> dict[str, list[str]]:
             tag, _blank, value = line[1:].partition(" ")
             tags.setdefault(tag, []).append(value.strip())
     return tags if "end" in tags and not result.status else {}
+
+
+def require_tagged_lines(node: str, result: Result) -> dict[str, list[str]]:
+    """Like `parse_tagged_lines`, but raise UnexpectedOutput if the script did not finish."""
+    if tags := parse_tagged_lines(result):
+        return tags
+    raise unexpected_output_error(node, result)

@@ -15,7 +15,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather
 from nasclustergui.machines.firewall.facts import read_firewall
 from nasclustergui.machines.packages import read_packages
-from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
+from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.remote.node import Node
 from nasclustergui.session.session import Session
 
@@ -57,9 +57,7 @@ def read_service_facts(session: Session, service: str, nodes: Sequence[str], job
 def _read_node(node: Node, installer: ServiceInstaller, job: Job) -> ServiceNodeFacts:
     command = replace(shell(_ADDRESS_AND_UNITS, *installer.units), root=False)  # sudo would hide SSH_CONNECTION
     result = node.run(command, job)
-    tags = parse_tagged_lines(result)
-    if not tags:
-        raise unexpected_output_error(node.name, result)
+    tags = require_tagged_lines(node.name, result)
     return ServiceNodeFacts(
         name=node.name,
         address=tags["address"][0],

@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any
 
 from nasclustergui.cluster.setup.checks.model import CheckReport
 from nasclustergui.cluster.setup.description import MachineDescription
@@ -20,23 +20,20 @@ from nasclustergui.cluster.setup.model import (
 from nasclustergui.cluster.setup.session import SetupSession
 from nasclustergui.cluster.setup.steps.packages import ALL_PACKAGES
 from nasclustergui.core.command import Result
-from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_or_raise
 from nasclustergui.core.plan import Step
 from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.block_devices.model import DiskSurvey
 from nasclustergui.machines.block_devices.read import read_survey
 from nasclustergui.machines.packages import read_packages
-from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
+from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.subsystems.balancer.subsystem import BALANCER
 from nasclustergui.subsystems.docker.subsystem import DOCKER
 from nasclustergui.subsystems.etcd.bootstrap.model import EtcdNodeSpec
 from nasclustergui.subsystems.etcd.bootstrap.read import read_bootstrap_facts
 from nasclustergui.subsystems.logs.collect.read import read_log_collection
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
-
-T = TypeVar("T")
 
 
 def read_setup_facts(
@@ -49,7 +46,7 @@ def read_setup_facts(
     facts = SetupFacts(
         description,
         report,
-        machines=tuple(_gather_all(tasks, job).values()),
+        machines=tuple(gather_or_raise(tasks, job).values()),
         existing_profile=session.existing_profile,
         key_steps=tuple(key_steps),
     )
@@ -73,9 +70,7 @@ def _read_machine(session: SetupSession, report: CheckReport, machine: MachineDe
 
 
 def parse_system_facts(node: str, result: Result) -> SystemFacts:
-    tags = parse_tagged_lines(result)
-    if not tags:
-        raise unexpected_output_error(node, result)
+    tags = require_tagged_lines(node, result)
 
     def values(tag: str) -> frozenset[str]:
         return frozenset(tags.get(tag, ()))
@@ -105,7 +100,7 @@ def _with_services(facts: SetupFacts, session: SetupSession, job: Job) -> SetupF
         SetupPart.LOGS: partial(read_log_collection, session.nodes),
     }
     session.expire()
-    states = _gather_all({part: read for part, read in readers.items() if facts.pending(part)}, job)
+    states = gather_or_raise({part: read for part, read in readers.items() if facts.pending(part)}, job)
     session.expire()  # Otherwise the managers remember that a service is missing while the plan installs it.
     return replace(
         facts,
@@ -115,13 +110,3 @@ def _with_services(facts: SetupFacts, session: SetupSession, job: Job) -> SetupF
         monitoring=states.get(SetupPart.PROMETHEUS),
         logs=states.get(SetupPart.LOGS),
     )
-
-
-def _gather_all(tasks: Mapping[str, Callable[[Job], T]], job: Job) -> dict[str, T]:
-    """Run the tasks in parallel, and raise the first error."""
-    results = {}
-    for name, result in gather(tasks, job).items():
-        if isinstance(result, NasError):
-            raise result
-        results[name] = result
-    return results

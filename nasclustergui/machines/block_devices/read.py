@@ -16,7 +16,7 @@ from nasclustergui.machines.block_devices.model import (
     Preparation,
     SurveyedDevice,
 )
-from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
+from nasclustergui.machines.scripts import require_tagged_lines, shell, unexpected_output_error
 from nasclustergui.remote.node import Node
 
 
@@ -32,9 +32,7 @@ def read_survey(node: Node, job: Job) -> DiskSurvey:
 
 def parse_survey(result: Result, node: str) -> DiskSurvey:
     """Parse the output of `survey_command`. Raises UnexpectedOutput."""
-    tags = parse_tagged_lines(result)
-    if not tags:
-        raise unexpected_output_error(node, result)
+    tags = require_tagged_lines(node, result)
     try:
         devices = [_parse_device(line, tags) for line in tags.get("device", ())]
     except ValueError as error:

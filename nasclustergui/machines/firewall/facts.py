@@ -9,7 +9,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.resources import compact_script
 from nasclustergui.machines.firewall import firewalld, nftables, ufw
 from nasclustergui.machines.firewall.model import FirewallFacts, FirewallKind, RuleList
-from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
+from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.remote.node import Node
 
 Tags = Mapping[str, Sequence[str]]
@@ -18,9 +18,7 @@ Tags = Mapping[str, Sequence[str]]
 def read_firewall(node: Node, job: Job | None = None) -> FirewallFacts:
     """Read the node's firewall without changing it. Raises NasError."""
     result = node.run(shell(compact_script("firewall", "read.sh"), nftables.RULES_FILE, timeout=120), job)
-    tags = parse_tagged_lines(result)
-    if not tags:
-        raise unexpected_output_error(node.name, result)
+    tags = require_tagged_lines(node.name, result)
     return parse_firewall(tags)
 
 

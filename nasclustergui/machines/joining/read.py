@@ -11,7 +11,7 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.command import Command, Result, check_result
 from nasclustergui.core.job import Job
 from nasclustergui.machines.joining.model import ClockOffset, MachineInspection, PortStatus
-from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
+from nasclustergui.machines.scripts import require_tagged_lines, shell, unexpected_output_error
 from nasclustergui.remote.node import Node
 
 MACHINE_SCRIPT = r"""echo "@hostname $(uname -n)"
@@ -117,7 +117,7 @@ def probe_ports(node: Node, pairs: Sequence[tuple[str, int]], job: Job) -> dict[
 
 
 def parse_join_facts(node: str, result: Result) -> MachineInspection:
-    tags = _require_tags(node, result)
+    tags = require_tagged_lines(node, result)
     first = {tag: values[0] for tag, values in tags.items()}
     settings = (line.partition("=") for line in tags.get("setting", ()))
     return MachineInspection(
@@ -141,14 +141,14 @@ def parse_join_facts(node: str, result: Result) -> MachineInspection:
 
 def parse_ports(node: str, result: Result) -> dict[tuple[str, int], PortStatus]:
     statuses = {}
-    for line in _require_tags(node, result).get("port", ()):
+    for line in require_tagged_lines(node, result).get("port", ()):
         host, port, status = line.split()
         statuses[host, int(port)] = PortStatus(status)
     return statuses
 
 
 def parse_names(node: str, result: Result) -> dict[str, tuple[str, ...]]:
-    lines = (line.split() for line in _require_tags(node, result).get("name", ()))
+    lines = (line.split() for line in require_tagged_lines(node, result).get("name", ()))
     return {words[0]: tuple(words[1:]) for words in lines if words}
 
 
@@ -164,9 +164,3 @@ def parse_clock(node: str, result: Result, sent_at: float, received_at: float) -
 def _split_first_word(line: str) -> tuple[str, str]:
     first, _blank, rest = line.partition(" ")
     return first, rest
-
-
-def _require_tags(node: str, result: Result) -> dict[str, list[str]]:
-    if tags := parse_tagged_lines(result):
-        return tags
-    raise unexpected_output_error(node, result)

@@ -18,7 +18,7 @@ from nasclustergui.machines.certificates import find_certificate_problem
 from nasclustergui.machines.daemons.catalog import ETCD
 from nasclustergui.machines.daemons.model import Daemon, NodeDaemons
 from nasclustergui.machines.daemons.read import read_daemons
-from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
+from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.machines.unit_files import ServiceStartConfig, read_service_start
 from nasclustergui.remote.node import Node
 from nasclustergui.subsystems.etcd.discovery import process_file_path, read_process, resolve_options
@@ -191,9 +191,7 @@ def _file_faults(
     files = dict.fromkeys(options[name] for name in (*_TLS_FILES, "config-file") if options.get(name))
     command = shell(resource_text("reboot", "etcd_files.sh"), str(daemon.pid), user, program, data_dir, wal_dir, *files)
     result = node.run(replace(command, recorded=False, only_reads=True), job)
-    tags = parse_tagged_lines(result)
-    if not tags:
-        raise unexpected_output_error(node.name, result)
+    tags = require_tagged_lines(node.name, result)
     texts = {
         "other_data": _(
             "It would look for its data in {path}, which does not contain the files that it currently uses."

@@ -37,7 +37,7 @@ from nasclustergui.core.errors import HostKeyUnknown, InvalidInput, NasError, No
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather, gather_or_raise
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import NodeProfile, NodeRole, Profile
 from nasclustergui.local.credentials import Credentials
@@ -552,10 +552,9 @@ def read_lifecycle_steps(session: Session, node: str, event: LifecycleEvent, job
     Raises Cancelled, or the NasError of a subsystem that cannot be read.
     """
     subsystems = [item for item in configured_subsystems(session.profile) if item.has_lifecycle_steps]
-    states = gather({item.id: partial(session.of(item).read) for item in subsystems}, job) if subsystems else {}
-    for state in states.values():
-        if isinstance(state, NasError):
-            raise state
+    states = (
+        gather_or_raise({item.id: partial(session.of(item).read) for item in subsystems}, job) if subsystems else {}
+    )
     parts = [item.lifecycle_steps(states[item.id], node, event) for item in subsystems]
     parts += [item.read_lifecycle_steps(session, node, event, job) for item in configured_subsystems(session.profile)]
     return _concatenate(parts)

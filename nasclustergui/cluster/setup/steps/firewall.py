@@ -48,4 +48,4 @@ def port_rules(facts: SetupFacts, machine: MachineFacts) -> Iterator[PortRule]:
         if part in machine.pending:
             yield from service.port_rules([other.address for other in facts.machines])
         else:
-            yield from replace(service, client_ports=()).port_rules([other.address for other in facts.pending(part)])
+            yield from service.peer_rules([other.address for other in facts.pending(part)])

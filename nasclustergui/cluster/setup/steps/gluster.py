@@ -8,6 +8,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from dataclasses import replace
 
+from nasclustergui.cluster.setup.description_validation import REPLICA_COUNT
 from nasclustergui.cluster.setup.model import MachineFacts, SetupFacts, SetupPart
 from nasclustergui.cluster.setup.steps.disks import brick_filesystems
 from nasclustergui.core.errors import InvalidInput
@@ -24,7 +25,6 @@ from nasclustergui.subsystems.gluster.plans.steps import start_step
 from nasclustergui.subsystems.gluster.postconditions import bricks_respond, volume_started
 from nasclustergui.subsystems.gluster.volumes.plans.create import plan_create_volume
 
-REPLICA = 3
 # Waits for $1 connected peers. `peer probe` returns before the handshake is complete.
 _WAIT_FOR_PEERS = """for try in $(seq 300); do
   status=$(gluster --mode=script --timeout=10 peer status)
@@ -94,11 +94,11 @@ def volume_steps(facts: SetupFacts) -> LifecycleSteps:
         return LifecycleSteps()
     pool = _expected_pool(facts)
     disks = tuple(brick_filesystems(facts))
-    bricks = tuple(brick_on_disk(disk, name, pool) for group in arrange_disks(disks, REPLICA) for disk in group)
+    bricks = tuple(brick_on_disk(disk, name, pool) for group in arrange_disks(disks, REPLICA_COUNT) for disk in group)
     if not bricks:
         text = _("Volume {volume} needs a disk on each of three machines.").format(volume=name)
         raise InvalidInput(text, field="volume", hint=_("Add disks, or leave out the first volume."))
-    spec = VolumeSpec(name, VolumeType.REPLICATE, bricks, set_size=REPLICA)
+    spec = VolumeSpec(name, VolumeType.REPLICATE, bricks, set_size=REPLICA_COUNT)
     plan = plan_create_volume(spec, pool, facts.description.name)
     # Cancelling keeps the volume, because its brick directories could not be used again.
     create, start = (replace(step, undo=None, undo_text="", undo_postconditions=()) for step in plan.steps)

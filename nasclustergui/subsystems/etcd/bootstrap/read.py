@@ -8,9 +8,9 @@ from dataclasses import replace
 from functools import partial
 
 from nasclustergui.core.clock import wall_time
-from nasclustergui.core.errors import InvalidInput, NasError
+from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather
+from nasclustergui.core.parallel import gather_or_raise
 from nasclustergui.core.profile import EtcdProfile, Profile
 from nasclustergui.local.authority import StoredAuthority, with_client_files, workstation_folder
 from nasclustergui.local.certificates import Certificate, public_key, read_certificate
@@ -37,17 +37,13 @@ _LIST_MEMBERS_SCRIPT = "etcdctl endpoint health >&2 && etcdctl member list"
 
 def read_bootstrap_facts(nodes: Nodes, profile: Profile, specs: Sequence[EtcdNodeSpec], job: Job) -> BootstrapFacts:
     """Inspect all nodes in parallel. Raises the error of the first node that cannot be read."""
-    results = gather({spec.name: partial(_read_node, nodes[spec.name], spec) for spec in specs}, job)
-    node_facts = []
-    for result in results.values():
-        if isinstance(result, NasError):
-            raise result
-        node_facts.append(result)
+    results = gather_or_raise({spec.name: partial(_read_node, nodes[spec.name], spec) for spec in specs}, job)
+    node_facts = tuple(results.values())
     authority = StoredAuthority.of(profile)
     own_files = with_client_files(profile.etcd, workstation_folder(profile))
     return BootstrapFacts(
         profile=profile,
-        nodes=tuple(node_facts),
+        nodes=node_facts,
         members=_read_members(nodes, node_facts, job),
         authority=authority.certificate() if authority.exists() else None,
         workstation_certificate=_read_workstation_certificate(own_files),
