@@ -552,9 +552,7 @@ def read_lifecycle_steps(session: Session, node: str, event: LifecycleEvent, job
     Raises Cancelled, or the NasError of a subsystem that cannot be read.
     """
     subsystems = [item for item in configured_subsystems(session.profile) if item.has_lifecycle_steps]
-    states = (
-        gather_or_raise({item.id: partial(session.of(item).read) for item in subsystems}, job) if subsystems else {}
-    )
+    states = gather_or_raise({item.id: partial(session.of(item).read) for item in subsystems}, job)
     parts = [item.lifecycle_steps(states[item.id], node, event) for item in subsystems]
     parts += [item.read_lifecycle_steps(session, node, event, job) for item in configured_subsystems(session.profile)]
     return _concatenate(parts)

@@ -43,7 +43,7 @@ def _optional_ports(description: ClusterDescription, role: NodeRole) -> dict[int
         (80, "haproxy", bool(services.virtual_ip) and is_manager),
         (2377, "dockerd", services.swarm and is_manager),
         (7946, "dockerd", services.swarm),
-        (9090, "prometheus", services.prometheus and is_manager),
+        (9090, "prometheus", services.prometheus),
         (9100, "prometheus", services.prometheus),
         (2514, "rsyslogd", services.logs and is_manager),
     )

@@ -15,6 +15,7 @@ from nasclustergui.cluster.setup.description import ServicesDescription
 from nasclustergui.core.command import Result
 from nasclustergui.core.errors import InvalidInput, UnexpectedOutput, Unreachable
 from nasclustergui.core.events import Severity
+from nasclustergui.core.profile import NodeRole
 from nasclustergui.machines.firewall.model import FirewallFacts, FirewallKind
 from nasclustergui.machines.joining.model import ClockOffset, PortStatus
 from nasclustergui.subsystems.gluster.peers.model import NodeConfig
@@ -68,6 +69,13 @@ def test_fault_is_named_with_a_remedy(changes: dict[str, Any], severity: Severit
     assert finding.remedy
     passed = [other for other in findings if other.check is finding.check and other.severity is Severity.OK]
     assert bool(passed) == (severity is Severity.INFO)
+
+
+def test_prometheus_port_must_be_free_on_workers_too() -> None:
+    workers = tuple(replace(machine, role=NodeRole.WORKER) for machine in DESCRIPTION.machines)
+    description = replace(DESCRIPTION, machines=workers, services=ServicesDescription(prometheus=True))
+    (obstacle,) = report_with(survey(3, listeners={9090: "cockpit-tls"}), description=description).obstacles
+    assert obstacle.text == "Port 9090 is in use by cockpit-tls"
 
 
 def test_own_setup_is_no_leftover() -> None:
