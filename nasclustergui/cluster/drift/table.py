@@ -10,13 +10,13 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.stored import field_name
 from nasclustergui.core.units import exact_time
-from nasclustergui.ui.tables.columns import Column, ColumnKind
+from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
 from nasclustergui.ui.theme.states import DisplayState
 
 
 def drift_columns() -> Sequence[Column[Drift]]:
     return (
-        Column(_("Setting"), lambda drift: drift.setting, ColumnKind.NAME, width=-1, icon="file-diff"),
+        Column(_("Setting"), lambda drift: drift.setting, ColumnKind.NAME, width=STRETCH, icon="file-diff"),
         Column(_("Node"), lambda drift: drift.node or None, width=90),
         Column(_("Desired"), lambda drift: drift.desired_value or None, width=190),
         Column(_("On disk"), lambda drift: drift.file_value or None, width=130, hide_below=700),

@@ -58,7 +58,8 @@ def _context(profile: EtcdProfile, ca: bytes | None) -> ssl.SSLContext:
         if ca is None:
             context.load_default_certs()
         else:
-            context.load_verify_locations(cadata=ca.decode("ascii", "replace"))
+            # `cadata` must be ASCII, but a bundle may have a BOM or accented names in its comments.
+            context.load_verify_locations(cadata=ca.decode("ascii", "ignore"))
     except ssl.SSLError as error:
         raise _file_error(profile.ca, "ca", _("its certificate cannot be read"), str(error)) from error
     if profile.cert:

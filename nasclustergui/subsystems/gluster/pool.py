@@ -86,7 +86,7 @@ def query_each(keys: Iterable[K], query: Callable[[K], T]) -> tuple[dict[K, T], 
 
 def change_command(*args: str, xml: bool = True) -> Command:
     """Build a gluster command that changes something under glusterd's lock."""
-    return gluster(*args, timeout=CHANGE_TIMEOUT, lock=True, xml=xml)
+    return gluster(*args, timeout=CHANGE_TIMEOUT, locks_glusterd=True, xml=xml)
 
 
 def parse_timestamp(text: str) -> float | None:

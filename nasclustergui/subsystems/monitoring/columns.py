@@ -27,7 +27,7 @@ from nasclustergui.subsystems.monitoring.model import (
     ScrapeTarget,
     Silence,
 )
-from nasclustergui.ui.tables.columns import Column, ColumnKind
+from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
 from nasclustergui.ui.theme.states import DisplayState
 
 # What the queries of the built-in PromQL rules measure
@@ -52,10 +52,10 @@ def node_columns() -> tuple[Column[MonitoringNode], ...]:
                 ", ".join(_component_text(component) for component in node_state.components if component.running)
                 or None
             ),
-            width=-1,
+            width=STRETCH,
         ),
         Column(_("Central"), lambda node_state: _("yes") if node_state.is_central else None, width=110),
-        Column(_("Error"), lambda node_state: node_state.error or None, width=-1),
+        Column(_("Error"), lambda node_state: node_state.error or None, width=STRETCH),
     )
 
 
@@ -75,7 +75,7 @@ def target_columns() -> tuple[Column[ScrapeTarget], ...]:
         Column(_("Address"), lambda target: target.address, ColumnKind.MONO, width=240),
         Column(_("Scraped by"), lambda target: target.scraped_by, width=120),
         Column(_("Last scrape"), lambda target: target.scraped_at or None, ColumnKind.TIME, width=110, hide_below=900),
-        Column(_("Error"), lambda target: target.error or None, width=-1),
+        Column(_("Error"), lambda target: target.error or None, width=STRETCH),
     )
 
 
@@ -91,7 +91,7 @@ def alert_columns(monitoring: MonitoringState) -> tuple[Column[Alert], ...]:
     return (
         Column(_("Status"), state, ColumnKind.STATE, width=170),
         Column(_("Rule"), lambda alert: alert.rule, width=140),
-        Column(_("Subject"), lambda alert: describe_series(alert.subject, alert.labels) or None, width=-1),
+        Column(_("Subject"), lambda alert: describe_series(alert.subject, alert.labels) or None, width=STRETCH),
         Column(
             _("Value"),
             lambda alert: format_value(rules.get(alert.rule, AlertRule("")), alert.value),
@@ -151,17 +151,17 @@ def rule_columns(monitoring: MonitoringState) -> tuple[Column[AlertRule], ...]:
     return (
         Column(_("Rule"), lambda rule: rule.name, ColumnKind.NAME, width=150, icon="bell"),
         Column(_("Status"), state, ColumnKind.STATE, width=160),
-        Column(_("Condition"), rule_condition, width=-1, tip=lambda rule: rule.query),
+        Column(_("Condition"), rule_condition, width=STRETCH, tip=lambda rule: rule.query),
         Column(_("Nodes"), lambda rule: ", ".join(rule.nodes) or _("all"), width=90),
     )
 
 
 def silence_columns() -> tuple[Column[Silence], ...]:
     return (
-        Column(_("Scope"), silence_scope, width=-1),
+        Column(_("Scope"), silence_scope, width=STRETCH),
         Column(_("From"), lambda silence: silence.starts_at, ColumnKind.TIME, width=110),
         Column(_("Until"), lambda silence: silence.ends_at, ColumnKind.TIME, width=110),
         Column(_("Created by"), lambda silence: silence.created_by, width=140),
-        Column(_("Reason"), lambda silence: silence.reason, width=-1),
+        Column(_("Reason"), lambda silence: silence.reason, width=STRETCH),
         Column(_("ID"), lambda silence: silence.id, ColumnKind.MONO, width=130),
     )

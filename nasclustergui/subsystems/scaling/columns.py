@@ -9,7 +9,7 @@ from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.units import decimal, duration, percent
 from nasclustergui.subsystems.scaling.history import PolicyPreview
 from nasclustergui.subsystems.scaling.model import ScalingDecision, ScalingEngine, ScalingPolicy, ScalingState
-from nasclustergui.ui.tables.columns import Column, ColumnKind
+from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
 from nasclustergui.ui.theme.states import DisplayState
 
 
@@ -86,7 +86,7 @@ def policy_columns() -> tuple[Column[PolicyRow], ...]:
         Column(_("Tasks"), lambda row: str(row.task_count) if row.task_count else None, ColumnKind.NUMBER, width=70),
         Column(_("Limits"), lambda row: f"{row.policy.minimum}–{row.policy.maximum}", ColumnKind.NUMBER, width=80),
         Column(_("Target range"), lambda row: target_range_text(row.policy), width=190, hide_below=900),
-        Column(_("Details"), lambda row: row.text or None, ColumnKind.ELIDED, width=-1),
+        Column(_("Details"), lambda row: row.text or None, ColumnKind.ELIDED, width=STRETCH),
     )
 
 
@@ -108,7 +108,10 @@ def decision_columns() -> tuple[Column[ScalingDecision], ...]:
             width=140,
         ),
         Column(
-            _("Reason"), lambda decision: join_sentences(decision.reason, decision.error), ColumnKind.ELIDED, width=-1
+            _("Reason"),
+            lambda decision: join_sentences(decision.reason, decision.error),
+            ColumnKind.ELIDED,
+            width=STRETCH,
         ),
     )
 
@@ -119,7 +122,7 @@ def engine_columns() -> tuple[Column[ScalingEngine], ...]:
             _("Node"),
             lambda engine: engine.node,
             ColumnKind.NAME,
-            width=-1,
+            width=STRETCH,
             icon="server",
             tip=lambda engine: engine.error,
         ),

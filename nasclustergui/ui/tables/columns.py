@@ -13,6 +13,8 @@ from nasclustergui.ui.theme.states import SEVERITY
 
 T = TypeVar("T")
 
+STRETCH = -1  # The width of a column that takes the remaining space
+
 
 class ColumnKind(StrEnum):
     """How a column formats its values, and so what `Column.value` has to return."""
@@ -57,7 +59,7 @@ class Column(NamedTuple, Generic[T]):
     Attributes:
         value: Returns the item's value in the form that `kind` needs, None for "—", or a ready-made Cell.
         kind: How the value is formatted; see `ColumnKind`.
-        width: In pixels; a negative width takes the remaining space.
+        width: In pixels, or `STRETCH` to take the remaining space.
         hide_below: The column is hidden when the table is narrower than this.
         icon: The icon of a name column, fixed or per item.
         tip: Returns the tooltip; "" for none.

@@ -6,6 +6,7 @@ import socket
 import ssl
 import threading
 from collections.abc import Iterator
+from pathlib import Path
 
 import pytest
 from hypothesis import given
@@ -62,6 +63,14 @@ def test_server_requiring_client_certificate_is_reachable(server: Endpoint, pki:
     assert (state.encrypted, state.requires_client_cert, state.fault) == (True, True, "")
     assert state.certificate is not None
     assert (state.certificate.subject, "127.0.0.1" in state.certificate.names) == ("server", True)
+
+
+@pytest.mark.parametrize("header", ["\ufeff", "# Issuer: Müller GmbH\n"])
+def test_ca_file_may_contain_non_ascii_text(header: str, pki: Pki, tmp_path: Path) -> None:
+    bundle = tmp_path / "bundle.crt"
+    bundle.write_bytes(header.encode() + Path(pki.path("ca.crt")).read_bytes())
+    tls = load_tls(EtcdProfile(("https://127.0.0.1:2379",), str(bundle)))
+    assert tls.context.cert_store_stats()["x509"] == 1
 
 
 def test_missing_client_certificate_is_reported(server: Endpoint, pki: Pki) -> None:

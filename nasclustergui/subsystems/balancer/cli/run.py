@@ -115,7 +115,8 @@ def run_planner(session: Session, options: Namespace, planner: Callable[..., Pla
     """
     plan = planner(read_state(session), *args, session.profile.name)
     code = run_plan_command(session, plan, options)
-    if code is Exit.OK and BALANCER.next_action(plan) and not (options.dry_run or options.script):
+    needs_confirmation = BALANCER.next_action(plan) is not None
+    if code is Exit.OK and needs_confirmation and not (options.dry_run or options.script):
         print_note(
             _(
                 "The configuration is rolled back in {time} unless you confirm it: nasclustergui balancer confirm"
@@ -204,10 +205,11 @@ def _initial_spec(options: Namespace, profile: Profile, state: BalancerState) ->
     if not options.preset:
         return BalancerSpec(options.name, redispatch=True)
     address = (options.binds or [""])[0]
-    host, has_port, _port = address.rpartition(":")
-    if not has_port:  # the preset supplies the port
+    host, colon, _port = address.rpartition(":")
+    has_port = bool(colon) and not address.endswith("]")
+    if not has_port:  # the preset picks a port that is free according to `state`
         options.binds = None
-        host = address
+        host = address.strip("[]")
     spec, notes = preset(options.preset, profile, host, None if has_port else state)
     for line in notes:
         print_note(line)

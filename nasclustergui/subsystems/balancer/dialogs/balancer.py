@@ -155,12 +155,15 @@ class BalancerDialog(FormDialog):
         return replace(
             self._spec or BalancerSpec(""),
             **typed,
-            **{name: choice.currentData() for name, choice in self.combos.items()},
+            **{name: self._combo_value(name) for name in self.combos},
             binds=binds,
             timeouts=tuple(_parse_timeout(item) for item in timeouts),
             redirect=self.redirect.isEnabled() and self.redirect.isChecked(),
             servers=self.servers.servers(),
         )
+
+    def _combo_value(self, name: str) -> Any:
+        return self.combos[name].currentData() if self.fields[name].isEnabledTo(self) else ""
 
     def _field_text(self, name: str) -> str:
         return self.text_edits[name].text().strip() if self.fields[name].isEnabledTo(self) else ""
@@ -172,7 +175,7 @@ class BalancerDialog(FormDialog):
         if self._filling:
             return
         http = self.combos["mode"].currentData() == "http"
-        shared = bool(self.combos["frontend"].currentData())
+        shared = http and bool(self.combos["frontend"].currentData())
         enabled_fields = {"frontend": http, "path": http and shared, "binds": not shared, "certificate": not shared}
         for name, applies in enabled_fields.items():
             self.fields[name].setEnabled(applies)

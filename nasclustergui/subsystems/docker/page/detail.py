@@ -22,7 +22,7 @@ from nasclustergui.ui.pages.menus import MenuEntry, MenuGroups
 from nasclustergui.ui.pages.section import Section, build_table, tool_button
 from nasclustergui.ui.pages.tabs import Tab, TableTab
 from nasclustergui.ui.tables.action_table import ActionTable, RowAction
-from nasclustergui.ui.tables.columns import Column, ColumnKind, build_rows
+from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind, build_rows
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.log_panel import LogFollowPanel
 from nasclustergui.ui.widgets.parts import Panel, Row, Tree, col
@@ -195,7 +195,7 @@ def _setting_columns() -> tuple[Column[tuple[str, str]], ...]:
     return (
         Column(_("Setting"), title, width=260),
         Column(_("Option"), option, ColumnKind.MONO, width=220),
-        Column(_("Value"), value, ColumnKind.MONO, width=-1),
+        Column(_("Value"), value, ColumnKind.MONO, width=STRETCH),
     )
 
 

@@ -29,7 +29,7 @@ from nasclustergui.subsystems.docker.model import (
     SwarmTask,
 )
 from nasclustergui.ui.tables.cell import EMPTY_CELL, Cell, CellKind, Row, natural_sort_key
-from nasclustergui.ui.tables.columns import Column, ColumnKind
+from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
 from nasclustergui.ui.tables.tree import Tree, state_column_width
 from nasclustergui.ui.theme.states import SEVERITY, DisplayState
 
@@ -292,7 +292,7 @@ def member_table(state: DockerState, is_stale: bool) -> TableContent:
             _("Node"),
             lambda member: (member.name, _("leader") if member.leader else ""),
             ColumnKind.NAME,
-            width=-1,
+            width=STRETCH,
             icon="server",
             strong=lambda _member: True,
         ),
@@ -341,7 +341,7 @@ def container_table(state: DockerState, is_stale: bool) -> TableContent:
         )
 
     columns: Sequence[Column[NodeContainer]] = (
-        Column(_("Container"), name, ColumnKind.NAME, width=-1),
+        Column(_("Container"), name, ColumnKind.NAME, width=STRETCH),
         Column(_("Node"), lambda item: item.node, width=120),
         Column(
             _("Status"),
@@ -384,7 +384,9 @@ def object_table(state: DockerState, _is_stale: bool, only_kind: str = "") -> Ta
         for entry in spec.used_objects:
             users[entry].add(spec.name)
     columns: Sequence[Column[DockerObject]] = (
-        Column(_("Name"), lambda item: item.name, ColumnKind.NAME, width=-1, icon=lambda item: OBJECT_ICONS[item.kind]),
+        Column(
+            _("Name"), lambda item: item.name, ColumnKind.NAME, width=STRETCH, icon=lambda item: OBJECT_ICONS[item.kind]
+        ),
         Column(_("Type"), lambda item: labels[item.kind], width=110),
         Column(_("Location"), lambda item: item.node or _("Swarm"), width=110),
         Column(_("Driver"), lambda item: item.driver or None, hide_below=900),

@@ -27,7 +27,7 @@ _CORRUPTED_OBJECT = re.compile(
 
 def bitrot_command(volume: str, *words: str) -> Command:
     """Build a `volume bitrot VOLUME …` command. `words` are single arguments, such as "scrub", "pause"."""
-    return gluster("volume", "bitrot", volume, *words, timeout=CHANGE_TIMEOUT, lock=True, xml=False)
+    return gluster("volume", "bitrot", volume, *words, timeout=CHANGE_TIMEOUT, locks_glusterd=True, xml=False)
 
 
 def parse_scrub(answer: GlusterResponse) -> ScrubStatus:
@@ -118,7 +118,7 @@ def read_scrub(pool: Pool, volume: Volume, job: Job, known: Mapping[str, str] | 
     if not is_enabled(volume):
         return None
     words = ("volume", "bitrot", volume.name, "scrub", "status")
-    command = gluster(*words, timeout=STATUS_TIMEOUT, lock=True, xml=False)
+    command = gluster(*words, timeout=STATUS_TIMEOUT, locks_glusterd=True, xml=False)
     scrub, queried_node = pool.client.query(command, parse_scrub, job)
     state = pool.read_info(job)
     nodes = [_with_profile_names(volume, node, state, queried_node) for node in scrub.nodes]

@@ -19,16 +19,17 @@ HEAL_INFO_TIMEOUT = 180  # `heal info` visits every entry: 66 s measured for 3,0
 TIMEOUT_MARGIN = 4.0  # seconds by which our own timeout exceeds the CLI's
 
 
-def gluster(*words: str, timeout: int = READ_TIMEOUT, lock: bool = False, xml: bool = True) -> Command:
-    """Build `gluster --mode=script --timeout=T --xml …`. `lock` marks a command that takes a cluster or
-    volume lock.
+def gluster(*words: str, timeout: int = READ_TIMEOUT, locks_glusterd: bool = False, xml: bool = True) -> Command:
+    """Build `gluster --mode=script --timeout=T --xml …`.
+
+    `locks_glusterd` marks a command that takes a cluster or volume lock.
     """
     options = ("--mode=script", f"--timeout={timeout}", *(("--xml",) if xml else ()))
-    return Command(("gluster", *options, *words), timeout=timeout + TIMEOUT_MARGIN, lock=LOCK if lock else "")
+    return Command(("gluster", *options, *words), timeout=timeout + TIMEOUT_MARGIN, lock=LOCK if locks_glusterd else "")
 
 
 def _change(*words: str) -> Command:
-    return gluster(*words, timeout=CHANGE_TIMEOUT, lock=True)
+    return gluster(*words, timeout=CHANGE_TIMEOUT, locks_glusterd=True)
 
 
 def _force(force: bool) -> tuple[str, ...]:
@@ -70,7 +71,9 @@ def volume_status(volume: str = "all", section: str = "") -> Command:
 
     `section` is "", "detail", "tasks", "clients" and so on.
     """
-    return gluster("volume", "status", volume, *((section,) if section else ()), timeout=STATUS_TIMEOUT, lock=True)
+    return gluster(
+        "volume", "status", volume, *((section,) if section else ()), timeout=STATUS_TIMEOUT, locks_glusterd=True
+    )
 
 
 def volume_create(
@@ -131,14 +134,14 @@ def volume_remove_brick(volume: str, bricks: Sequence[str], action: str, *, repl
     """
     timeout = STATUS_TIMEOUT if action == "status" else CHANGE_TIMEOUT
     count = ("replica", str(replica)) if replica else ()
-    return gluster("volume", "remove-brick", volume, *count, *bricks, action, timeout=timeout, lock=True)
+    return gluster("volume", "remove-brick", volume, *count, *bricks, action, timeout=timeout, locks_glusterd=True)
 
 
 def volume_rebalance(volume: str, action: str, fix_layout: bool = False, force: bool = False) -> Command:
     """Start, query ("status") or stop a rebalance. Status and stop are parsed by `tasks.parse_rebalance`."""
     timeout = STATUS_TIMEOUT if action == "status" else CHANGE_TIMEOUT
     kind = ("fix-layout",) if fix_layout and action == "start" else ()
-    return gluster("volume", "rebalance", volume, *kind, action, *_force(force), timeout=timeout, lock=True)
+    return gluster("volume", "rebalance", volume, *kind, action, *_force(force), timeout=timeout, locks_glusterd=True)
 
 
 def volume_heal(volume: str, full: bool = False) -> Command:
@@ -157,12 +160,12 @@ def volume_heal_info(volume: str, section: str = "", xml: bool = True) -> Comman
 
 def volume_heal_count(volume: str) -> Command:
     """Count the entries pending heal of a replicated volume. Takes its lock. Parsed by `heal.parse_heal_count`."""
-    return gluster("volume", "heal", volume, "statistics", "heal-count", timeout=STATUS_TIMEOUT, lock=True)
+    return gluster("volume", "heal", volume, "statistics", "heal-count", timeout=STATUS_TIMEOUT, locks_glusterd=True)
 
 
 def volume_heal_statistics(volume: str) -> Command:
     """Query the self-heal daemons' recent crawls. Takes the volume lock. Parsed by `heal.parse_crawls`."""
-    return gluster("volume", "heal", volume, "statistics", timeout=STATUS_TIMEOUT, lock=True)
+    return gluster("volume", "heal", volume, "statistics", timeout=STATUS_TIMEOUT, locks_glusterd=True)
 
 
 def volume_set_help() -> Command:

@@ -53,7 +53,7 @@ def plan_create(
     args = {"volume": volume.name, "id": volume.uuid}
     check = "volume_started same_volume"
     # The public keys are collected on the node that runs the command.
-    command = gluster("system::", "execute", "gsec_create", timeout=CHANGE_TIMEOUT, lock=True, xml=False)
+    command = gluster("system::", "execute", "gsec_create", timeout=CHANGE_TIMEOUT, locks_glusterd=True, xml=False)
     title = _("Generate SSH keys on all nodes")
     steps = [gluster_step(title, node, command, check, args=args, undo_text=_("Nothing to undo"), expect="")]
     title = _("Create the session and push the keys to {target}")
@@ -414,7 +414,7 @@ def _single_step_plan(
     )
     name = volume.name
     touches = volume_resources(volume.name, "geo-replication")
-    cancel = _("The change is reverted.")
+    cancel = _("The change is reverted.") if undo else _("The option may already have been set.")
     return Plan(
         title=step.title,
         cluster=cluster,

@@ -43,7 +43,9 @@ NO_SESSION = re.compile(r"No active geo-replication sessions")
 
 def session_command(volume: str, target: SecondaryVolume, *subcommand: str) -> Command:
     """Build a command that changes a session, with a subcommand such as "create", "push-pem" or "start"."""
-    return gluster("volume", "geo-replication", volume, str(target), *subcommand, timeout=CHANGE_TIMEOUT, lock=True)
+    return gluster(
+        "volume", "geo-replication", volume, str(target), *subcommand, timeout=CHANGE_TIMEOUT, locks_glusterd=True
+    )
 
 
 def status_command(volume: str, xml: bool = True) -> Command:
@@ -52,7 +54,7 @@ def status_command(volume: str, xml: bool = True) -> Command:
     The XML includes the counters of `status detail`; see `parse_sessions`. If there is no session, the XML looks like a
     failure and only the plain text distinguishes the two; see `parse_no_sessions`.
     """
-    return gluster("volume", "geo-replication", volume, "status", timeout=STATUS_TIMEOUT, lock=True, xml=xml)
+    return gluster("volume", "geo-replication", volume, "status", timeout=STATUS_TIMEOUT, locks_glusterd=True, xml=xml)
 
 
 def parse_sessions(response: GlusterResponse) -> tuple[GeoSession, ...] | None:
@@ -188,7 +190,7 @@ def read_sessions(pool: Pool, volume: str, job: Job) -> tuple[GeoSession, ...]:
 
 def read_config(pool: Pool, session: GeoSession, job: Job) -> Mapping[str, str]:
     words = ("volume", "geo-replication", session.volume, str(session.target), "config")
-    return pool.query(gluster(*words, timeout=STATUS_TIMEOUT, lock=True), parse_config, job)
+    return pool.query(gluster(*words, timeout=STATUS_TIMEOUT, locks_glusterd=True), parse_config, job)
 
 
 def read_prerequisites(

@@ -37,7 +37,7 @@ MEASURE_TIMEOUT = 60  # seconds; a measurement writes and reads `bs` × `count` 
 
 def profile_command(volume: str) -> Command:
     """Build the command for `parse_profile`. "peek" does not reset the interval counters that others may rely on."""
-    return gluster("volume", "profile", volume, "info", "peek", timeout=STATUS_TIMEOUT, lock=True)
+    return gluster("volume", "profile", volume, "info", "peek", timeout=STATUS_TIMEOUT, locks_glusterd=True)
 
 
 def top_command(volume: str, metric: TopMetric, limit: int, *, block_size: int = 0, block_count: int = 0) -> Command:
@@ -47,7 +47,9 @@ def top_command(volume: str, metric: TopMetric, limit: int, *, block_size: int =
     """
     measure = ("bs", str(block_size), "count", str(block_count)) if block_size and block_count else ()
     timeout = MEASURE_TIMEOUT if measure else STATUS_TIMEOUT
-    return gluster("volume", "top", volume, metric.value, *measure, "list-cnt", str(limit), timeout=timeout, lock=True)
+    return gluster(
+        "volume", "top", volume, metric.value, *measure, "list-cnt", str(limit), timeout=timeout, locks_glusterd=True
+    )
 
 
 def parse_profile(response: GlusterResponse, version: str = "") -> tuple[BrickProfile, ...]:

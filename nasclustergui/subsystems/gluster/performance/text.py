@@ -7,7 +7,7 @@ from collections.abc import Iterable
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import DASH, decimal
 from nasclustergui.subsystems.gluster.performance.model import FopStats, TopMetric
-from nasclustergui.ui.tables.columns import Column, ColumnKind
+from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
 
 
 def format_latency(nanoseconds: float | None) -> str:
@@ -35,7 +35,7 @@ def metric_labels() -> dict[TopMetric, str]:
 def fop_columns(fops: Iterable[FopStats]) -> tuple[Column[FopStats], ...]:
     total_time = sum(fop.total_time for fop in fops)
     return (
-        Column(_("Operation"), lambda fop: fop.name, ColumnKind.MONO, width=-1),
+        Column(_("Operation"), lambda fop: fop.name, ColumnKind.MONO, width=STRETCH),
         Column(
             _("Share of time"),
             lambda fop: (fop.total_time / total_time if total_time else 0.0, "accent"),

@@ -288,7 +288,7 @@ def read_limits(pool: Pool, volume: str, objects: bool, job: Job, *paths: str) -
     Raises NoSuchDirectory if a path does not exist.
     """
     words = ("volume", "quota", volume, "list-objects" if objects else "list", *paths)
-    xml, plain = (gluster(*words, timeout=LIST_TIMEOUT, lock=True, xml=xml) for xml in (True, False))
+    xml, plain = (gluster(*words, timeout=LIST_TIMEOUT, locks_glusterd=True, xml=xml) for xml in (True, False))
     limits, node = _list_on_working_node(pool, xml, job)
     return limits if limits is not None else pool.client.query(plain, parse_plain_limits, job, preferred_node=node)[0]
 

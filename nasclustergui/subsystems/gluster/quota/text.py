@@ -11,7 +11,7 @@ from nasclustergui.core.units import count, short_time, size
 from nasclustergui.subsystems.gluster.parallel import group_by_key
 from nasclustergui.subsystems.gluster.quota.model import SETTINGS, DirectoryQuota, LimitStatus, QuotaLimit, VolumeQuota
 from nasclustergui.ui.tables.cell import Row
-from nasclustergui.ui.tables.columns import Column, ColumnKind, build_rows
+from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind, build_rows
 from nasclustergui.ui.theme.states import DisplayState
 
 METER_COLORS = {LimitStatus.FULL: "critical", LimitStatus.SOFT_EXCEEDED: "warn"}
@@ -38,7 +38,7 @@ def quota_columns() -> tuple[Column[DirectoryQuota], ...]:
             _("Directory"),
             lambda directory: directory.path,
             ColumnKind.NAME,
-            width=-1,
+            width=STRETCH,
             icon="folder",
             strong=lambda directory: directory.status is not below,
         ),

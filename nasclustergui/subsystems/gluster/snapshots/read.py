@@ -25,7 +25,7 @@ SNAPSHOT_TIMEOUT = 180  # seconds; every brick's file system is frozen and snaps
 
 
 def snapshot_command(*words: str, timeout: int = CHANGE_TIMEOUT) -> Command:
-    return gluster("snapshot", *words, timeout=timeout, lock=True)
+    return gluster("snapshot", *words, timeout=timeout, locks_glusterd=True)
 
 
 def create_command(name: str, volume: str, description: str = "") -> Command:
@@ -106,5 +106,5 @@ def read_inventory(pool: Pool, job: Job) -> SnapshotInventory:
 
 def read_bricks(pool: Pool, snapshot: str, job: Job) -> tuple[SnapshotBrick, ...]:
     """Read the bricks of a snapshot. Takes the lock. Raises the same errors as `Pool.query`."""
-    command = gluster("snapshot", "status", snapshot, timeout=STATUS_TIMEOUT, lock=True)
+    command = gluster("snapshot", "status", snapshot, timeout=STATUS_TIMEOUT, locks_glusterd=True)
     return pool.query(command, parse_status, job)

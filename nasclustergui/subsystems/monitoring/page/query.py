@@ -25,7 +25,7 @@ from nasclustergui.ui.charts.time_view import TimeView
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.jobs.runner import Jobs
 from nasclustergui.ui.pages.section import Section, build_table
-from nasclustergui.ui.tables.columns import Column, ColumnKind, build_rows
+from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind, build_rows
 from nasclustergui.ui.widgets.parts import ContentStack, ElidedLabel, Panel, Separator, box, button, col, combo, row
 from nasclustergui.ui.widgets.scrolling import PlainScrollArea
 
@@ -222,7 +222,7 @@ def series_names(curves: Sequence[QuerySeries]) -> list[str]:
 
 def _columns() -> tuple[Column[tuple[str, QuerySeries]], ...]:
     return (
-        Column(_("Series"), lambda entry: entry[0], ColumnKind.MONO, width=-1),
+        Column(_("Series"), lambda entry: entry[0], ColumnKind.MONO, width=STRETCH),
         Column(
             _("Value"),
             lambda entry: format_number(float(entry[1].values[-1])),

@@ -36,7 +36,7 @@ from nasclustergui.ui.pages.detail_page import DetailsPane
 from nasclustergui.ui.pages.section import build_table
 from nasclustergui.ui.tables.action_table import ActionTable, RowAction
 from nasclustergui.ui.tables.cell import Row
-from nasclustergui.ui.tables.columns import Column, ColumnKind, build_rows
+from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind, build_rows
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.facts import Fact, FactGrid
 from nasclustergui.ui.widgets.parts import Button, button, col
@@ -204,7 +204,7 @@ def _rule_columns(state: MonitoringState) -> Sequence[Column[AlertRule]]:
     return (
         *columns.rule_columns(state),
         Column(_("Current alerts"), current_alerts, ColumnKind.STATE, width=150),
-        Column(_("Advice"), lambda rule: rule.note or None, width=-1),
+        Column(_("Advice"), lambda rule: rule.note or None, width=STRETCH),
     )
 
 

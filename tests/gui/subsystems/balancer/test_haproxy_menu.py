@@ -14,6 +14,7 @@ from pytestqt.qtbot import QtBot
 from nasclustergui.core.errors import NasError, Unreachable
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
+from nasclustergui.subsystems.balancer.dialogs.balancer import BalancerDialog
 from nasclustergui.subsystems.balancer.model import Certificate, Frontend
 from nasclustergui.subsystems.balancer.page.page import BalancerPage
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
@@ -140,3 +141,12 @@ def test_statistics_dialog_follows_readings(page: BalancerPage, output: Path) ->
     assert dialog.grab().save(str(output / "balancer-frontends.png"))
     page.set_state(state, Unreachable("node1", "connection timeout"))
     assert queues.current_row().cells[1].stale
+
+
+def test_tcp_mode_ignores_the_shared_frontend(page: BalancerPage) -> None:
+    dialog = BalancerDialog(scenes.busy(), scenes.PROFILE, page)
+    dialog.preset_combo.setCurrentIndex(dialog.preset_combo.findData("api"))
+    assert dialog.spec().frontend
+    dialog.combos["mode"].setCurrentText("TCP")
+    dialog.text_edits["binds"].setText(":9000")
+    assert (dialog.spec().frontend, dialog.spec().binds) == ("", (":9000",))

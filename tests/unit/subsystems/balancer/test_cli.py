@@ -255,3 +255,8 @@ def test_configuration_with_masked_secrets_is_not_applied(
     file.write_text(capsys.readouterr().out + "# edited\n")
     assert run(session, f"config apply {file} --yes") is Exit.OK
     assert session.ran[0][1].stdin == text + b"# edited\n"
+
+
+def test_preset_adds_its_port_to_an_ipv6_address(session: FakeSession) -> None:
+    run(session, "create nfs --preset nfs --bind [fd00::1] --yes")
+    assert "bind [fd00::1]:2049" in session.ran[0][1].stdin.decode()

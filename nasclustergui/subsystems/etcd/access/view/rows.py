@@ -23,7 +23,7 @@ from nasclustergui.subsystems.etcd.health import (
     expiry_severity,
 )
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
-from nasclustergui.ui.tables.columns import Column, ColumnKind, build_rows
+from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind, build_rows
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import state_column_width
 
@@ -44,7 +44,7 @@ def user_columns(access: AccessState) -> list[Column[EtcdUser]]:
     return [
         Column(_("User"), name, width=260),
         Column(_("Roles"), lambda user: ", ".join(user.roles) or None, width=260),
-        Column(_("Permissions"), lambda user: model.effective_permissions_text(user, access), width=-1),
+        Column(_("Permissions"), lambda user: model.effective_permissions_text(user, access), width=STRETCH),
     ]
 
 
@@ -66,7 +66,7 @@ def role_columns(access: AccessState) -> list[Column[RoleRow]]:
         return ", ".join(access.users_of(entry.role)) or None if entry.permission is None else Cell()
 
     return [
-        Column(_("Role"), name, width=-1),
+        Column(_("Role"), name, width=STRETCH),
         Column(_("Permissions"), access_text, width=260),
         Column(_("Users"), users, width=320),
     ]
@@ -150,7 +150,7 @@ def certificate_columns(now: float, *, stale: bool = False) -> list[Column[Certi
         ),
         Column(_("Days left"), days, ColumnKind.COUNT, width=88, tip=tip),
         Column(_("Client certificate"), lambda entry: entry.client_certificate, width=132),
-        Column(_("Details"), lambda entry: entry.status[2], width=-1),
+        Column(_("Details"), lambda entry: entry.status[2], width=STRETCH),
     ]
 
 

@@ -31,7 +31,7 @@ from nasclustergui.subsystems.etcd.store import Store
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.section import build_splitter, build_table, tool_button
 from nasclustergui.ui.tables.cell import Cell, CellKind
-from nasclustergui.ui.tables.columns import Column, ColumnKind, build_rows
+from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind, build_rows
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import (
     Banner,
@@ -403,7 +403,7 @@ def _preview_columns(
 
     return [
         Column(_("Change"), kind_cell, width=state_column_width(labels.values())),
-        Column(_("Key"), lambda entry: entry.name, ColumnKind.MONO, width=-1),
+        Column(_("Key"), lambda entry: entry.name, ColumnKind.MONO, width=STRETCH),
         Column(_("In etcd"), lambda entry: value(entry.before), width=280),
         Column(_("In the file"), file_value, width=280),
     ]

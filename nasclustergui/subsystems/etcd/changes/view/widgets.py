@@ -22,7 +22,7 @@ from nasclustergui.subsystems.etcd.changes.feed import (
 )
 from nasclustergui.subsystems.etcd.changes.model import DifferenceKind, KeyDifference, KeyVersion
 from nasclustergui.ui.tables.cell import Cell, CellKind
-from nasclustergui.ui.tables.columns import Column, ColumnKind
+from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import ElidedLabel, OutputView, Separator, box, col, row, state_column_width
@@ -222,7 +222,7 @@ def change_columns() -> list[Column[KeyChange]]:
             sort_by=lambda change: change.at,
         ),
         Column(_("Change"), lambda change: change_kind_cell(change.kind), width=states),
-        Column(_("Key"), key, width=-1),
+        Column(_("Key"), key, width=STRETCH),
         Column(_("Old → new value"), values, width=420),
         Column(
             title=_("Revision"),
@@ -254,7 +254,7 @@ def version_columns(current: KeyVersion | None) -> list[Column[KeyVersion]]:
     return [
         Column(_("Revision"), revision, width=88, sort_by=lambda version: version.revision),
         Column(_("Change"), kind_cell, width=states),
-        Column(_("Value"), value, width=-1),
+        Column(_("Value"), value, width=STRETCH),
         Column(_("Size"), length, ColumnKind.NUMBER, width=76),
     ]
 
@@ -276,7 +276,7 @@ def difference_columns() -> list[Column[KeyDifference]]:
             lambda difference: Cell(labels[difference.kind], CellKind.NAME, DIFFERENCE_ICONS[difference.kind]),
             width=width,
         ),
-        Column(_("Key"), lambda difference: difference.name, ColumnKind.MONO, width=-1),
+        Column(_("Key"), lambda difference: difference.name, ColumnKind.MONO, width=STRETCH),
         Column(_("Before"), lambda difference: value(difference.before), width=300),
         Column(_("After"), lambda difference: value(difference.after), width=300),
     ]

@@ -16,7 +16,7 @@ from nasclustergui.subsystems.etcd.cluster_lock.model import LOCK_KEY
 from nasclustergui.subsystems.etcd.coordination import model
 from nasclustergui.subsystems.etcd.coordination.holdings import Holding, HoldingKind
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
-from nasclustergui.ui.tables.columns import Column, ColumnKind, build_rows
+from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind, build_rows
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import Tree, state_column_width
 
@@ -133,7 +133,7 @@ def lease_columns(holdings: Sequence[Holding] = ()) -> list[Column[LeaseInfo]]:
         ),
         Column(_("Remaining"), _ttl_cell, ColumnKind.NUMBER, width=160, sort_by=lambda lease: lease.remaining_ttl),
         Column(_("Keys"), lambda lease: len(lease.keys), ColumnKind.COUNT, width=72),
-        Column(_("Purpose"), lambda lease: lease_purpose(lease) or None, width=-1),
+        Column(_("Purpose"), lambda lease: lease_purpose(lease) or None, width=STRETCH),
     ]
 
 
@@ -207,7 +207,7 @@ def heartbeat_columns(
             title=_("Timestamp"),
             value=lambda entry: entry.heartbeat.timestamp or None,
             kind=ColumnKind.MONO,
-            width=-1,
+            width=STRETCH,
             hide_below=1000,
         ),
     ]
@@ -307,7 +307,7 @@ def service_columns() -> list[Column[model.ServiceRegistration]]:
         Column(_("Replicas"), lambda service: service.fields.get("replicas"), ColumnKind.NUMBER, width=88),
         Column(_("Version"), lambda service: service.fields.get("version"), width=120),
         Column(_("Registered"), lambda service: while_up if service.leased else permanent, width=140),
-        Column(_("Other fields"), other_fields, width=-1),
+        Column(_("Other fields"), other_fields, width=STRETCH),
     ]
 
 

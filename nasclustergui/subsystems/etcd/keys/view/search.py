@@ -26,7 +26,7 @@ from nasclustergui.subsystems.etcd.page.section import EtcdReader, EtcdSection
 from nasclustergui.subsystems.etcd.store import Store
 from nasclustergui.ui.pages.section import build_table, tool_button
 from nasclustergui.ui.tables.cell import CellKind
-from nasclustergui.ui.tables.columns import Column, ColumnKind, build_rows
+from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind, build_rows
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.timers import single_shot_timer
@@ -75,9 +75,9 @@ class KeySearchView(EtcdSection):
         self._progress_timer.setInterval(_PROGRESS_INTERVAL_MS)
         self._progress_timer.timeout.connect(self._show_progress)
 
-    def set_text(self, text: str, spans: tuple[KeyRange, ...]) -> None:
+    def set_text(self, text: str, ranges: tuple[KeyRange, ...]) -> None:
         """Search for the text; "" ends the search."""
-        self._ranges = spans
+        self._ranges = ranges
         if text != self.text:
             self.text = text
             self.stop()
@@ -95,14 +95,14 @@ class KeySearchView(EtcdSection):
         shared: list[SearchProgress] = []
         self._latest_progress = shared
         text = self.text
-        spans = self._ranges
+        ranges = self._ranges
         in_values = self.values_box.isChecked()
 
         def on_progress(progress: SearchProgress) -> None:
             shared[:] = [progress]
 
         def work(store: Store, job: Job) -> SearchProgress:
-            return search_keys(store, text, spans, job, in_values=in_values, on_progress=on_progress)
+            return search_keys(store, text, ranges, job, in_values=in_values, on_progress=on_progress)
 
         self.stop_button.show()
         self._progress_timer.start()
@@ -166,7 +166,7 @@ class KeySearchView(EtcdSection):
             return Cell(count(hit.kv.mod_revision), CellKind.NUMBER, role="text3")
 
         return [
-            Column(_("Key"), lambda hit: Cell(printable(hit.kv.key), CellKind.NAME, "key-round"), width=-1),
+            Column(_("Key"), lambda hit: Cell(printable(hit.kv.key), CellKind.NAME, "key-round"), width=STRETCH),
             Column(_("Value"), value, width=240),
             Column(title=_("Revision"), value=revision, kind=ColumnKind.NUMBER, width=96, hide_below=760),
         ]

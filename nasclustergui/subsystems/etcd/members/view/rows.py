@@ -10,7 +10,7 @@ from nasclustergui.subsystems.etcd.members.driver import raft_lag
 from nasclustergui.subsystems.etcd.members.plans import is_worth_defragmenting, reclaimable_bytes
 from nasclustergui.subsystems.etcd.model import EtcdState, Member, hidden_info_text, login_hint
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row, natural_sort_key
-from nasclustergui.ui.tables.columns import Column, ColumnKind, build_rows
+from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind, build_rows
 from nasclustergui.ui.widgets.parts import state_column_width
 
 MAX_NORMAL_LAG = 1000  # Raft log entries; a small lag is normal during writes
@@ -60,7 +60,7 @@ def member_columns(state: EtcdState, *, stale: bool = False) -> list[Column[Memb
         ),
         Column(_("Lag"), lambda member: raft_lag(member, state.leader), ColumnKind.COUNT, width=72),
         Column(_("Latency"), latency, ColumnKind.NUMBER, width=88, sort_by=lambda member: member.seconds),
-        Column(_("Details"), lambda member: member_status(member, state).explanation, width=-1),
+        Column(_("Details"), lambda member: member_status(member, state).explanation, width=STRETCH),
     ]
 
 

@@ -6,7 +6,7 @@ from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import count
 from nasclustergui.subsystems.gluster.bitrot.model import CorruptedFile, NodeScrubStatus, ScrubStatus
 from nasclustergui.ui.tables.cell import EMPTY_CELL, Cell, CellKind, Row
-from nasclustergui.ui.tables.columns import Column, ColumnKind, build_rows
+from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind, build_rows
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.theme.status_badge import StatusBadge
 
@@ -18,7 +18,7 @@ def bitrot_columns() -> tuple[Column[NodeScrubStatus], ...]:
             _("Node / corrupted file"),
             lambda n: n.node,
             ColumnKind.NAME,
-            width=-1,
+            width=STRETCH,
             icon="server",
             strong=lambda _node: True,
         ),

@@ -34,7 +34,7 @@ from nasclustergui.subsystems.gluster.page.labels import brick_badge, set_type_l
 from nasclustergui.subsystems.gluster.page.on_demand_list import ListSpec, OnDemandList
 from nasclustergui.subsystems.gluster.self_heal import is_daemon_disabled
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
-from nasclustergui.ui.tables.columns import Column, ColumnKind, build_rows
+from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind, build_rows
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.theme.status_badge import StatusBadge
@@ -87,7 +87,11 @@ def brick_columns() -> tuple[Column[BrickHealRow], ...]:
 
     return (
         Column(
-            _("Brick"), lambda b: (node_name_of(b.brick), b.brick.path), ColumnKind.NAME, width=-1, icon="hard-drive"
+            _("Brick"),
+            lambda b: (node_name_of(b.brick), b.brick.path),
+            ColumnKind.NAME,
+            width=STRETCH,
+            icon="hard-drive",
         ),
         Column(_("Status"), lambda b: b.state, ColumnKind.STATE, width=state_column_width([_("Not responding")])),
         Column(_("Heal role"), role, ColumnKind.STATE, width=196, tip=lambda b: labels[b.role.role][2]),
@@ -166,7 +170,9 @@ def entry_columns(names: Mapping[str, str]) -> tuple[Column[HealEntry], ...]:
         return entry.name, note if entry.path_known else _("path unknown")
 
     return (
-        Column(_("Path in volume"), name, ColumnKind.NAME, width=-1, icon=lambda e: ICONS.get(e.kind, "file-text")),
+        Column(
+            _("Path in volume"), name, ColumnKind.NAME, width=STRETCH, icon=lambda e: ICONS.get(e.kind, "file-text")
+        ),
         Column(_("Type"), lambda e: None if e.kind is EntryKind.UNKNOWN else entry_kind_label(e.kind)),
         Column(_("Status"), status, ColumnKind.STATE, width=116, tip=lambda e: states[e.state][1]),
         Column(_("Listed by"), lambda e: ", ".join(names.get(name, name) for name in e.bricks), width=230),
@@ -191,7 +197,7 @@ def crawl_columns() -> tuple[Column[CrawlStatistics], ...]:
         return Cell(count(n), CellKind.NUMBER, role=role) if n else n
 
     return (
-        Column(_("Brick"), lambda w: w.brick, ColumnKind.NAME, width=-1, icon="hard-drive"),
+        Column(_("Brick"), lambda w: w.brick, ColumnKind.NAME, width=STRETCH, icon="hard-drive"),
         Column(_("Crawl type"), lambda w: kinds.get(w.kind, w.kind) or None, width=170, hide_below=860),
         Column(_("Start time"), lambda w: w.started or None, width=196),
         Column(_("End time"), lambda w: w.ended or _("running"), width=196, hide_below=1040),

@@ -19,7 +19,7 @@ from nasclustergui.subsystems.gluster.rebalance.meter import node_key, nodes_of
 from nasclustergui.subsystems.gluster.rebalance.model import NotMovedFile, NotMovedList, NotMovedStatus
 from nasclustergui.subsystems.gluster.rebalance.read import MAX_FILES_PER_NODE, read_not_moved
 from nasclustergui.ui.tables.cell import EMPTY_CELL, Cell, CellKind, Row
-from nasclustergui.ui.tables.columns import Column, ColumnKind, build_rows
+from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind, build_rows
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.theme.status_badge import StatusBadge
 
@@ -50,7 +50,7 @@ def node_columns() -> tuple[Column[NodeProgressRow], ...]:
         return Cell(count(n), CellKind.NUMBER, role="critical") if n else n
 
     return (
-        Column(_("Node"), lambda n: n.name, ColumnKind.NAME, width=-1, icon="server"),
+        Column(_("Node"), lambda n: n.name, ColumnKind.NAME, width=STRETCH, icon="server"),
         Column(_("Status"), lambda n: n.badge, ColumnKind.STATE, width=116, tip=lambda n: n.tooltip),
         Column(_("Progress"), progress_cell, width=220, sort_by=lambda n: n.bar and n.bar.value),
         Column(_("Migrated"), lambda n: n.counts and n.counts.files, ColumnKind.COUNT, width=84),
@@ -137,7 +137,7 @@ def file_columns() -> tuple[Column[NotMovedFile], ...]:
         NotMovedStatus.SKIPPED: (DisplayState.INFO, _("Skipped")),
     }
     return (
-        Column(_("Path in volume"), lambda f: f.path, ColumnKind.NAME, width=-1, icon="file-text"),
+        Column(_("Path in volume"), lambda f: f.path, ColumnKind.NAME, width=STRETCH, icon="file-text"),
         Column(_("Result"), lambda f: badges[f.status], ColumnKind.STATE, width=130),
         Column(_("Reason"), lambda f: reason_text(f.reason), width=380, tip=lambda f: f.reason),
         Column(_("Node"), lambda f: f.node, width=100),

@@ -16,7 +16,7 @@ from nasclustergui.subsystems.gluster.split_brain.compare import (
 from nasclustergui.subsystems.gluster.split_brain.model import BrickCopy, FileType, SplitBrainEntry, SplitBrainKind
 from nasclustergui.subsystems.gluster.split_brain.policy import Resolution
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
-from nasclustergui.ui.tables.columns import Column, ColumnKind, build_rows
+from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind, build_rows
 from nasclustergui.ui.theme.states import DisplayState
 
 ICONS = {FileType.FILE: "scroll-text", FileType.DIRECTORY: "layers", FileType.SYMLINK: "link"}
@@ -39,7 +39,7 @@ def entry_columns(decisions: Mapping[str, Resolution], show_sets: bool) -> tuple
         return ICONS.get(entry.type or FileType.OTHER, "circle-question-mark")
 
     return (
-        Column(_("Entry"), name, ColumnKind.NAME, width=-1, icon=icon, sort_by=lambda e: e.path),
+        Column(_("Entry"), name, ColumnKind.NAME, width=STRETCH, icon=icon, sort_by=lambda e: e.path),
         Column(_("Split-brain"), kind, ColumnKind.STATE, width=176),
         Column(_("Differs in"), lambda e: ", ".join(differing_labels(e)) or None, width=190, hide_below=960),
         Column(_("Resolution"), lambda e: decision_cell(decisions.get(e.heal_id)), width=400),
