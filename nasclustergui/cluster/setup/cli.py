@@ -67,7 +67,9 @@ def setup(options: Namespace) -> Exit:
                 raise error
             plan = _read(partial(_plan, session, credentials, report))
         except AlreadyInEffect as unchanged:
-            return print_unchanged(options, str(unchanged), findings=_findings_data(report))
+            status = print_unchanged(options, str(unchanged), findings=_findings_data(report))
+            _print_status_hint(description.name)
+            return status
         except NasError as obstacle:
             if not options.json:
                 raise
@@ -126,9 +128,13 @@ def _run(session: SetupSession, plan: Plan, options: Namespace) -> Exit:
         for consequence in plan.consequences:
             if consequence.severity >= Severity.WARN:
                 print_note(f"- {join_sentences(consequence.title, consequence.text)}")
-    command = shlex.join(("nasclustergui", "--cluster", plan.cluster, "status"))
-    print_note(_("To see the state of the cluster, run: {command}").format(command=command))
+    _print_status_hint(plan.cluster)
     return status
+
+
+def _print_status_hint(cluster: str) -> None:
+    command = shlex.join(("nasclustergui", "--cluster", cluster, "status"))
+    print_note(_("To see the state of the cluster, run: {command}").format(command=command))
 
 
 def _print_findings(report: CheckReport, options: Namespace) -> None:

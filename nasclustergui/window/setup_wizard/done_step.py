@@ -48,7 +48,7 @@ class DoneStep(WizardStep):
 
     def show_cluster(self, description: ClusterDescription, proposal: SetupProposal) -> None:
         self._profile = proposal.profile
-        text = "" if proposal.plan else _("Nothing was left to do.")
+        text = "" if proposal.plan else _("Nothing was changed. Open the cluster to see whether it is healthy.")
         self.banner.set_message(DisplayState.OK, _("Cluster {name} is set up").format(name=description.name), text)
         volume = description.services.volume
         server = proposal.report.machines[description.managers[0].name]

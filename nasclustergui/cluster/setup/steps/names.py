@@ -15,7 +15,7 @@ from nasclustergui.machines.scripts import shell
 
 # hostnamectl needs D-Bus, which a minimal installation lacks.
 _SET_HOSTNAME = 'echo "$1" > /etc/hostname && hostname "$1"'
-# Debian's installer maps the host name to 127.0.1.1. Other names on that line are kept.
+# Debian's installer maps the host name to 127.0.1.1, and clones inherit that line. Other names on it are kept.
 _REMOVE_LOOPBACK_NAME = r"""set -e
 cp -p /etc/hosts /etc/hosts.new
 awk -v name="$1" '$1 ~ /^127\./ {
@@ -36,14 +36,13 @@ def name_steps(facts: SetupFacts, machine: MachineFacts) -> Iterator[Step]:
     if missing:
         step = Step(_("Add the nodes to /etc/hosts"), node, add_hosts(missing), "nodes")
         yield step.verified_by(names_resolve(node, missing))
-    if not is_new:
-        return
-    if any(address.startswith("127.") and name == node for address, name in machine.system.hosts):
-        title = _("Remove {node} from the loopback addresses in /etc/hosts").format(node=node)
-        expected = _("{node} does not resolve to a loopback address").format(node=node)
-        step = Step(title, node, shell(_REMOVE_LOOPBACK_NAME, node), "nodes")
-        yield step.verified_by(command_succeeds(expected, shell(_IS_NOT_LOOPBACK, node)))
-    if any(node not in (name, name.partition(".")[0]) for name in machine.system.hostnames):
+    loopback_names = {name for address, name in machine.system.hosts if address.startswith("127.")}
+    for name in sorted(loopback_names.intersection(addresses)):
+        title = _("Remove {node} from the loopback addresses in /etc/hosts").format(node=name)
+        expected = _("{node} does not resolve to a loopback address").format(node=name)
+        step = Step(title, node, shell(_REMOVE_LOOPBACK_NAME, name), "nodes")
+        yield step.verified_by(command_succeeds(expected, shell(_IS_NOT_LOOPBACK, name)))
+    if is_new and any(node not in (name, name.partition(".")[0]) for name in machine.system.hostnames):
         step = Step(_("Set the host name to {node}").format(node=node), node, shell(_SET_HOSTNAME, node), "nodes")
         expected = _("The host name is {node}").format(node=node)
         yield step.verified_by(command_succeeds(expected, Command(("uname", "-n")), output=node))

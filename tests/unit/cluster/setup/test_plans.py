@@ -82,6 +82,12 @@ def test_volume_of_an_interrupted_run_is_only_started() -> None:
     assert [title for title in titles(facts, "nas1") if "volume" in title] == ["Start volume data"]
 
 
+def test_clone_loses_the_loopback_entry_of_its_original() -> None:
+    system = SystemFacts(hosts=frozenset({("127.0.0.1", "localhost"), ("127.0.1.1", "nas2")}))
+    removals = [title for title in titles(with_first_machine(fresh_facts(), system=system), "nas1") if "loop" in title]
+    assert removals == ["Remove nas2 from the loopback addresses in /etc/hosts"]
+
+
 def test_truncated_facts_are_refused() -> None:
     with pytest.raises(UnexpectedOutput):
         parse_system_facts("nas1", Result(0, "@hostname nas1\n"))
