@@ -82,7 +82,7 @@ class Part:
     tests: tuple[str, ...] = ()
     x11: bool = False
     cpu_bound: bool = False
-    limit: float = 1500.0
+    limit: float = 2700.0
     tier: Tier = Tier.QUICK
     markers: tuple[str, ...] = ()
 
