@@ -49,7 +49,7 @@ MAX_PARALLEL = 8  # parts that run in parallel while the machine is idle enough
 NICENESS = 2  # the nice value of CPU-bound parts; low enough that they still finish before the others
 # The longest lab parts start first and the shortest last, so that no single part is left running at the end.
 LONGEST_LAB_PARTS = (
-    "benchmarks",
+    "benchmarks", "setup_faults", "setup_services", "setup_wizard", "setup",
     "maintenance", "heal", "disk", "rebalance", "bricks", "geo_replication", "scripts", "leave", "quota", "volumes",
     "faults_services", "docker_faults", "docker", "polling", "join", "docker_plans", "roles", "create", "members",
     "scaling_engine", "two_admins", "faults_changes", "machine", "options", "snapshots", "faults_nodes", "prometheus",

@@ -72,4 +72,4 @@ def start_steps(facts: ServiceFacts, service: ServiceDefinition) -> tuple[Step, 
         for unit in service.units
         if unit not in node.running_units
     )
-    return in_parallel("start", steps)
+    return in_parallel(_("Start the services"), steps)

@@ -25,7 +25,7 @@ def plan_add_service(facts: ServiceFacts) -> Plan:
     installer = find_installer(facts.service)
     firewall = _open_ports(facts, installer.service)
     setup = installer.setup_steps(facts)
-    preparation = in_parallel("install", (*_package_steps(facts, installer), *firewall.steps))
+    preparation = in_parallel(_("Prepare the nodes"), (*_package_steps(facts, installer), *firewall.steps))
     steps = (*installer.first_steps(facts), *preparation, *setup.steps)
     names = {"service": installer.service.title, "nodes": summarize_names(facts.selected)}
     if not steps:

@@ -60,7 +60,7 @@ def with_disk_preparation(
     kept = _("Disks that were prepared stay formatted and mounted.")
     return replace(
         plan,
-        steps=(*in_parallel("disks", steps), *plan.steps),
+        steps=(*in_parallel(_("Prepare the disks"), steps), *plan.steps),
         consequences=tuple(sorted(dict.fromkeys((*plan.consequences, *consequences)), key=lambda item: -item.severity)),
         undo=join_sentences(plan.undo, kept),
         touches=(*plan.touches, *map(_mounts_resource, surveys)),

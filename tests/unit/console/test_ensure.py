@@ -181,6 +181,8 @@ UNRELATED_MESSAGES = (  # In these messages, "already" is about something other 
     "listens at {url} already",
     "{host} is already in the profile as {node}",
     "{volume} keeps {kind} already",
+    "The etcd that already runs on {node}",
+    "Port 3100 or 9095 of {node} is already in use",
     "{file} already exists",
     "{path} already exists",
 )

@@ -105,6 +105,7 @@ DISPLAY_CALLS = {"Badge", "Banner", "Column", "Fact", "Field", "Label", "Tag", "
 DISPLAY_CALLS |= {"setText", "setToolTip", "setWindowTitle", "set_text"}
 NOT_TRANSLATED = {
     *("Works by itself", "Not known", "Needs attention", "Act now"),  # machine output that scripts compare
+    "All problems resolved",  # a title that earlier releases stored
     "File has locks",  # a GlusterFS message
     "No such image: registry",  # a Docker message
 }

@@ -33,7 +33,7 @@ def ownership_steps(description: ClusterDescription, report: CheckReport) -> tup
             steps.append(
                 Step(title, name, shell(_WRITE_SCRIPT, OWNER_FILE, cluster, name), "nodes").verified_by(is_marked)
             )
-    return in_parallel("ownership", steps)
+    return in_parallel(_("Prepare the nodes"), steps)
 
 
 def is_member(cluster: str, machine: MachineSurvey, machines: Sequence[MachineSurvey]) -> bool:

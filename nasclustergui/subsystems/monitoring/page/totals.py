@@ -256,7 +256,8 @@ class TotalsRow(QWidget):
         """Prepend past values to the sparklines."""
         until = trends.until
         times = trends.since + (np.arange(TREND_POINTS) + 0.5) * (until - trends.since) / TREND_POINTS
-        for card, values in trends.values.items():
+        for card in self.cards.keys() & trends.values.keys():
+            values = trends.values[card]
             live = self._trend_series[card]
             line = Series()
             before = times < (live.times[0] if len(live) else until)

@@ -150,7 +150,7 @@ def test_every_search_item_is_handled(page: MonitoringPage, monkeypatch: pytest.
 
 
 def test_failing_target_is_listed_first_and_raises_problem(page: MonitoringPage) -> None:
-    state = next(iter(PROBLEM_STATES.values()))
+    state = PROBLEM_STATES["Prometheus cannot scrape a node"]
     probes = tuple(ScrapeTarget("node1", "probe", "127.0.0.1:9115/probe", up=True) for _n in range(2))
     state = replace(state, targets=(*state.targets, *probes))
     page.set_state(state)

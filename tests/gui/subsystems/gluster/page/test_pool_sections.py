@@ -8,6 +8,7 @@ from pathlib import Path
 from PySide6.QtWidgets import QApplication, QMenu, QWidget
 from pytestqt.qtbot import QtBot
 
+from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import InvalidInput, ServiceDown
 from nasclustergui.core.events import Severity
 from nasclustergui.core.job import Job
@@ -162,7 +163,7 @@ def test_add_peer_requires_passing_preflight(qtbot: QtBot, output: Path) -> None
 
 
 def test_clients_are_grouped_by_host_and_daemons_are_optional(qtbot: QtBot, output: Path) -> None:
-    section = ClientsSection(pool.FakeStorageContext(pool.clients()))
+    section = ClientsSection(pool.FakeStorageContext((pool.clients(), wall_time())))
     shown(qtbot, section, scenes.healthy())
     assert section.stack.showing() == "content"
     assert section.tree.rows.shown_count() == 3
@@ -173,7 +174,7 @@ def test_clients_are_grouped_by_host_and_daemons_are_optional(qtbot: QtBot, outp
 
 
 def test_clients_are_not_read_on_every_poll(qtbot: QtBot) -> None:
-    context = pool.FakeStorageContext(pool.clients())
+    context = pool.FakeStorageContext((pool.clients(), wall_time()))
     section = ClientsSection(context)
     shown(qtbot, section, scenes.healthy())
     asked = context.asked
@@ -186,7 +187,7 @@ def test_clients_are_not_read_on_every_poll(qtbot: QtBot) -> None:
 
 def test_no_clients_stopped_volume_and_error_are_distinguished(qtbot: QtBot, output: Path) -> None:
     none = replace(pool.clients(), clients=())
-    section = ClientsSection(pool.FakeStorageContext(none))
+    section = ClientsSection(pool.FakeStorageContext((none, wall_time())))
     shown(qtbot, section, scenes.healthy())
     assert section.stack.showing() == "empty"
     save(section, output, "section-clients-none")
@@ -194,7 +195,7 @@ def test_no_clients_stopped_volume_and_error_are_distinguished(qtbot: QtBot, out
     shown(qtbot, section, scenes.healthy())
     assert section.stack.showing() == "failed"
     save(section, output, "section-clients-failed")
-    context = pool.FakeStorageContext(pool.clients())
+    context = pool.FakeStorageContext((pool.clients(), wall_time()))
     section = ClientsSection(context)
     shown(qtbot, section, replace(scenes.scratch(), status=VolumeStatus.STOPPED))
     assert (section.stack.showing(), context.asked) == ("empty", 0)
