@@ -116,7 +116,7 @@ def syslog_header_parser(utc_offset: int, now: float) -> Callable[[str], EntryHe
 
 def _parse_date_without_year(month: int, day: int, clock: str, utc_offset: int, now: float) -> int | None:
     """Parse a traditional syslog date, which has no year, using the latest year in which it is not in the future."""
-    year = time.gmtime(now + utc_offset).tm_year
+    year = time.gmtime(now + _DAY + utc_offset).tm_year
     for candidate in (year, year - 1, year - 2, year - 3, year - 4):  # five years, to cover 29 February
         timestamp_us = _to_microseconds(f"{candidate}-{month:02}-{day:02}", clock, fraction=None, offset=utc_offset)
         if timestamp_us is not None and timestamp_us <= (now + _DAY) * 1_000_000:

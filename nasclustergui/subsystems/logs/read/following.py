@@ -15,7 +15,7 @@ from dataclasses import dataclass, field
 from nasclustergui.core.clock import wall_time
 from nasclustergui.subsystems.logs.commands.follow import POLL_REQUEST, FollowedFile
 from nasclustergui.subsystems.logs.model import JOURNAL, LogEntry, LogPosition, LogQuery, LogSource, NodeLogs
-from nasclustergui.subsystems.logs.read.files import EntryAssembler, header_parser_for
+from nasclustergui.subsystems.logs.read.files import EntryAssembler, EntryHeader, header_parser_for
 from nasclustergui.subsystems.logs.read.journal import parse_journal
 
 _PROTOCOL_LINE = re.compile(rb"(j|\d+)([ +!<>.])(.*)", re.DOTALL)
@@ -44,7 +44,12 @@ class FileFollowState:
     ) -> None:
         self.source = source
         self.position = position
-        parse_header = header_parser_for(source.kind, logs.utc_offset, wall_time() + logs.clock_skew)
+
+        def parse_header(line: str) -> EntryHeader | None:
+            # The year of a syslog line depends on the current time, and a file may be followed for days.
+            parse = header_parser_for(source.kind, logs.utc_offset, wall_time() + logs.clock_skew)
+            return parse(line)
+
         self.assembler = EntryAssembler(node, source.id, parse_header, last)
         self.partial_line = b""
 

@@ -144,6 +144,13 @@ def test_extended_entry_is_returned_again_at_same_position() -> None:
     assert again.text == first.text + "\ntraceback\\xff"
 
 
+def test_syslog_line_just_after_new_year_gets_the_new_year() -> None:
+    new_year = 1_798_761_600  # 2027-01-01 00:00 UTC
+    header = syslog_header_parser(0, new_year - 60)("Jan  1 00:00:00 node1 cron: x")
+    assert header is not None
+    assert header.timestamp_us == new_year * 1_000_000
+
+
 def test_both_syslog_formats_are_parsed() -> None:
     """The traditional format has local time and no year; the ISO format has both the year and the zone."""
     head = syslog_header_parser(3600, NOVEMBER)
