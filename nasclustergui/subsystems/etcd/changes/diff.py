@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import difflib
 import json
+import math
 from collections.abc import Sequence
 from dataclasses import dataclass
 from enum import StrEnum
@@ -39,10 +40,12 @@ def display_lines(value: bytes | None) -> list[str]:
         return []
     if is_text(value):
         lines = _format_json(value.decode()).split("\n")
+        line_count = len(lines)
     else:
-        rows = hex_rows(value[: MAX_LINES * 16 + 1])
+        line_count = math.ceil(len(value) / 16)
+        rows = hex_rows(value[: MAX_LINES * 16])
         lines = [f"{16 * n:08x}  {digits}  {text}" for n, (digits, text) in enumerate(rows)]
-    if (omitted := len(lines) - MAX_LINES) <= 0:
+    if (omitted := line_count - MAX_LINES) <= 0:
         return lines
     return [*lines[:MAX_LINES], ngettext("… {n} more line", "… {n} more lines", omitted).format(n=count(omitted))]
 
@@ -82,19 +85,19 @@ def common_prefix_length(a: Sequence[object], b: Sequence[object]) -> int:
 
 def _diff_lines(a: list[str], b: list[str]) -> list[DiffRow]:
     if len(a) * len(b) > _MAX_LINE_PAIRS:
-        return _pair_changed_lines(a, b)
+        return _pair_by_position(a, b)
     pairs: list[DiffRow] = []
     for tag, a1, a2, b1, b2 in difflib.SequenceMatcher(None, a, b, autojunk=False).get_opcodes():
         if tag == "equal":
             pairs += [DiffRow(DiffMark.SAME, x, y) for x, y in zip(a[a1:a2], b[b1:b2], strict=True)]
         else:
-            pairs += _pair_changed_lines(a[a1:a2], b[b1:b2])
+            pairs += _pair_by_position(a[a1:a2], b[b1:b2])
     return pairs
 
 
-def _pair_changed_lines(left: list[str], right: list[str]) -> list[DiffRow]:
-    """Pair up differing lines by position; surplus lines count as removed or added."""
-    rows = [DiffRow(DiffMark.CHANGED, x, y) for x, y in zip(left, right, strict=False)]
+def _pair_by_position(left: list[str], right: list[str]) -> list[DiffRow]:
+    """Pair up lines by position; surplus lines count as removed or added."""
+    rows = [DiffRow(DiffMark.SAME if x == y else DiffMark.CHANGED, x, y) for x, y in zip(left, right, strict=False)]
     rows += [DiffRow(DiffMark.REMOVED, x, right=None) for x in left[len(right) :]]
     return rows + [DiffRow(DiffMark.ADDED, left=None, right=y) for y in right[len(left) :]]
 

@@ -152,6 +152,16 @@ def test_large_values_are_truncated() -> None:
     assert pairs[-1].left == "… 6,000 more lines"
 
 
+def test_truncated_hex_dump_counts_all_omitted_lines() -> None:
+    assert display_lines(bytes(16 * 5000 + 1))[-1] == "… 1,001 more lines"
+
+
+def test_equal_lines_of_a_large_diff_are_not_marked() -> None:
+    middle = b"\nsame" * 600
+    rows = diff_values(b"a" + middle + b"\nb", b"c" + middle + b"\nd")
+    assert [row.left for row in rows if row.mark is not DiffMark.SAME] == ["a", "b"]
+
+
 @given(st.binary(max_size=200), st.binary(max_size=200))
 def test_diff_contains_every_line_of_both_sides(left: bytes, right: bytes) -> None:
     pairs = diff_values(left, right)

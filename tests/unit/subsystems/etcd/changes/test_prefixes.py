@@ -79,6 +79,12 @@ def test_leased_keys_are_listed_separately() -> None:
     assert parse_archive(text, "x.json") == made
 
 
+@pytest.mark.parametrize("text", ["a\x85b", "a\x85b\nc", "a\u2028b\nc", "a\r\nb"])
+def test_yaml_preserves_unusual_line_breaks(text: str) -> None:
+    archive = build_archive([KeyValue(text.encode(), text.encode())], b"", "lab", 5, 0.0)
+    assert parse_archive(to_yaml(archive), "x.yaml") == archive
+
+
 def test_yaml_round_trips_text_and_rejects_binary() -> None:
     items = [KeyValue(b"/a", b"no"), KeyValue(b"/b", b"line\nline\n"), KeyValue(b"/c", b"3"), KeyValue(b"/d", b"")]
     text = to_yaml(build_archive(items, b"/", "lab", 5, 0.0))
