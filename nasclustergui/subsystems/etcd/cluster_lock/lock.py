@@ -68,7 +68,8 @@ class ClusterLock:
 
     def hold(self, plan: Plan, job: Job, wait: float | None) -> ClusterLockHold:
         """Acquire the lock for a plan, waiting up to `wait` seconds (None: indefinitely) for another holder."""
-        running = RunningPlan(plan.title, plan.lane, plan_id(plan), wall_time())
+        first_resource = plan.lane
+        running = RunningPlan(plan.title, first_resource, plan_id(plan), wall_time())
         deadline = None if wait is None else time.monotonic() + wait
         hold = ClusterLockHold(self, running)
         waited = False
@@ -206,7 +207,7 @@ _WRITE_TIMEOUT = 1.0  # seconds; for best-effort updates
 class LockOwner:
     """This application instance: "user@host" and an ID that is new at each start."""
 
-    who: str  # The administrator, such as "anna@desk-3".
+    user: str  # The administrator, such as "anna@desk-3".
     instance: str
 
 
@@ -263,7 +264,7 @@ class LockTenure:
         self._lease_keeper.close(seconds=_WRITE_TIMEOUT / 2)
 
     def _write(self, client: EtcdClient) -> None:
-        value = serialize_holder(self._owner.who, self._owner.instance, self._running)
+        value = serialize_holder(self._owner.user, self._owner.instance, self._running)
         is_ours = Compare(LOCK_KEY, CompareTarget.LEASE, self._lease_keeper.id)
         try:
             client.txn([is_ours], [Put(LOCK_KEY, value, self._lease_keeper.id)], seconds=_WRITE_TIMEOUT)
@@ -300,7 +301,7 @@ def acquire_lock(client: EtcdClient, owner: LockOwner, running: RunningPlan, dea
     keeper = client.keep_lease(LOCK_TTL, seconds=_seconds_until(deadline), job=job)
     try:
         unchanged = Compare(LOCK_KEY, CompareTarget.MOD_REVISION, current.mod_revision if current else 0)
-        value = serialize_holder(owner.who, owner.instance, [running])
+        value = serialize_holder(owner.user, owner.instance, [running])
         operations: list[Operation] = [
             Get(LAST_HOLDER_KEY),
             Put(LOCK_KEY, value, keeper.id),
@@ -355,11 +356,15 @@ class LockObserver:
 
     def read(self, client: EtcdClient, job: Job | None = None) -> LockStatus:
         """Read the lock. An etcd error marks it as unavailable; only Cancelled is raised."""
+        known_revision = self._revision
         try:
             listing = client.get_prefix(LOCK_KEY, limit=1, seconds=_READ_TIMEOUT, job=job)
         except NasError as error:
             return self.mark_unavailable(str(error))
         kv = next((kv for kv in listing.items if kv.key == LOCK_KEY.encode()), None)
+        with self._lock:
+            if listing.revision < known_revision:  # etcd was restored from a snapshot
+                self._revision = listing.revision
         self._update(kv, listing.revision)
         return self.status
 

@@ -313,3 +313,11 @@ def test_observer_follows_the_watch_and_ignores_older_revisions() -> None:
     store.on_events((WatchEvent(EventKind.DELETE, KeyValue(LOCK_KEY_BYTES, mod_revision=7)),))
     assert observer.status.state is LockState.FREE
     assert told == ["ask", "changed", "changed", "changed", "changed"]
+
+
+def test_observer_accepts_the_lower_revision_of_a_restored_etcd(store: MemoryStore, anna: ClusterLock) -> None:
+    observer = LockObserver("me")
+    anna.hold(plan(), Job("x"), 0.0)
+    assert observer.read(store).state is LockState.TAKEN  # type: ignore[arg-type]
+    restored = MemoryStore()
+    assert observer.read(restored).state is LockState.FREE  # type: ignore[arg-type]
