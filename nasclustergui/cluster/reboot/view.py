@@ -65,7 +65,8 @@ class RebootCheckBar(QWidget):
             _("Prepare reboot…"), "quiet", "wrench", small=True, on_click=self.prepare_requested.emit
         )
         self.prepare_button.hide()
-        buttons = (self.prepare_button, self.reasons_button, self.reboot_button)  # The optional one moves no other
+        # "Prepare reboot" comes first, so that showing it does not shift the other buttons.
+        buttons = (self.prepare_button, self.reasons_button, self.reboot_button)
         question = row(label(_("Safe to reboot?"), "caption", "text3"), self.read_time_label, None)
         answer = row(self.badge, self.title, None)
         self.setLayout(row((col(question, answer, gap=2), 1), *buttons, gap=4))

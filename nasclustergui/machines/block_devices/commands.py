@@ -51,6 +51,10 @@ def wipe_disk(device: SurveyedDevice) -> Command:
 
 
 def _guarded(script: str, device: SurveyedDevice, arguments: tuple[str, ...], *, same_attachment: bool) -> Command:
+    """Build a command that runs the script only if the device path still refers to the surveyed disk.
+
+    With `same_attachment`, the node must also not have rebooted, nor the disk been plugged in again, since the survey.
+    """
     identity = (device.path, device.serial, device.wwn, str(device.size), device.attachment if same_attachment else "")
     return shell(compact_script("disks", "probe.sh", "guard.sh", script), *identity, *arguments, timeout=_WRITE_TIMEOUT)
 
@@ -82,4 +86,5 @@ def read_fstab_source(mount_point: str) -> Command:
 
 
 def read_evidence(device: SurveyedDevice) -> Command:
+    """Return the command that lists the signs that a disk holds data or is in use."""
     return shell(compact_script("disks", "probe.sh") + 'evidence_of "$1"', device.path)

@@ -83,6 +83,10 @@ class ServiceSpec:
         """Return a copy with these values for the flag."""
         return self.from_settings(self.by_flag | {flag: values}, self.digest)
 
+    def without_settings(self, *flags: str) -> ServiceSpec:
+        """Return a copy in which these flags are unset, so that Docker's defaults apply."""
+        return self.from_settings(self.by_flag | dict.fromkeys(flags, ()), self.digest)
+
     @property
     def settings(self) -> Pairs:
         return tuple(zip(self.flags, self.values, strict=True))

@@ -103,7 +103,7 @@ def _restart_policy_effects(state: DockerState, nodes: frozenset[str], cluster: 
 @replannable
 def plan_always_restart(state: DockerState, name: str, cluster: str) -> Plan:
     """Plan a restart policy under which every task that exits is replaced."""
-    spec = require_service(state, name).spec.with_setting("restart-condition").with_setting("restart-max-attempts")
+    spec = require_service(state, name).spec.without_settings("restart-condition", "restart-max-attempts")
     return plan_change(state, name, spec, cluster)
 
 

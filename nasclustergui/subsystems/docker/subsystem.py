@@ -54,7 +54,7 @@ class DockerSubsystem(Subsystem[DockerState, "DockerManager"]):
         for item in state.services:
             settings |= {
                 f"{item.name}: {change.setting}": change.new
-                for change in differences(ServiceSpec(), item.spec.with_setting("name"))
+                for change in differences(ServiceSpec(), item.spec.without_settings("name"))
             }
         return settings
 

@@ -76,7 +76,8 @@ class TableMenu(QObject):
         if self._header.sectionsClickable():
             _add_column_menu(menu, _("Sort by"), shown, self._header.sectionClicked.emit)
         _add_column_menu(menu, _("Fit to content"), shown, columns.fit_to_content)
-        menu.addAction(theme.icon("rotate-ccw"), _("Reset columns"), columns.reset).setEnabled(bool(columns.choices))
+        is_customized = bool(columns.choices)
+        menu.addAction(theme.icon("rotate-ccw"), _("Reset columns"), columns.reset).setEnabled(is_customized)
         if storage_for(self._view) is not None:
             menu.addSeparator()
             menu.addAction(theme.icon("download"), _("Export to CSV…"), self.choose_export_file)

@@ -379,7 +379,8 @@ def plan_heartbeat(
 def _heartbeat_consequences(facts: JoinFacts, installed: HeartbeatStatus) -> Iterator[Consequence]:
     if facts.registration is not None and not installed.running:
         title = _("{name} is already registered in etcd by something else").format(name=facts.name)
-        yield Consequence(Severity.WARN, title, _("The two services would overwrite each other. Stop the other one."))
+        text = _("The heartbeat and the service that registered it would overwrite each other. Stop that service.")
+        yield Consequence(Severity.WARN, title, text)
     if installed.running:
         title = _("The node briefly disappears from etcd")
         yield Consequence(Severity.INFO, title, _("Its keys reappear within seconds."))

@@ -58,7 +58,7 @@ def plan_renew(
     ]
     files = [file for file in selected if file in own_files]
     if not files:
-        raise InvalidInput(_("No certificate of the stored CA was found."))
+        raise InvalidInput(_("No certificate issued by the stored CA was found."))
 
     plan_steps = [steps.extend_authority(profile)] if include_ca else []
     plan_steps += [_renewal_step(file, inventory, profile) for file in files if file.node]

@@ -113,21 +113,21 @@ def _count_connections(brick: Brick, probe: ProbeResult, owners: Mapping[str, st
 
 def partial_clients(clients: Iterable[VolumeClient], bricks: Collection[str]) -> tuple[PartialClient, ...]:
     """Return the clients that are not connected to all of the given bricks."""
-    partial = []
+    found = []
     for client in clients:
         missing = tuple(brick for brick in bricks if brick not in client.bricks)
         if missing:
-            partial.append(PartialClient(client.host, client.mount_point or client.name, missing))
-    return tuple(dict.fromkeys(partial))
+            found.append(PartialClient(client.host, client.mount_point or client.name, missing))
+    return tuple(dict.fromkeys(found))
 
 
 def partial_machines(volume: Volume, survey: BrickSurvey) -> tuple[PartialClient, ...]:
     """Like `partial_clients`, but based on TCP connections only. Used while gluster cannot be queried."""
-    partial = []
+    found = []
     for machine, counts in survey.connection_counts(volume).items():
         if missing := tuple(brick for brick, count in counts.items() if not count):
-            partial.append(PartialClient(machine, process="", missing=missing))
-    return tuple(partial)
+            found.append(PartialClient(machine, process="", missing=missing))
+    return tuple(found)
 
 
 def find_partial_clients(
@@ -138,21 +138,23 @@ def find_partial_clients(
     A connection that was cut silently appears established for up to a minute. With `test_new_connections`, clients on
     the profile's nodes must therefore also get a ping reply from each brick.
     """
-    partial = {volume.name: partial_machines(volume, survey) for volume in volumes if not survey.all_responded(volume)}
+    by_volume = {
+        volume.name: partial_machines(volume, survey) for volume in volumes if not survey.all_responded(volume)
+    }
     responsive = [volume for volume in volumes if survey.all_responded(volume)]
     for volume, listing in zip(responsive, read_clients_of_volumes(pool, responsive, job), strict=True):
         clients = listing.without_daemons
         if test_new_connections:
             clients = _without_unreachable_bricks(pool, volume, clients, job)
-        partial[volume.name] = partial_clients(clients, listing.bricks)
-    return partial
+        by_volume[volume.name] = partial_clients(clients, listing.bricks)
+    return by_volume
 
 
 def _without_unreachable_bricks(
     pool: Pool, volume: Volume, clients: Sequence[VolumeClient], job: Job
 ) -> tuple[VolumeClient, ...]:
     bricks = listening_bricks([volume])
-    nodes = {client.host for client in clients if client.pid is not None}
+    nodes = {client.host for client in clients if client.pid is not None}  # PIDs are known only on profile nodes
     probes, _errors = query_each(nodes, lambda node: ping_from(pool, node, bricks, job))
 
     def reachable(client: VolumeClient) -> tuple[str, ...]:
