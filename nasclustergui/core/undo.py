@@ -28,7 +28,7 @@ def undo_plan(plan: Plan) -> Plan | None:
     Undo scripts do not qualify: they clean up after a cancelled plan and would do something else later.
     """
     steps = tuple(_undo_step(step) for step in reversed(plan.steps) if step.undo is not None)
-    if len(steps) != len(plan.steps) or not all(map(_is_undoable_later, plan.steps)):
+    if not steps or len(steps) != len(plan.steps) or not all(map(_is_undoable_later, plan.steps)):
         return None
     if not any(step.postconditions for step in steps):
         reason = _("The original plan does not say how to verify its undo.")
@@ -50,7 +50,7 @@ def undo_plan(plan: Plan) -> Plan | None:
 
 
 def cleanup_steps(steps: Sequence[Step]) -> tuple[Step, ...]:
-    """Return cleanup steps that undo the given steps, in reverse order, however the plan ends."""
+    """Return steps that undo the given ones in reverse order. `closing` makes them run however the plan ends."""
     undo_steps = (_undo_step(step) for step in reversed(steps) if step.undo is not None)
     return tuple(
         replace(step, undo=None, undo_text="", undo_postconditions=(), check="", closing=True) for step in undo_steps

@@ -47,6 +47,7 @@ class _SnapshotPanel(Panel):
         self._time = Label("", "strong")
         self._badge = Badge(DisplayState.UNKNOWN, label="")
         self._title = Label("", "body", "text2", wrap=True)
+        # In `row` and `col`, None is a stretch, a number is a spacing, and (widget, n) has the stretch factor n
         head = row(Label(caption, "caption", "text3"), self._time, None, self._badge)
         super().__init__(col(head, self._title, None, gap=4, margins=(14, 10, 14, 10)), fill="inset")
 
@@ -102,7 +103,10 @@ class CompareDialog(DialogFrame):
         """Follow the player, unless it is still reading: its time would then be new, but its status old."""
         if not self._player.is_settled:
             return
-        self._other = self._player.snapshot()
+        current = self._player.snapshot()
+        if current.at != self._other.at:
+            self.copy_button.set_text(_("Copy as text"))
+        self._other = current
         old, new = self.snapshots()
         self.field.show_time(self._other.at)
         for side, snapshot in zip(self._sides, (old, new), strict=True):
@@ -118,6 +122,7 @@ class CompareDialog(DialogFrame):
 
     def _use_as_reference(self) -> None:
         self.reference = self._other
+        self.copy_button.set_text(_("Copy as text"))
         self.refresh()
 
     def _copy(self) -> None:

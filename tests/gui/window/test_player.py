@@ -190,6 +190,9 @@ def test_two_times_can_be_compared(opener: ClusterOpener, qtbot: QtBot) -> None:
     text = QApplication.clipboard().text()
     assert text.startswith("office: 12 Mar 03:01:00 → 12 Mar 03:11:00")
     assert "data" in text
+    assert dialog.copy_button.text() == "Copied"
+    seek(player, BACK, qtbot)
+    assert dialog.copy_button.text() == "Copy as text"
     with qtbot.waitSignal(dialog.destroyed, timeout=60_000):
         opener._close_cluster()  # closes the dialog too
 

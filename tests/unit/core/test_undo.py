@@ -59,6 +59,7 @@ def test_undo_of_option_swaps_values_and_can_be_redone() -> None:
 
 
 def test_no_undo_if_a_step_has_none_or_only_a_cleanup_script() -> None:
+    assert undo_plan(plan()) is None
     assert undo_plan(plan(SET, step("Heal", "gluster volume heal x"))) is None
     assert undo_plan(plan(replace(SET, undo=Command(("sh", "-c", "mv old new"))))) is None
 

@@ -147,7 +147,10 @@ def _check_settings(desired: dict[str, str]) -> None:
     choices = {"scrub-frequency": FREQUENCIES, "scrub-throttle": THROTTLES}
     for option, value in desired.items():
         if option == "signing-time":
-            if not value.isdigit() or not MIN_SIGNING_SECONDS <= int(value) <= MAX_SIGNING_SECONDS:
+            if (
+                not (value.isascii() and value.isdigit())
+                or not MIN_SIGNING_SECONDS <= int(value) <= MAX_SIGNING_SECONDS
+            ):
                 text = _("The signing delay must be between {low} and {high} seconds.")
                 raise InvalidInput(text.format(low=MIN_SIGNING_SECONDS, high=MAX_SIGNING_SECONDS), field=option)
         elif option not in choices:

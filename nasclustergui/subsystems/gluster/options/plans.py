@@ -136,7 +136,7 @@ def plan_op_version(new_version: str, options: OptionSet, state: GlusterState, c
     irreversible.
     """
     current, maximum = (_int_value(options, name) for name in (OP_VERSION, MAX_OP_VERSION))
-    if not new_version.isdigit():
+    if not new_version.isdecimal():
         raise InvalidInput(_("An op-version is a number such as {n}.").format(n=maximum or 100000), field="value")
     if current is not None and int(new_version) <= current:
         text = _("The pool is already at op-version {current}; only a higher one can be set.").format(current=current)
@@ -185,7 +185,7 @@ def plan_op_version(new_version: str, options: OptionSet, state: GlusterState, c
 
 def _int_value(options: OptionSet, name: str) -> int | None:
     option = options.get(name)
-    return int(option.value) if option is not None and option.value.isdigit() else None
+    return int(option.value) if option is not None and option.value.isdecimal() else None
 
 
 def _validate_option(name: str, value: str | None) -> None:

@@ -111,7 +111,7 @@ def _check_quorum_type(change: OptionChange) -> OptionWarning | None:
 
 def _check_quorum_count(change: OptionChange) -> OptionWarning | None:
     replicas = change.volume.replica if change.volume else 0
-    if change.new.isdigit() and 2 * int(change.new) <= replicas:
+    if change.new.isdecimal() and 2 * int(change.new) <= replicas:
         text = _("{n} of {copies} replicas is not a majority: both sides of a network partition can write.")
         detail = text.format(n=change.new, copies=replicas)
         risk = Risk.DESTRUCTIVE if change.makes_split_brain_possible else Risk.CAUTION
@@ -157,7 +157,7 @@ def _check_quorum_ratio(change: OptionChange) -> OptionWarning | None:
 
 
 def _check_ping_timeout(change: OptionChange) -> OptionWarning | None:
-    seconds = int(change.new) if change.new.isdigit() else 42
+    seconds = int(change.new) if change.new.isdecimal() else 42
     if seconds == 0:
         text = _(
             "If a node fails without closing its connections, programs that use it hang until TCP times out, "

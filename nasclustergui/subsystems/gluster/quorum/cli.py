@@ -43,7 +43,7 @@ def _build_plan(arguments: list[str], volume: Volume, state: GlusterState, clust
     match arguments:
         case [("auto" | "none" | "default") as kind]:
             return plan_client_quorum(volume, kind, 0, state, cluster)
-        case ["fixed", n] if n.isdigit():
+        case ["fixed", n] if n.isdecimal():
             return plan_client_quorum(volume, "fixed", int(n), state, cluster)
         case ["server", ("on" | "off") as switch]:
             return plan_server_quorum(volume, switch == "on", state, cluster)

@@ -59,6 +59,11 @@ class SimulatedLoss:
     already_down: bool = False
     parent_node: str = ""
 
+    @property
+    def is_brick(self) -> bool:
+        """Whether a single brick is lost, rather than a whole node."""
+        return bool(self.parent_node)
+
 
 @dataclass(frozen=True)
 class ServerQuorum:

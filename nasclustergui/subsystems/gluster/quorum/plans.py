@@ -106,7 +106,7 @@ def plan_server_quorum(volume: Volume, enabled: bool, state: GlusterState, clust
 def plan_ratio(percent: str, state: GlusterState, cluster: str) -> Plan:
     """Plan setting the pool-wide percentage of peers that server quorum requires. "" restores gluster's default."""
     text = percent.rstrip("% ")
-    if text and not (text.isdigit() and 1 <= int(text) <= 100):
+    if text and not (text.isascii() and text.isdigit() and 1 <= int(text) <= 100):
         raise InvalidInput(_("The ratio must be between 1 and 100 percent."), field="ratio")
     before = next(
         (volume.options.get(QUORUM_RATIO_OPTION) for volume in state.volumes if QUORUM_RATIO_OPTION in volume.options),
@@ -252,7 +252,7 @@ def _failure_consequences(before: Volume, after: Volume, state: GlusterState) ->
     for loss in new.losses:
         old_result = old_results.get(loss.name)
         result = loss.impact
-        if loss.parent_node or loss.already_down or result.availability is (old_result or new.current).availability:
+        if loss.is_brick or loss.already_down or result.availability is (old_result or new.current).availability:
             continue
         title = _("If {node} fails: {status} (currently: {before})")
         label = availability_label(result).lower()

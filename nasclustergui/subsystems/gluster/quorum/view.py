@@ -111,7 +111,7 @@ class QuorumSection(StorageSection):
             self._show_server(status.server)
             self._show_note(volume, status, view)
             rows = [_set_row(entry, volume, bool(view.stale)) for entry in status.sets]
-            rows += [_loss_row(loss, status, bool(view.stale)) for loss in status.losses if not loss.parent_node]
+            rows += [_loss_row(loss, status, bool(view.stale)) for loss in status.losses if not loss.is_brick]
             self.tree.update_rows(rows)
 
     def _show_client(self, volume: Volume, status: QuorumStatus) -> None:
@@ -184,7 +184,7 @@ class QuorumSection(StorageSection):
     def _show_note(self, volume: Volume, status: QuorumStatus, view: SectionData) -> None:
         """Show a banner if the status is stale, or if a failure would do more harm than the brick counts suggest."""
         pending = volume.heal_pending or 0
-        losses = [loss for loss in status.losses if not loss.already_down and not loss.parent_node]
+        losses = [loss for loss in status.losses if not loss.already_down and not loss.is_brick]
         risky = [loss.name for loss in losses if loss.impact.loses_unhealed_files]
         banner = ("", "", "")  # state, title, text
         if view.stale:
@@ -248,13 +248,11 @@ def _set_row(status: SetQuorum, volume: Volume, stale: bool) -> Row:
 
 def _loss_row(loss: SimulatedLoss, status: QuorumStatus, stale: bool) -> Row:
     bricks = tuple(
-        _loss_row(entry, status, stale)
-        for entry in status.losses
-        if entry.parent_node and entry.parent_node == loss.name
+        _loss_row(entry, status, stale) for entry in status.losses if entry.is_brick and entry.parent_node == loss.name
     )
     changed = [s for s, current in zip(loss.impact.sets, status.current.sets, strict=True) if s.up != current.up]
     up = ", ".join(_("set {n}: {up} of {total}").format(n=s.number, up=s.up, total=s.bricks) for s in changed[:3])
-    icon = "hard-drive" if loss.parent_node else "server"
+    icon = "hard-drive" if loss.is_brick else "server"
     if loss.already_down:
         icon = "unplug"
     name = Cell(quorum_text.loss_title(loss), CellKind.NAME, icon)

@@ -1,6 +1,7 @@
 """Preconditions and postconditions of quota steps.
 
-The checks return a sentence on what is wrong, or "" if the condition holds.
+The checks return a sentence on what is wrong, or "" if the condition holds. The argument "objects" is set if the
+limit is on the number of files (gluster's `limit-objects`) rather than on their size.
 """
 
 from __future__ import annotations
@@ -56,7 +57,8 @@ def quota_limit_is(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
     limit = read_limits(pool, args["volume"], bool(args["objects"]), job, path).get(path)
     if limit is None:
         return _("{path} has no such limit.").format(path=printable(path)) if args["hard"] else ""
-    if args["hard"] and (limit.hard is None or isclose(limit.hard, int(args["hard"]), rel_tol=0.05 * limit.rounded)):
+    tolerance = 0.05 if limit.rounded else 0.0
+    if args["hard"] and (limit.hard is None or isclose(limit.hard, int(args["hard"]), rel_tol=tolerance)):
         return ""
     return _("Gluster reports a hard limit of {hard} for {path}.").format(hard=limit.hard or DASH, path=printable(path))
 

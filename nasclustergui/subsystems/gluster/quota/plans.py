@@ -346,7 +346,7 @@ def _parse_size_limit(text: str) -> int:
 
 def _parse_object_limit(text: str) -> int:
     cleaned = text.strip().replace(",", "")
-    if not cleaned.isdigit() or not 0 < int(cleaned) <= MAX_LIMIT:
+    if not cleaned.isdecimal() or not 0 < int(cleaned) <= MAX_LIMIT:
         raise InvalidInput(_("This is not a valid number of files."), field="amount", hint=_("Example: 100000."))
     return int(cleaned)
 

@@ -64,7 +64,7 @@ def plan_remove_loki(state: LokiSetupState, cluster: str) -> Plan:
 
 
 def with_current_senders(state: LokiSetupState, spec: LokiSpec) -> LokiSpec:
-    """Admit the nodes' current addresses. Unreachable nodes keep their stored ones."""
+    """Return the spec with the nodes' current addresses as Loki's allowlist. Unreachable nodes keep their old ones."""
     stored = state.spec_for(spec.node).senders
     senders = {node: stored[node] for node, _error in state.unreachable if node in stored}
     return replace(spec, senders=senders | {facts.node: facts.addresses for facts in state.nodes})
@@ -106,7 +106,7 @@ def _validate(spec: LokiSpec) -> None:
         raise InvalidInput(_("Enter an absolute path without spaces or special characters."), field="storage")
     for program in LogProgram:
         file = spec.package_file(program)
-        if any(file) and not (file.path.startswith("/") and file.path.isprintable()):
+        if (file.path or file.sha256) and not (file.path.startswith("/") and file.path.isprintable()):
             raise InvalidInput(_("Enter the absolute path of the package file on the nodes."), field=f"{program}-file")
         if file.path and not re.fullmatch("[0-9a-fA-F]{64}", file.sha256):
             raise InvalidInput(

@@ -74,13 +74,13 @@ EMPTY = TerminalLine("")
 class ScreenRow:
     """A mutable line of the live screen, with one character and one style per column."""
 
-    __slots__ = ("cells", "frozen", "styles", "wrapped")
+    __slots__ = ("cached_line", "cells", "styles", "wrapped")
 
     def __init__(self, columns: int, style: CellStyle = PLAIN) -> None:
         self.cells: list[str] = [" "] * columns
         self.styles: list[CellStyle] = [style] * columns
         self.wrapped = False
-        self.frozen: TerminalLine | None = None  # the cached result of `line`; reset it after every change
+        self.cached_line: TerminalLine | None = None  # the cached result of `line`; reset it after every change
 
     def put(self, x: int, text: Sequence[str], style: CellStyle) -> None:
         """Write narrow characters from column `x`; they must fit. Partly overwritten wide characters become blanks."""
@@ -92,7 +92,7 @@ class ScreenRow:
             self._split_wide_char(end)
         cells[x:end] = text
         self.styles[x:end] = [style] * (end - x)
-        self.frozen = None
+        self.cached_line = None
 
     def put_wide(self, x: int, character: str, style: CellStyle) -> None:
         """Write a double-width character at column `x`; it must fit."""
@@ -100,7 +100,7 @@ class ScreenRow:
         self._split_wide_char(x + 2)
         self.cells[x : x + 2] = [character, ""]
         self.styles[x : x + 2] = [style, style]
-        self.frozen = None
+        self.cached_line = None
 
     def erase(self, first: int, end: int, style: CellStyle) -> None:
         if first < end:
@@ -115,7 +115,7 @@ class ScreenRow:
         self.cells[x:] = [" "] * count + self.cells[x : columns - count]
         self.styles[x:] = [style] * count + self.styles[x : columns - count]
         self.wrapped = False
-        self.frozen = None
+        self.cached_line = None
 
     def delete(self, x: int, count: int, style: CellStyle) -> None:
         """Delete cells at column `x`, shifting the rest left and filling up with blanks."""
@@ -125,7 +125,7 @@ class ScreenRow:
         self.cells[x:] = self.cells[x + count :] + [" "] * count
         self.styles[x:] = self.styles[x + count :] + [style] * count
         self.wrapped = False
-        self.frozen = None
+        self.cached_line = None
 
     def _split_wide_char(self, x: int) -> None:
         """Blank out a wide character that spans the boundary to the left of column `x`."""
@@ -140,13 +140,13 @@ class ScreenRow:
             x -= 1
         if len(self.cells[x]) < MAX_CELL_CHARACTERS:
             self.cells[x] += character
-            self.frozen = None
+            self.cached_line = None
 
     def line(self) -> TerminalLine:
         """Return an immutable snapshot, which stays the same object until the row changes."""
-        if self.frozen is None:
-            self.frozen = _freeze(self.cells, self.styles, self.wrapped)
-        return self.frozen
+        if self.cached_line is None:
+            self.cached_line = _freeze(self.cells, self.styles, self.wrapped)
+        return self.cached_line
 
     def is_blank(self) -> bool:
         columns = len(self.cells)

@@ -137,7 +137,7 @@ class CellGrid(pyte.Screen):
         if modes.DECAWM in self.mode:
             row = self.rows[self.cursor.y]
             row.wrapped = True
-            row.frozen = None
+            row.cached_line = None
             self.cursor.x = 0
             self.index()
         else:
@@ -185,7 +185,7 @@ class CellGrid(pyte.Screen):
             row = ScreenRow(self.columns)
             row.put(0, line.cells, line.runs[0][2] if line.runs else PLAIN)
             row.wrapped = line.wrapped
-            row.frozen = line
+            row.cached_line = line
             new_rows.append(row)
         remaining = [*self.rows[:keep], *new_rows]
         self.rows = [*remaining[len(remaining) - keep :], ScreenRow(self.columns)]
@@ -273,7 +273,7 @@ class CellGrid(pyte.Screen):
         row.erase(first, end, self.erase_style)
         if end == self.columns:
             row.wrapped = False
-            row.frozen = None
+            row.cached_line = None
 
     def erase_in_display(self, how: int = 0, *_args: Any, **_kwargs: Any) -> None:
         """ED: erase from the cursor (0), up to it (1), the screen (2, saved to the history), or the history (3)."""

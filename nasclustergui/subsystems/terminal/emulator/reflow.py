@@ -150,5 +150,5 @@ def _position_of(line_ends: Sequence[int], offset: int, columns: int) -> GridPos
 
 def _to_row(line: TerminalLine, columns: int) -> ScreenRow:
     row = make_row(line.cells[:columns], styles_of(line)[:columns], columns, line.wrapped)
-    row.frozen = line
+    row.cached_line = line
     return row

@@ -350,5 +350,5 @@ def resize_row(row: ScreenRow, columns: int) -> ScreenRow:
     else:
         row.cells += [" "] * (columns - old)
         row.styles += [PLAIN] * (columns - old)
-    row.frozen = None  # discard the row's cached immutable copy
+    row.cached_line = None
     return row

@@ -209,7 +209,7 @@ def test_ratio_applies_to_all_volumes() -> None:
     away = tuple(pools.peer(n, PeerState.DISCONNECTED) if n == 4 else pools.peer(n) for n in (1, 2, 3, 4))
     with pytest.raises(InvalidInput, match="would stop"):
         plan_ratio("90", pools.state(volume, peers=away), "lab")
-    for invalid in ("0", "101", "half", "51"):
+    for invalid in ("0", "101", "half", "51", "5²"):
         with pytest.raises(InvalidInput):
             plan_ratio(invalid, state, "lab")
 
