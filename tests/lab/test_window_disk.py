@@ -125,7 +125,7 @@ def select_destination(app: App, dialog: DiskWizard, key: str) -> None:
         app.click(dialog.remedy_choice.radios[BrickRemedy.ELSEWHERE])
     app.wait(lambda: dialog.remedy_choice.disks.select_key(key), f"the disk {key}", 30)
     QTest.keyClick(dialog.remedy_choice.disks, Qt.Key.Key_Return)
-    assert dialog.remedy_choice.slot.disk is not None
+    assert dialog.remedy_choice.disk_slot.disk is not None
     app.wait(lambda: "Checking" not in dialog.missing_input(), "what lies there", 20)
 
 
@@ -243,7 +243,7 @@ def test_brick_moves_to_another_node_and_resumes_after_cancel(app: App, cluster:
         select_destination(app, dialog, "node2:/bricks/d3")
         assert any("two bricks on node2" in text for text in dialog.remedy_choice.notes.texts())
         assert not dialog.review_button.isEnabled()
-        dialog.remedy_choice.slot.clear()
+        dialog.remedy_choice.disk_slot.clear()
         select_destination(app, dialog, "node4:/bricks/d3")
         app.wait(lambda: dialog.remedy_choice.rename_checkbox.isVisible(), "the old directory", 20)
         assert not dialog.review_button.isEnabled()
@@ -258,7 +258,7 @@ def test_brick_moves_to_another_node_and_resumes_after_cancel(app: App, cluster:
         assert new in cluster.exec(1, "gluster", "volume", "info", "move").stdout
 
         dialog = open_wizard(app, "move", VolumeAction.REPLACE_BRICK, new)
-        app.click(dialog.remedy_choice.radios[BrickRemedy.FINISH])
+        app.click(dialog.remedy_choice.radios[BrickRemedy.HEAL_AND_VERIFY])
         app.shot(output, "lab-disk-finish", dialog)
         job = app.agree(review(app, dialog))
         app.finish(job)
@@ -323,7 +323,7 @@ def test_full_disk_is_not_failed_and_bad_destinations_are_refused(app: App, clus
         select_destination(app, dialog, "node4:/bricks/d1")
         app.wait(lambda: any("may be needed" in text for text in dialog.remedy_choice.notes.texts()), "too small", 20)
         assert not dialog.review_button.isEnabled()
-        app.type(dialog.remedy_choice.field, "sp ace")
+        app.type(dialog.remedy_choice.directory_edit, "sp ace")
         assert "contains a space" in dialog.hint.text()
         dialog.reject()
         for place, why in (

@@ -124,7 +124,7 @@ def _disks() -> Iterator[Plan]:
     yield disks.plan_replace(new_disk, target, replace(disk_states.GONE, node="node4"), degraded, CLUSTER)
     yield disks.plan_restart_brick(disk_states.diagnosis_of(disk_states.HEALTHY), degraded, CLUSTER)
     findings = remedy.VolumeDiagnosis(degraded, disk_states.DOWN, (new_disk,), {})
-    yield remedy.plan_remedy(findings, new_disk, remedy.BrickRemedy.FINISH, CLUSTER)
+    yield remedy.plan_remedy(findings, new_disk, remedy.BrickRemedy.HEAL_AND_VERIFY, CLUSTER)
     mount = MountFacts("/b/data", "/b", MountEntry("/dev/sdb", "xfs", ("rw",)), tags={"UUID": "1234"}, unit="b.mount")
     for cause in (
         ObstacleCause.NOT_CONFIGURED,

@@ -51,7 +51,7 @@ def join_unavailable_reason(state: ClusterState, node: NodeState) -> str:
 
 
 def review_unavailable_reason(state: ClusterState, node: NodeState) -> str:
-    """Return why “Unchecked services…” is unavailable, or ""."""
+    """Return why the list of daemons whose health the application cannot check is unavailable, or ""."""
     if node.name in state.discovery.scans:
         return ""
     return _("{node} has not been scanned for services yet").format(node=node.name) + "."

@@ -101,7 +101,7 @@ def _start_advice(member: Member, offline_nodes: Collection[str]) -> str:
 def _tolerance_text(state: EtcdState) -> str:
     spare = state.quorum.spare_voters
     if spare < 0:
-        return _("Fewer than half of the members are reachable from this workstation, but they still have a leader.")
+        return _("This workstation cannot reach a majority of the members, but they still have a leader.")
     if spare == 0:
         return _("One more failure would block all writes to etcd.")
     return ngettext(
@@ -222,7 +222,7 @@ def _registration_problems(state: EtcdState) -> Iterator[Problem]:
             todo=todo,
             action=action,
             subject=name,
-            explained_by=name,
+            explained_by=name,  # not shown separately while this node is unreachable
         )
 
 

@@ -64,7 +64,7 @@ class ActionTable(Section):
         state: The subsystem's latest state; None before the first reading.
         row_actions: Maps each button to its action.
         default_action: The ID of the action for Enter and double click on a row without children.
-        has_slow_plans: If True, actions without a button are checked when they are needed, and not after every poll.
+        checks_menu_actions_lazily: Whether actions without a button are checked on use, not after every poll.
 
     Signals:
         action_requested: Carries the ID of an action without `make`, and the current Row or None.
@@ -72,7 +72,7 @@ class ActionTable(Section):
 
     action_requested = Signal(str, object)
     default_action = "edit"
-    has_slow_plans = False
+    checks_menu_actions_lazily = False
     filter_hint = N_("Filter")
 
     def __init__(
@@ -225,7 +225,7 @@ class ActionTable(Section):
         for action_button in self._bar_buttons:
             self._update_button(action_button)
         is_menu_open = QApplication.activePopupWidget() is not None
-        if is_menu_open or not self.has_slow_plans:
+        if is_menu_open or not self.checks_menu_actions_lazily:
             self._check_menu_actions()
         if self._bar.actions_button is not None:
             self._bar.actions_button.set_enabled(bool(self._applicable), _("Not available for the selected row."))

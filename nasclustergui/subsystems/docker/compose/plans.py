@@ -294,7 +294,8 @@ def _label_step(state: DockerState, stack: str, definition: ComparedDefinition, 
     file = encode_file({"version": versions.BASE_SCHEMA, f"{definition.kind}s": {"content": entry}})
     command = shell(resource_text("docker", "compare_content.sh"), stack, file.decode(), stdin=definition.entry["data"])
     title = _("Compare {name} with its file").format(name=definition.name)
-    compare_content = docker_step(title, command_node(state), replace(command, recorded=False))
+    command = replace(command, recorded=False)  # keep it out of session recordings
+    compare_content = docker_step(title, command_node(state), command)
     return compare_content.verified_by(
         driver.has_fingerprint(definition.kind, definition.name, labels[FINGERPRINT_LABEL])
     )

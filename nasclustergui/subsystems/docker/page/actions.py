@@ -1,4 +1,7 @@
-"""The page's tables and the actions on their rows."""
+"""The page's tables and the actions on their rows.
+
+An action's `make` is the dialog class that it opens or the function that builds its plan.
+"""
 
 from __future__ import annotations
 
@@ -25,7 +28,7 @@ class DockerTable(ActionTable):
     """
 
     default_action = "logs"
-    has_slow_plans = True
+    checks_menu_actions_lazily = True  # building all their plans after every poll would be slow
     empty_button: Button
     empty_message = ("", "")
 
@@ -204,6 +207,9 @@ def container_actions() -> tuple[RowAction, ...]:
     def is_standalone(item: Any) -> bool:
         return not item.container.service
 
+    def is_active(item: Any) -> bool:
+        return is_standalone(item) and item.container.is_active
+
     def is_running(item: Any) -> bool:
         return is_standalone(item) and item.container.state == "running"
 
@@ -222,7 +228,7 @@ def container_actions() -> tuple[RowAction, ...]:
             text=_("Start…"),
             icon="play",
             make=plan_container,
-            applies_to=lambda item: is_standalone(item) and not is_running(item),
+            applies_to=lambda item: is_standalone(item) and not is_active(item),
             extra_args=("start",),
         ),
         RowAction(
@@ -239,7 +245,7 @@ def container_actions() -> tuple[RowAction, ...]:
             text=_("Stop…"),
             icon="circle-stop",
             make=plan_container,
-            applies_to=is_running,
+            applies_to=is_active,
             extra_args=("stop",),
             kind="caution",
         ),

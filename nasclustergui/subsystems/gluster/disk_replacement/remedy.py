@@ -27,7 +27,7 @@ class BrickRemedy(StrEnum):
     RESTART = "take back"  # restart the brick with its existing data
     SAME_PATH = "same place"  # reset-brick
     ELSEWHERE = "elsewhere"  # replace-brick
-    FINISH = "finish"  # heal and verify
+    HEAL_AND_VERIFY = "finish"
     NOTHING = "nothing"
 
 
@@ -35,7 +35,7 @@ def recommend_remedy(findings: VolumeDiagnosis, diagnosis: BrickDiagnosis) -> Br
     if diagnosis.fault is BrickFault.PROCESS_DOWN or (diagnosis.fault is BrickFault.FULL and diagnosis.online is False):
         return BrickRemedy.RESTART
     if diagnosis.fault in (BrickFault.NONE, BrickFault.FULL):
-        return BrickRemedy.FINISH if findings.volume.heal_pending else BrickRemedy.NOTHING
+        return BrickRemedy.HEAL_AND_VERIFY if findings.volume.heal_pending else BrickRemedy.NOTHING
     return BrickRemedy.ELSEWHERE if diagnosis.same_path_blocker else BrickRemedy.SAME_PATH
 
 
@@ -44,7 +44,7 @@ def remedy_label(remedy: BrickRemedy) -> str:
         BrickRemedy.RESTART: _("Restart the brick with its existing data"),
         BrickRemedy.SAME_PATH: _("Use a new disk at the same path"),
         BrickRemedy.ELSEWHERE: _("Use a disk at another location"),
-        BrickRemedy.FINISH: _("Run a full heal and verify"),
+        BrickRemedy.HEAL_AND_VERIFY: _("Run a full heal and verify"),
         BrickRemedy.NOTHING: _("Nothing to do"),
     }[remedy]
 
@@ -73,6 +73,6 @@ def plan_remedy(
             return plan_replace(
                 diagnosis, target, storage, findings.state, cluster, only_copy=only_copy, accepted=accepted
             )
-        case BrickRemedy.FINISH:
+        case BrickRemedy.HEAL_AND_VERIFY:
             return plan_heal_and_verify(findings.volume, diagnosis.brick, findings.state, cluster)
     raise InvalidInput(_("{brick} needs no action.").format(brick=diagnosis.brick), hint=diagnosis.advice)

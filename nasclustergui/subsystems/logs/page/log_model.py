@@ -66,20 +66,20 @@ class LogModel(QAbstractTableModel):
     def add_new_entries(self, entries: Iterable[LogEntry]) -> None:
         # `grown` are multi-line entries that have received further lines.
         fresh, grown = self.timeline.add_new_entries(entries)
-        visible_since = self.timeline.complete_since
-        shown = [
-            (key, e)
-            for key, e in fresh
-            if (visible_since is None or key.timestamp_us >= visible_since) and self._match(e)
-        ]
-        self._insert(shown)
+        self._insert([(key, entry) for key, entry in fresh if self._is_visible(key, entry)])
         for key, entry in grown:
             n = bisect_left(self.keys, key)
             if n < len(self.keys) and self.keys[n] == key:
                 self.rows[n] = entry
                 self.dataChanged.emit(self.index(n, 0), self.index(n, len(self._headers) - 1))
+            elif self._is_visible(key, entry):  # only its new lines match the filter
+                self._insert([(key, entry)])
         if self.timeline.evict():
             self._remove_before(self.timeline.keys[0])
+
+    def _is_visible(self, key: EntryKey, entry: LogEntry) -> bool:
+        since = self.timeline.complete_since
+        return (since is None or key.timestamp_us >= since) and self._match(entry)
 
     def _insert(self, pairs: list[tuple[EntryKey, LogEntry]]) -> None:
         groups: list[tuple[int, list[tuple[EntryKey, LogEntry]]]] = []

@@ -22,10 +22,11 @@ from nasclustergui.core.units import NBSP
 from nasclustergui.machines.model import Link, NodesState, NodeState
 from nasclustergui.subsystems.docker.health import problems
 from nasclustergui.subsystems.docker.logs import ContainerLogLine, ContainerLogQuery
-from nasclustergui.subsystems.docker.model import DockerState, UpdateStatus
+from nasclustergui.subsystems.docker.model import Container, DockerState, UpdateStatus
 from nasclustergui.subsystems.docker.page import DockerPage
-from nasclustergui.subsystems.docker.page.actions import DockerTable
+from nasclustergui.subsystems.docker.page.actions import DockerTable, container_actions
 from nasclustergui.subsystems.docker.page.detail import ServiceDetail
+from nasclustergui.subsystems.docker.page.rows import NodeContainer
 from nasclustergui.subsystems.docker.search import search_items
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.jobs.runner import Jobs
@@ -346,6 +347,14 @@ def test_service_containers_offer_only_logs_and_shell(page: DockerPage, proposed
     part.tree.select_key("node1/media.4")
     assert list(button_reasons(part)) == ["Logs", "Shell"]
     assert len(proposed) == 1
+
+
+@pytest.mark.parametrize("status", ["restarting", "paused"])
+def test_active_container_offers_stop_instead_of_start(status: str) -> None:
+    container = Container(id="1", name="web", image="nginx", state=status, status_text="")
+    item = NodeContainer("node1", container, is_stale=False)
+    offered = {action.id for action in container_actions() if action.applies_to(item)}
+    assert offered & {"start", "stop"} == {"stop"}
 
 
 def test_objects_tab_shows_users_and_protects_used_objects(page: DockerPage, proposed: list[Plan]) -> None:

@@ -328,7 +328,8 @@ def test_unknown_registrations_cause_no_events() -> None:
     [
         (4, 5, "etcd still accepts writes. 1 more member may fail."),
         (3, 5, "One more failure would block all writes to etcd."),
-        (2, 5, "Fewer than half of the members are reachable from this workstation, but they still have a leader."),
+        (2, 5, "This workstation cannot reach a majority of the members, but they still have a leader."),
+        (2, 4, "This workstation cannot reach a majority of the members, but they still have a leader."),
         (5, 7, "etcd still accepts writes. 1 more member may fail."),
         (6, 7, "etcd still accepts writes. 2 more members may fail."),
     ],

@@ -74,7 +74,7 @@ class PrefixView(EtcdSection):
         self.examples_label = ElidedLabel("", "caption", "text3")
         self.folder = ElidedLabel("", "caption", "text3", middle=True)
         self.folder_button = button(_("Change…"), "link", small=True, on_click=self._choose_folder)
-        self.import_view = ImportPreviewView(reader)
+        self.import_view = ImportPreviewView(reader, self._backup_path)
         self.import_view.plan_proposed.connect(self.plan_proposed)
         self.import_view.refresh_requested.connect(self._refresh_preview)
         self.stack = ContentStack(self.import_view, _("Comparing the file with etcd…"))
@@ -226,7 +226,7 @@ class PrefixView(EtcdSection):
 
         def done(result: ImportPreview) -> None:
             if file == self._file:
-                self.import_view.show_preview(file.name, result, self._backup_path(result.archive.prefix))
+                self.import_view.show_preview(file.name, result)
                 self.stack.show_content()
 
         self.reader.read(self, work, done, self.stack.show_failed)
@@ -283,11 +283,12 @@ class ImportPreviewView(EtcdSection):
 
     refresh_requested = Signal()
 
-    def __init__(self, reader: EtcdReader, parent: QWidget | None = None) -> None:
+    def __init__(self, reader: EtcdReader, backup_path: Callable[[bytes], Path], parent: QWidget | None = None) -> None:
+        """`backup_path` returns the file in which the plan saves a prefix before overwriting its keys."""
         super().__init__(reader, parent)
         self.preview: ImportPreview | None = None
         self._name = ""
-        self._backup = Path()
+        self._backup_path = backup_path
         self.title = ElidedLabel("", "strong", "text", middle=True)
         self.status_label = ElidedLabel("", "caption", "text2")
         self.delete_extra = QCheckBox(_("Delete extra keys"))
@@ -317,11 +318,9 @@ class ImportPreviewView(EtcdSection):
         self.delete_extra.setChecked(False)
         self.tree.update_rows([])
 
-    def show_preview(self, name: str, preview: ImportPreview, backup: Path) -> None:
-        """Show a preview. `backup` is where the plan saves the keys that it overwrites."""
+    def show_preview(self, name: str, preview: ImportPreview) -> None:
         self.preview = preview
         self._name = name
-        self._backup = backup
         self._show()
 
     def _show(self) -> None:
@@ -366,7 +365,7 @@ class ImportPreviewView(EtcdSection):
         if (preview := self.preview) is not None:
             name = self._name
             delete_extra = self.delete_extra.isChecked()
-            backup = self._backup
+            backup = self._backup_path(preview.archive.prefix)
             self.propose(
                 lambda: plan_import(preview, name, self.reader.cluster, delete_extra=delete_extra, backup=backup)
             )

@@ -50,7 +50,7 @@ def _current_stage(remedy: BrickRemedy, blocker: str) -> Stage:
     """Return the stage of a brick that has been diagnosed. `blocker` is what prevents a plan, or ""."""
     if remedy is BrickRemedy.NOTHING:
         return Stage.FINISHED
-    if remedy is BrickRemedy.FINISH:
+    if remedy is BrickRemedy.HEAL_AND_VERIFY:
         return Stage.HEAL
     return Stage.SELECT_LOCATION if blocker else Stage.REPLACE
 
@@ -66,13 +66,13 @@ def _destination_text(remedy: BrickRemedy) -> str:
         BrickRemedy.RESTART: _("The old disk, with its existing data."),
         BrickRemedy.SAME_PATH: _("The same path, on the new disk."),
         BrickRemedy.ELSEWHERE: _("Another disk."),
-        BrickRemedy.FINISH: _("The new brick is in place."),
+        BrickRemedy.HEAL_AND_VERIFY: _("The new brick is in place."),
         BrickRemedy.NOTHING: "",
     }[remedy]
 
 
 def _replace_stage_text(remedy: BrickRemedy) -> str:
-    if remedy is BrickRemedy.FINISH:
+    if remedy is BrickRemedy.HEAL_AND_VERIFY:
         return ""
     if remedy is BrickRemedy.RESTART:
         return _("The plan starts the brick.")

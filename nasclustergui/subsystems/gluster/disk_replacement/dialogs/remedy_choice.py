@@ -22,7 +22,7 @@ from nasclustergui.subsystems.gluster.disk_replacement.validation import Accepte
 from nasclustergui.subsystems.gluster.names import check_brick_path
 from nasclustergui.ui.widgets.parts import Field, Label, box, col, label, row, set_invalid
 
-REMEDIES = (BrickRemedy.RESTART, BrickRemedy.SAME_PATH, BrickRemedy.ELSEWHERE, BrickRemedy.FINISH)
+REMEDIES = (BrickRemedy.RESTART, BrickRemedy.SAME_PATH, BrickRemedy.ELSEWHERE, BrickRemedy.HEAL_AND_VERIFY)
 
 
 class RemedyChoice(QWidget):
@@ -46,10 +46,10 @@ class RemedyChoice(QWidget):
             remedy: label("", "caption", "text3", wrap=True) for remedy in REMEDIES
         }
         self._all_disks: tuple[Disk, ...] = ()
-        self.slot = DiskSlot()
+        self.disk_slot = DiskSlot()
         self.disks = DiskTree()
-        self.field = QLineEdit()
-        self.field.setAccessibleName(_("Directory on the disk"))
+        self.directory_edit = QLineEdit()
+        self.directory_edit.setAccessibleName(_("Directory on the disk"))
         self.notes = NoteList()
         self.rename_checkbox = QCheckBox(_("Rename the old directory"))
         self.accept_risk_checkbox = QCheckBox(_("Use it anyway"))
@@ -65,9 +65,9 @@ class RemedyChoice(QWidget):
             details = col(self.reason_labels[remedy], *options, margins=(24, 0, 0, 0))
             self._lines[remedy] = box(col(radio, details, gap=2))
         caption = label(_("Directory on the disk"), "label", "text2")
-        caption.setBuddy(self.field)
-        place = row(caption, (self.field, 1), gap=8)
-        self._elsewhere = box(col(self.slot, place, (self.disks, 1), gap=8, margins=(24, 4, 0, 0)))
+        caption.setBuddy(self.directory_edit)
+        place = row(caption, (self.directory_edit, 1), gap=8)
+        self._elsewhere = box(col(self.disk_slot, place, (self.disks, 1), gap=8, margins=(24, 4, 0, 0)))
         checks = col(
             self.thin_box, self.rename_checkbox, self.accept_risk_checkbox, self.accept_data_loss_checkbox, gap=4
         )
@@ -90,17 +90,17 @@ class RemedyChoice(QWidget):
         for check in (self.thin_box, self.rename_checkbox, self.accept_risk_checkbox, self.accept_data_loss_checkbox):
             check.toggled.connect(lambda _on: self.changed.emit())
         self.blank_disk_box.currentIndexChanged.connect(lambda _index: self.changed.emit())
-        self.slot.changed.connect(self._on_disk_changed)
-        self.slot.refused.connect(self.refused)
-        self.disks.chosen.connect(self.slot.set_disk)
-        self.disks.unassign_requested.connect(lambda _disk: self.slot.clear())
-        self.field.textChanged.connect(lambda _text: self.changed.emit())
+        self.disk_slot.changed.connect(self._on_disk_changed)
+        self.disk_slot.refused.connect(self.refused)
+        self.disks.chosen.connect(self.disk_slot.set_disk)
+        self.disks.unassign_requested.connect(lambda _disk: self.disk_slot.clear())
+        self.directory_edit.textChanged.connect(lambda _text: self.changed.emit())
 
     # ---- Setters
 
     def set_disks(self, disks: Sequence[Disk]) -> None:
         self._all_disks = tuple(disks)
-        self.slot.set_disks(disks)
+        self.disk_slot.set_disks(disks)
         self._show_disks()
 
     def set_same_path_disks(self, disks: Sequence[BlankDisk]) -> None:
@@ -154,8 +154,8 @@ class RemedyChoice(QWidget):
         """Return the disk that must be prepared for the selected remedy, if any."""
         if self.remedy() is BrickRemedy.SAME_PATH and self._same_path_disks:
             return self._same_path_disks[self.blank_disk_box.currentIndex()]
-        if self.remedy() is BrickRemedy.ELSEWHERE and isinstance(self.slot.disk, BlankDisk):
-            return self.slot.disk
+        if self.remedy() is BrickRemedy.ELSEWHERE and isinstance(self.disk_slot.disk, BlankDisk):
+            return self.disk_slot.disk
         return None
 
     def accepted_risks(self) -> AcceptedRisks:
@@ -167,11 +167,11 @@ class RemedyChoice(QWidget):
 
     def directory(self) -> str:
         """Return the entered directory without leading or trailing slashes."""
-        return self.field.text().strip().strip("/")
+        return self.directory_edit.text().strip().strip("/")
 
     def destination(self) -> tuple[Disk, str] | None:
         """Return the disk and the brick path on it, or None if either is missing or invalid."""
-        disk = self.slot.disk
+        disk = self.disk_slot.disk
         directory = self.directory()
         if disk is None or not directory:
             return None
@@ -183,8 +183,8 @@ class RemedyChoice(QWidget):
         error = _("Enter the directory to create on the disk")
         if directory := self.directory():
             error = validation_error(check_brick_path, f"/{directory}")
-        set_invalid(self.field, bool(error))
-        return error or ("" if self.slot.disk is not None else _("Select a disk for the brick"))
+        set_invalid(self.directory_edit, bool(error))
+        return error or ("" if self.disk_slot.disk is not None else _("Select a disk for the brick"))
 
     # ---- Event handlers
 
@@ -204,5 +204,5 @@ class RemedyChoice(QWidget):
         self._spacer.setVisible(not elsewhere)
 
     def _show_disks(self) -> None:
-        taken = [self.slot.disk.key] if self.slot.disk is not None else []
+        taken = [self.disk_slot.disk.key] if self.disk_slot.disk is not None else []
         self.disks.show_disks(self._all_disks, taken)

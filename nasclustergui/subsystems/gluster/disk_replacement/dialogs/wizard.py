@@ -227,8 +227,8 @@ class DiskWizard(FooterPlanDialog):
         )
         offered = self._applicable_remedies(findings, diagnosis)
         remedy = keep if offered.get(keep) == "" else self._preferred_remedy(findings, diagnosis, offered)
-        if not self.remedy_choice.field.text():
-            self.remedy_choice.field.setText(findings.volume.name)
+        if not self.remedy_choice.directory_edit.text():
+            self.remedy_choice.directory_edit.setText(findings.volume.name)
         self.remedy_choice.set_same_path_disks(blank_disks_for_same_path(diagnosis, self._disks))
         self.remedy_choice.set_remedies(offered, remedy)
         self._on_remedy_changed()
@@ -240,7 +240,7 @@ class DiskWizard(FooterPlanDialog):
         if diagnosis.fault in (BrickFault.NONE, BrickFault.PROCESS_DOWN, BrickFault.FULL) and diagnosis.online is False:
             remedies[BrickRemedy.RESTART] = ""
         if diagnosis.online and diagnosis.fault is BrickFault.NONE and not no_redundancy:
-            remedies[BrickRemedy.FINISH] = ""
+            remedies[BrickRemedy.HEAL_AND_VERIFY] = ""
         if diagnosis.failed or self.mode is not DiskWizardMode.FAILED or diagnosis.online is False:
             has_blank_disk = bool(blank_disks_for_same_path(diagnosis, self._disks))
             remedies[BrickRemedy.SAME_PATH] = "" if has_blank_disk else diagnosis.same_path_blocker
@@ -303,7 +303,7 @@ class DiskWizard(FooterPlanDialog):
         diagnosis = self.diagnosis()
         findings = self.findings
         remedy = self.remedy_choice.remedy()
-        disk = self.remedy_choice.slot.disk
+        disk = self.remedy_choice.disk_slot.disk
         warnings = DestinationWarnings()
         loses_data = False
         if diagnosis is not None and findings is not None:
@@ -360,7 +360,7 @@ class DiskWizard(FooterPlanDialog):
     def _show_stages(self) -> None:
         remedy = self.remedy_choice.remedy()
         diagnosis = self.diagnosis()
-        missing = "" if remedy in (BrickRemedy.NOTHING, BrickRemedy.FINISH) else self.missing_input()
+        missing = "" if remedy in (BrickRemedy.NOTHING, BrickRemedy.HEAL_AND_VERIFY) else self.missing_input()
         if remedy is BrickRemedy.NOTHING and diagnosis is not None and diagnosis.failed:
             missing = diagnosis.advice
             remedy = BrickRemedy.SAME_PATH

@@ -272,6 +272,22 @@ def test_import_preview_is_refreshed_after_a_plan(
     qtbot.waitUntil(lambda: bool(view.stack._error_banner and view.stack._error_banner.isVisible()), timeout=TIMEOUT_MS)
 
 
+def test_import_uses_backup_folder_chosen_after_preview(
+    page: ConfigurationPage, store: HistoryStore, qtbot: QtBot, tmp_path: Path
+) -> None:
+    plans = collect_plans(page)
+    file = tmp_path / "x.json"
+    save_archive(file, export_prefix(store.store, b"/cluster/", "fra-storage", 0, Job("t")))
+    store.put(WORKGROUP, "OTHER")
+    view = page.change_views.prefixes
+    page.tabs.show_tab("prefixes")
+    view.preview(file)
+    qtbot.waitUntil(lambda: view.import_view.preview is not None, timeout=TIMEOUT_MS)
+    view.backup_folder = tmp_path / "elsewhere"
+    view.import_view.review_button.click()
+    assert str(view.backup_folder) in repr(plans[0].steps)
+
+
 def test_each_tab_has_its_own_filter(page: ConfigurationPage, store: HistoryStore) -> None:
     store.put(WORKGROUP, "A")
     store.put("/cluster/config/nfs/version", "4.1")

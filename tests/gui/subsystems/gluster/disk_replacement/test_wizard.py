@@ -132,7 +132,7 @@ def test_blank_disk_takes_over_the_mount_point_or_gets_its_own(opened: Opened, o
     assert titles[:3] == ["Format /dev/sdx with XFS", "Add /bricks/sdd to /etc/fstab", "Mount /bricks/sdd"]
     assert f"Commit the reset of {FAILED}" in titles
     choice.radios[BrickRemedy.ELSEWHERE].click()
-    choice.slot.set_disk(disks[0])
+    choice.disk_slot.set_disk(disks[0])
     assert (dialog.missing_input(), requests.inspections) == ("", [])
     assert f"Replace {FAILED} with node3:/bricks/sdx/data" in [step.title for step in dialog.make_plan().steps]
 
@@ -175,7 +175,7 @@ def test_disk_selected_by_keyboard_is_inspected(opened: Opened, output: Path) ->
     answer_inspection(dialog, requests)
     assert dialog.review_button.isEnabled()
     dialog.grab().save(str(output / "disk-elsewhere.png"))
-    dialog.remedy_choice.field.setText("other")
+    dialog.remedy_choice.directory_edit.setText("other")
     assert requests.inspections[-1] == "node4:/bricks/sdc/other"
     assert not dialog.review_button.isEnabled()
     # a late result for a previous destination
@@ -188,7 +188,7 @@ def test_disk_selected_by_keyboard_is_inspected(opened: Opened, output: Path) ->
 
 def test_disk_can_be_dropped_on_slot_and_removed(opened: Opened) -> None:
     dialog, requests = opened(make_diagnosis(BROKEN))
-    slot = dialog.remedy_choice.slot
+    slot = dialog.remedy_choice.disk_slot
     at = QPoint(20, 20)
     none = Qt.KeyboardModifier.NoModifier
     move = Qt.DropAction.MoveAction
@@ -212,7 +212,7 @@ def test_disk_can_be_dropped_on_slot_and_removed(opened: Opened) -> None:
 def test_risky_or_occupied_destination_must_be_accepted(opened: Opened, output: Path) -> None:
     dialog, requests = opened(make_diagnosis(BROKEN))
     disk = next(d for d in scenes.disks() if d.key == "node1:/bricks/sde")
-    dialog.remedy_choice.slot.set_disk(disk)
+    dialog.remedy_choice.disk_slot.set_disk(disk)
     answer_inspection(dialog, requests, directory=DirectoryState.PRESENT, entries=4)
     notes = " ".join(dialog.remedy_choice.notes.texts())
     assert "two bricks on node1" in notes
@@ -254,7 +254,7 @@ def test_wizard_opened_during_heal_continues_it(opened: Opened, output: Path) ->
     volume = replace(hurt, bricks=tuple(bricks), heal_peak=1284)
     healthy = replace(EMPTY, directory=DirectoryState.PRESENT, volume_id="id-data", entries=3)
     dialog, requests = opened(make_diagnosis(healthy, volume), brick=FAILED)
-    assert dialog.remedy_choice.remedy() is BrickRemedy.FINISH
+    assert dialog.remedy_choice.remedy() is BrickRemedy.HEAL_AND_VERIFY
     texts = [line[2].text() for line in dialog.stages._lines]
     assert "1,284 entries are pending heal. The disk holds 25 % of its set's files." in texts[3].replace("\xa0", " ")
     dialog.grab().save(str(output / "disk-finish.png"))

@@ -201,7 +201,7 @@ def test_recommended_remedy() -> None:
     assert way(GONE) is BrickRemedy.SAME_PATH
     assert way(replace(GONE, mount=ROOT)) is BrickRemedy.ELSEWHERE
     assert way(HEALTHY, DATA) is BrickRemedy.NOTHING
-    assert way(HEALTHY, with_bricks(DATA, {"heal_pending": 3})) is BrickRemedy.FINISH
+    assert way(HEALTHY, with_bricks(DATA, {"heal_pending": 3})) is BrickRemedy.HEAL_AND_VERIFY
 
 
 # ---- Plans
