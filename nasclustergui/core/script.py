@@ -37,20 +37,20 @@ def to_script(plan: Plan, profile: Profile) -> str:
 
 
 def _check_exportable(step: Step) -> None:
-    if step.command.has_secret or (step.command.stdin and not _has_exportable_input(step)):
+    if step.command.has_secret or not _has_exportable_input(step, step.command):
         text = _("The step “{title}” contains a password or file content and cannot be written to a script.")
         raise InvalidInput(text.format(title=step.title), hint=_("Run the plan from the application instead."))
 
 
-def _has_exportable_input(step: Step) -> bool:
-    """Return whether the input can go into a script.
+def _has_exportable_input(step: Step, command: Command) -> bool:
+    """Return whether the input of the step's command or undo command, if it has any, can go into a script.
 
     The input of local commands is not secret, but it may be binary. Other input must be shown in full by the plan.
     """
-    stdin = step.command.stdin
+    stdin = command.stdin
     if b"\0" in stdin:
         return False
-    if not step.node and stdin.isascii():
+    if not stdin or (not step.node and stdin.isascii()):
         return True
     text = stdin.decode("utf-8", "surrogateescape")
     return step.shows_input and mask_text(text) == text
@@ -99,12 +99,10 @@ def _step_lines(plan: Plan, profile: Profile, number: int, step: Step) -> Iterat
     yield from _comment(headline)
     for prompt in step.prompts:
         yield from _comment(_("Automatically confirmed: {prompt}").format(prompt=prompt))
-    if step.undo:
+    if step.undo and (not step.node or _has_exportable_input(step, step.undo)):
         yield from _comment(_("To undo: {command}").format(command=command_line(step.undo, profile, step.node)))
     yield f"printf '%s\\n' {shlex.quote(headline)} >&2"
     line = command_line(step.command, profile, step.node)
-    if step.node:
-        line = _with_input(line, step.command)
     yield from _run_lines(line, step.expect or _expected_txn_output(step))
     if step.follow:  # The command starts background work.
         yield from _wait_lines(step, last=number == len(plan.steps))
@@ -149,15 +147,16 @@ def _wait_lines(step: Step, *, last: bool) -> Iterator[str]:
 
 def command_line(command: Command, profile: Profile, node: str) -> str:
     """Return the line for the local shell: an `ssh` call, or the command itself if it has no node."""
-    return ssh_line(command, profile, node) if node else _local_line(command, profile)
+    line = ssh_line(command, profile, node) if node else _local_line(command, profile)
+    return _with_input(line, command)
 
 
 def _local_line(command: Command, profile: Profile) -> str:
-    """Format a command that runs on this workstation, with its input supplied by printf."""
+    """Format a command that runs on this workstation."""
     # Name the cluster, or the script could act on another workstation's default cluster.
     if command.argv[0] == "nasclustergui":
-        return _with_input(f"{command} --cluster {shlex.quote(profile.name)}", command)
-    return _with_input(f"ETCDCTL_API=3 {command}", command)
+        return f"{command} --cluster {shlex.quote(profile.name)}"
+    return f"ETCDCTL_API=3 {command}"
 
 
 def _with_input(line: str, command: Command) -> str:

@@ -204,3 +204,22 @@ def test_profile_command_names_its_cluster() -> None:
     command = Command(("nasclustergui", "profile", "node", "remove", "node1"), root=False)
     script = to_script(_plan(Step("Remove node1 from the profile", "", command, "profile")), PROFILE)
     assert "\nnasclustergui profile node remove node1 --cluster lab </dev/null\n" in script
+
+
+def _script_that_replaces(target: Path, old: bytes) -> str:
+    write = Command(("dd", f"of={target}"), stdin=b"new")
+    undo = Command(write.argv, stdin=old)
+    return to_script(_plan(Step("Write a file", "node1", write, "nodes", undo=undo, args=SHOW_STDIN)), PROFILE)
+
+
+def test_undo_command_includes_its_input(shell: Shell) -> None:
+    target = shell.folder / "written"
+    undo_line = _script_that_replaces(target, b"old").partition("# To undo: ")[2].splitlines()[0]
+    assert shell.run(f"#!/bin/sh\n{undo_line}\n").returncode == 0
+    assert target.read_bytes() == b"old"
+
+
+def test_undo_command_with_a_password_in_its_input_is_left_out() -> None:
+    script = _script_that_replaces(Path("file"), b"auth_pass hunter2\n")
+    assert "hunter2" not in script
+    assert "To undo" not in script
