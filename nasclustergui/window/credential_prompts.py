@@ -215,6 +215,14 @@ def _dialog_texts(kind: PromptKind) -> tuple[str, str, str]:
     }[kind]
 
 
+def _privacy_note(kind: PromptKind) -> str:
+    if kind in _PASSPHRASE_KINDS:
+        return _("It stays on this workstation and is never logged")
+    if kind in (PromptKind.SERVER_SECRET, PromptKind.ETCD_PASSWORD):
+        return _("It is encrypted only with HTTPS, and never logged")
+    return _("It is sent encrypted and never logged")
+
+
 class CredentialDialog(SmallDialog):
     """Prompts for a password or passphrase. Show it with `open()`, then call `answer()`.
 
@@ -273,10 +281,7 @@ class CredentialDialog(SmallDialog):
 
     def _update(self) -> None:
         missing = not self.field.text()
-        privacy_note = _("It is sent encrypted and never logged")
-        if self.prompt.kind in _PASSPHRASE_KINDS:
-            privacy_note = _("It stays on this workstation and is never logged")
-        self._note.set_text(self._empty_field_hint if missing else privacy_note)
+        self._note.set_text(self._empty_field_hint if missing else _privacy_note(self.prompt.kind))
         self.ok_button.set_enabled(not missing, self._empty_field_hint)
 
     def _on_reveal(self) -> None:

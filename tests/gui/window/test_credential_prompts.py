@@ -212,3 +212,10 @@ def test_screenshots(qtbot: QtBot, output: Path, name: str, scale: float) -> Non
         qtbot.keyClicks(dialog.field, "geheim")
         size = "" if scale == 1.0 else f"-{scale:.0%}".rstrip("%")
         assert dialog.grab().save(str(output / f"dialog-{what}-{name}{size}.png"))
+
+
+@pytest.mark.parametrize("kind", [PromptKind.SERVER_SECRET, PromptKind.ETCD_PASSWORD])
+def test_encryption_is_not_promised_outside_ssh(window: QWidget, kind: PromptKind) -> None:
+    dialog = CredentialDialog(LoginPrompt(kind, "Password", "reader"), PROFILE, parent=window)
+    dialog.field.setText("secret")
+    assert "only with HTTPS" in dialog._note.text()
