@@ -32,7 +32,7 @@ def read_lifecycle_steps(cluster: Cluster, node: str, event: LifecycleEvent, job
     if spec is None or (server := state.node(spec.node)) is None:
         return _skipped(node, _("The application has not set up Loki on any reachable node."))
     if not server.port_in_use:
-        return _skipped(node, _("Loki is not listening on port 3100 of {node}.").format(node=server.node))
+        return _skipped(node, _not_listening_text(server))
     path = spec.alloy_file.path
     if (
         path
@@ -63,14 +63,27 @@ def _leave_steps(state: LokiSetupState, node: str) -> LifecycleSteps:
         text = _("The nodes keep sending their logs there until you set up Loki on another node.")
         return LifecycleSteps(consequences=(Consequence(Severity.WARN, title, text),))
     result = list(steps.removal_steps(facts))
+    warnings = []
     for server in state.nodes:
-        if server.spec and node in server.spec.senders:
+        if server.spec is None or node not in server.spec.senders:
+            continue
+        if server.port_in_use:
             senders = {name: addresses for name, addresses in server.spec.senders.items() if name != node}
             result += steps.loki_steps(server, replace(server.spec, senders=senders))
-    return LifecycleSteps(tuple(result))
+        else:  # A Loki that cannot start must not keep a node from leaving.
+            title = _("{node} keeps its access to Loki").format(node=node)
+            warnings.append(_setup_reminder(title, _not_listening_text(server)))
+    return LifecycleSteps(tuple(result), tuple(warnings))
 
 
 def _skipped(node: str, reason: str) -> LifecycleSteps:
     title = _("{node} will not send its logs to Loki").format(node=node)
-    text = join_sentences(reason, _("Set up Loki again afterwards."))
-    return LifecycleSteps(consequences=(Consequence(Severity.WARN, title, text),))
+    return LifecycleSteps(consequences=(_setup_reminder(title, reason),))
+
+
+def _setup_reminder(title: str, reason: str) -> Consequence:
+    return Consequence(Severity.WARN, title, join_sentences(reason, _("Set up Loki again afterwards.")))
+
+
+def _not_listening_text(server: LokiNodeFacts) -> str:
+    return _("Loki is not listening on port 3100 of {node}.").format(node=server.node)

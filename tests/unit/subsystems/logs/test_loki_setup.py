@@ -7,6 +7,7 @@ import pytest
 
 from nasclustergui.core.errors import InvalidInput, Unreachable
 from nasclustergui.core.plan import Risk
+from nasclustergui.subsystems.logs.loki_setup.lifecycle import _leave_steps
 from nasclustergui.subsystems.logs.loki_setup.model import LokiNodeFacts, LokiSetupState, LokiSpec, PackageFile
 from nasclustergui.subsystems.logs.loki_setup.plans import plan_set_up_loki, with_current_senders
 
@@ -56,3 +57,13 @@ def test_stored_logs_are_protected() -> None:
     assert plan_set_up_loki(state, replace(SPEC, retention_days=7), "test").risk is Risk.DESTRUCTIVE
     with pytest.raises(InvalidInput, match="remove it first"):
         plan_set_up_loki(state, replace(SPEC, storage="/srv"), "test")
+
+
+def test_leaving_node_restarts_only_a_running_loki() -> None:
+    server = replace(FIRST, spec=replace(SPEC, senders={"node1": FIRST.addresses, "node2": SECOND.addresses}))
+    leaving = replace(SECOND, managed=("alloy",))
+    running = _leave_steps(LokiSetupState((replace(server, port_in_use=True), leaving)), "node2")
+    assert "Start Loki" in [step.title for step in running.steps]
+    stopped = _leave_steps(LokiSetupState((server, leaving)), "node2")
+    assert [step.title for step in stopped.steps] == ["Remove Alloy"]
+    assert [warning.title for warning in stopped.consequences] == ["node2 keeps its access to Loki"]
