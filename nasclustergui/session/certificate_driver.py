@@ -140,14 +140,7 @@ class CertificateDriver:
         signer = self._unlock()
         self._require_trusted(self._authority.certificate_file)
         signer.write_client_files(name, folder)
-        profile = self._session.profile
-        # SSH keys, known hosts and the etcd login are personal.
-        shared = replace(
-            profile,
-            ssh=SshDefaults(user=profile.ssh.user, port=profile.ssh.port),
-            nodes=tuple(replace(node, identity_files=()) for node in profile.nodes),
-            etcd=authority.with_client_files(replace(profile.etcd, user=""), Path("~", folder.name)),
-        )
+        shared = administrator_profile(self._session.profile, Path("~", folder.name))
         profiles.save_profile(shared, folder / ADMINISTRATOR_PROFILE)
 
     def _file_difference(self, node: str, path: str, job: Job) -> str:
@@ -172,6 +165,18 @@ class CertificateDriver:
         if certificates.only_certificates(served.pem) in self._read(node, path, job):
             return ""
         return _("{url} still serves another certificate.").format(url=url)
+
+
+def administrator_profile(profile: Profile, folder: Path) -> Profile:
+    """Return the profile for an administrator whose certificate is in `folder`, without personal files and logins."""
+    return replace(
+        profile,
+        ssh=SshDefaults(user=profile.ssh.user, port=profile.ssh.port),
+        nodes=tuple(replace(node, identity_files=()) for node in profile.nodes),
+        etcd=authority.with_client_files(replace(profile.etcd, user=""), folder),
+        prometheus=replace(profile.prometheus, user="", ca=""),
+        loki=replace(profile.loki, user="", ca=""),
+    )
 
 
 def _connected(profile: Profile, endpoints: Sequence[str]) -> Profile:
