@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field, replace
 from enum import StrEnum
+from urllib.parse import urlsplit
 
 from nasclustergui.core.i18n import _
 
@@ -112,6 +113,11 @@ class ServerProfile:
     ca: str = ""
     tenant: str = ""
     node_label: str = ""
+
+    @property
+    def port(self) -> int:
+        url = urlsplit(self.url)
+        return url.port or (443 if url.scheme == "https" else 80)
 
 
 @dataclass(frozen=True)

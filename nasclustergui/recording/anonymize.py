@@ -7,8 +7,9 @@ import re
 from collections.abc import Iterable, Mapping
 from ipaddress import IPv6Address
 from types import MappingProxyType
+from urllib.parse import urlsplit
 
-from nasclustergui.core.profile import Profile
+from nasclustergui.core.profile import Profile, ServerKind
 from nasclustergui.recording.text_transform import TextTransform, identity
 
 DOMAIN = "example.net"
@@ -49,6 +50,25 @@ def replacer(table: Mapping[str, str]) -> TextTransform:
     return lambda text: pattern.sub(lambda match: replacements[match[0].lower()], text)
 
 
+def _is_host_name(host: str) -> bool:
+    return bool(re.search(r"[a-z]", host, re.IGNORECASE)) and ":" not in host
+
+
+def _server_pseudonyms(profile: Profile) -> dict[str, str]:
+    """Return pseudonyms for the host names of the profile's Prometheus and Loki, unless these are nodes."""
+    pseudonyms = {}
+    for number, kind in enumerate(ServerKind, 1):
+        server = profile.server(kind)
+        host = urlsplit(server.url).hostname or ""
+        if not _is_host_name(host) or host in ("localhost", *profile.hosts):
+            continue
+        if "." in host:
+            pseudonyms[host] = f"server{number}.{DOMAIN}"
+        else:  # Without the port, it may be a word that the application needs, such as "prometheus".
+            pseudonyms[f"{host}:{server.port}"] = f"server{number}:{server.port}"
+    return pseudonyms
+
+
 class Anonymizer:
     """A callable that replaces everything in a text that could identify the cluster's owner.
 
@@ -72,9 +92,10 @@ class Anonymizer:
         for number, node in enumerate(nodes, 1):
             self.replacements[node.name] = f"node{number:0{width}}"
             first, _dot, domain = node.host.partition(".")
-            if re.search(r"[a-z]", node.host, re.IGNORECASE) and ":" not in node.host:
+            if _is_host_name(node.host):
                 self.replacements.setdefault(first, f"host{number:0{width}}")
                 self.replacements |= {domain: DOMAIN} if "." in domain or len(domain) > 3 else {}
+        self.replacements |= _server_pseudonyms(profile)
         self.replacements |= {profile.name: "cluster"} | ({profile.location: "somewhere"} if profile.location else {})
         words = sorted({word.strip() for word in extra_words} - {""})
         self.kept_words = tuple(word for word in words if word.lower() in _RESERVED_WORDS)

@@ -8,7 +8,7 @@ import re
 
 from nasclustergui.core.masking import HIDDEN
 from nasclustergui.core.profile import Profile
-from nasclustergui.local.paths import data_dir
+from nasclustergui.local.paths import certificates_dir, data_dir
 from nasclustergui.recording.text_transform import transform_body
 
 _CERTIFICATE_PATTERN = re.compile(r"-----BEGIN CERTIFICATE-----[^-]*+-----END CERTIFICATE-----")
@@ -21,12 +21,13 @@ class WorkstationFilter:
 
     def __init__(self, profile: Profile) -> None:
         files = [profile.etcd.ca, profile.etcd.cert, profile.etcd.key, profile.ssh.known_hosts, profile.ssh.config]
+        files += [profile.prometheus.ca, profile.loki.ca]
         files += profile.ssh.identity_files
         files += [file for node in profile.nodes for file in node.identity_files]
         paths = {form for file in files if file for form in (file, os.path.expanduser(file))}
         private = (path for path in paths if os.path.dirname(path) and not path.startswith(_ALSO_ON_NODES))
         names = {path: os.path.basename(path) for path in private}
-        names[str(data_dir())] = data_dir().name
+        names |= {str(folder): folder.name for folder in (data_dir(), certificates_dir())}
         home = os.path.expanduser("~")
         if home not in ("/", "/root", "~"):  # These identify no one, and the nodes have them too.
             names[os.path.join(home, "")] = "~/"

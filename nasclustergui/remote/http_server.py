@@ -57,7 +57,7 @@ class HttpServer:
         self._secret_question = (PromptKind.SERVER_SECRET, self.settings.user, self.settings.url, profile.name)
         is_loopback = self._host in ("localhost", "127.0.0.1", "::1")
         self.own_node = self.settings.node if is_loopback else profile.hosts.get(self._host, "")
-        self.port = self._url.port or (443 if self._uses_tls else 80)
+        self.port = self.settings.port
         self.name = f"{self.own_node or self._host}:{self.port}"
 
     def request(

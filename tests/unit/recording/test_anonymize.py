@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 import json
+from dataclasses import replace
 
 import pytest
 
 from nasclustergui.core.codec import from_plain
-from nasclustergui.core.profile import NodeProfile, Profile
+from nasclustergui.core.profile import NodeProfile, Profile, ServerProfile
+from nasclustergui.local.paths import certificates_dir
 from nasclustergui.recording.anonymize import Anonymizer, replacer
 from nasclustergui.recording.answers import dump_masked
 from nasclustergui.recording.text_transform import transform_body, transform_text
+from nasclustergui.recording.workstation_filter import WorkstationFilter
 from nasclustergui.subsystems.docker.model import DockerState
 from tests.support.docker_states import busy
 
@@ -104,3 +107,24 @@ def test_length_prefixes_are_updated() -> None:
         "n": ["n", 1, None],
     }
     assert transform_body(b"1.0 2.0\nfra-ab \xff", replacer({"fra-ab": "n"})) == b"1.0 2.0\nn \xff"
+
+
+@pytest.mark.parametrize(
+    ("url", "text", "expected"),
+    [
+        ("https://Prometheus.meyer.example/sub", "prometheus.meyer.example:443", "server1.example.net:443"),
+        ("https://meyer-metrics", "meyer-metrics:443", "server1:443"),
+        ("http://prometheus:9090", "prometheus on prometheus:9090", "prometheus on server1:9090"),
+        ("http://fra-b.meyer.example.com", "fra-b.meyer.example.com", "node3.example.net"),
+        ("http://192.168.7.50", "192.168.7.50:80", "10.0.0.1:80"),
+        ("http://localhost:9090", "localhost:9090", "localhost:9090"),
+    ],
+)
+def test_existing_server_is_replaced(url: str, text: str, expected: str) -> None:
+    assert Anonymizer(replace(PROFILE, prometheus=ServerProfile(url)))(text) == expected
+
+
+def test_paths_of_ca_files_are_removed() -> None:
+    profile = replace(PROFILE, prometheus=ServerProfile(ca="/srv/jo/a.crt"), loki=ServerProfile(ca="/srv/jo/b.crt"))
+    body = json.dumps([profile.prometheus.ca, profile.loki.ca, f"{certificates_dir()}/ca.crt"]).encode()
+    assert json.loads(WorkstationFilter(profile)("read", body)) == ["a.crt", "b.crt", "certificates/ca.crt"]
