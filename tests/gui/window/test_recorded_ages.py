@@ -2,10 +2,15 @@
 
 from __future__ import annotations
 
+import pytest
 from pytestqt.qtbot import QtBot
 
 from nasclustergui.core.clock import wall_time
+from nasclustergui.core.units import short_time
+from nasclustergui.recording.playback import Playback
+from nasclustergui.subsystems.etcd.access.view.section import AccessSection
 from nasclustergui.subsystems.gluster.clients.view.section import ClientsSection
+from nasclustergui.subsystems.gluster.peers.view.section import PeersSection
 from nasclustergui.subsystems.gluster.quota.view import QuotaSection
 from nasclustergui.subsystems.gluster.split_brain.view.section import SplitBrainSection
 from nasclustergui.ui.pages.section import DATED_AFTER
@@ -39,3 +44,28 @@ def test_service_log_says_that_it_was_not_recorded(qtbot: QtBot) -> None:
     with demo_window(qtbot) as demo:
         demo.workspace.run_action("docker.logs:indexer")
         assert demo.shown(EmptyPlaceholder).title.text() == "This log is not in the recording"
+
+
+def test_peers_and_certificates_show_when_they_were_last_recorded(
+    qtbot: QtBot, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    with demo_window(qtbot) as demo:
+        recorded_at = wall_time() - 600
+        real_answer = Playback.answer
+
+        def older_answer(playback, source, request, at=None):
+            answer = real_answer(playback, source, request, at)
+            return answer and answer._replace(until=recorded_at)
+
+        monkeypatch.setattr(Playback, "answer", older_answer)
+        demo.workspace.run_action("gluster.peers")
+        peers = demo.shown(PeersSection)
+        demo.wait(lambda: peers.reading.value)
+        assert peers.action_bar.status() == f"As of {short_time(recorded_at)}"
+
+        demo.workspace.run_action("config.access")
+        access = demo.shown(AccessSection)
+        access.select("certificates")
+        demo.wait(lambda: access.certificates.tls)
+        assert access.certificates.tls.read_at == recorded_at
+        assert f"As of {short_time(recorded_at)}" in access.certificates.note.text()

@@ -8,7 +8,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from functools import partial
 
-from nasclustergui.core.clock import wall_time
+from nasclustergui.core.clock import collect_response_times, response_time, wall_time
 from nasclustergui.core.errors import Cancelled, NasError, StoreError
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather
@@ -83,7 +83,8 @@ def _read_roles(store: Store, job: Job) -> tuple[EtcdRole, ...]:
 def read_tls_state(store: Store, job: Job) -> TlsState:
     """Read the certificate of each endpoint and the profile's own certificates."""
     job.check()
-    return TlsState(endpoint_states(store.client), own_files(store.client), wall_time())
+    with collect_response_times():
+        return TlsState(endpoint_states(store.client), own_files(store.client), response_time())
 
 
 EXPIRY_CHECK_INTERVAL = 3600.0

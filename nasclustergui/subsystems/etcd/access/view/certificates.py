@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import time
 
+from nasclustergui.core.clock import is_playback
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
@@ -92,7 +93,8 @@ class CertificatesPane(TablePane):
         if self.tls is not None:
             names = {node.host: node.name for node in self.reader.profile.nodes}
             shown += rows.certificate_rows(self.tls, names, stale=self._tls_error is not None)
-            notes.append(_("Checked at {time}.").format(time=short_time(self.tls.read_at)))
+            text = _("As of {time}") if is_playback() else _("Checked at {time}.")
+            notes.append(text.format(time=short_time(self.tls.read_at)))
         if inventory is not None:
             shown += rows.node_file_rows(inventory, stale=inventory_error is not None)
         self.show_rows(shown, join_sentences(*notes))

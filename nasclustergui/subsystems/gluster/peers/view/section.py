@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from functools import partial
 
+from nasclustergui.core.clock import is_playback
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import N_, _, ngettext
 from nasclustergui.core.units import short_time
@@ -100,7 +101,12 @@ class PeersSection(StorageSection):
 
     def _on_survey(self) -> None:
         error = self.reading.error
-        text = _("Could not query the nodes: {reason}") if error else _("Each node queried directly at {time}")
+        if error:
+            text = _("Could not query the nodes: {reason}")
+        elif is_playback():  # a recording knows for how long a response stayed the same, but not each time it was read
+            text = _("As of {time}")
+        else:
+            text = _("Each node queried directly at {time}")
         self.action_bar.set_status(text.format(reason=error, time=short_time(self.reading.at)))
         self._show()
         diagnosis = self.diagnosis
