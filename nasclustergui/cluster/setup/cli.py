@@ -6,7 +6,7 @@ import shlex
 import sys
 from argparse import Namespace
 from collections.abc import Callable
-from contextlib import closing
+from contextlib import closing, nullcontext
 from functools import partial
 from pathlib import Path
 from typing import Any, TypeVar
@@ -14,6 +14,7 @@ from typing import Any, TypeVar
 from nasclustergui.cluster.setup.checks.model import CheckReport, check_title
 from nasclustergui.cluster.setup.checks.read import check_machines
 from nasclustergui.cluster.setup.description_file import example_description, read_description
+from nasclustergui.cluster.setup.lock import acquire_setup_lock
 from nasclustergui.cluster.setup.login import SetupCredentials, log_in
 from nasclustergui.cluster.setup.login_keys import key_steps
 from nasclustergui.cluster.setup.plans import plan_setup
@@ -55,7 +56,9 @@ def setup(options: Namespace) -> Exit:
     if options.cluster not in ("", description.name):
         raise InvalidInput(_("The description names the cluster. Leave out --cluster."), field="cluster")
     credentials = SetupCredentials(StoredCredentials(SecretStore(), _prompt_handler(options.password_file)))
-    with closing(SetupSession(description, credentials)) as session:
+    only_reads = options.check or options.dry_run or options.script
+    lock = nullcontext() if only_reads else acquire_setup_lock(description.name, options.wait_lock)
+    with lock, closing(SetupSession(description, credentials)) as session:
         print_note(_("Checking the machines…"))
         confirm = partial(confirm_host_key, fingerprints=options.trust)
         login_errors = _read(partial(log_in, session.description, session.nodes, credentials, confirm_host_key=confirm))

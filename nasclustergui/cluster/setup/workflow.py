@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import threading
 from collections.abc import Mapping
-from contextlib import closing
+from contextlib import ExitStack, closing
 from dataclasses import dataclass, field, replace
 from functools import partial
 from pathlib import Path
@@ -12,6 +12,7 @@ from pathlib import Path
 from nasclustergui.cluster.setup.checks.model import CheckReport
 from nasclustergui.cluster.setup.checks.read import check_machines
 from nasclustergui.cluster.setup.description import ClusterDescription, ServicesDescription, StorageDescription
+from nasclustergui.cluster.setup.lock import acquire_setup_lock
 from nasclustergui.cluster.setup.login import SetupCredentials, log_in
 from nasclustergui.cluster.setup.login_keys import key_steps
 from nasclustergui.cluster.setup.plans import plan_setup
@@ -52,6 +53,7 @@ class SetupWorkflow:
         self._credentials = credentials
         self._session: SetupSession | None = None  # That of the latest plan.
         self._lock = threading.Lock()
+        self._setup_lock = ExitStack()
 
     def inspect(self, description: ClusterDescription, job: Job) -> SetupInspection:
         """Check the machines without the storage network and the services, which are chosen later."""
@@ -63,11 +65,23 @@ class SetupWorkflow:
             return SetupInspection(report, gather(tasks, job))
 
     def propose(self, description: ClusterDescription, job: Job) -> SetupProposal:
-        """Check the machines against the whole description, and plan what is missing."""
-        with self._lock:
+        """Check the machines against the whole description, and plan what is missing.
+
+        A plan keeps other setups of the cluster out until it has run or the workflow is closed. Raises LockHeld.
+        """
+        with ExitStack() as cleanup:
+            with self._lock:
+                job.check()
+                self.close()
+                self._setup_lock = cleanup.enter_context(acquire_setup_lock(description.name))
+                session = self._session = SetupSession(description, self._credentials)
+            proposal = self._plan(session, job)
             job.check()
-            self.close()
-            session = self._session = SetupSession(description, self._credentials)
+            if proposal.plan is not None:
+                cleanup.pop_all()
+            return proposal
+
+    def _plan(self, session: SetupSession, job: Job) -> SetupProposal:
         proposal = SetupProposal(self._check(session, job), session.profile)
         if proposal.report.obstacles:
             return proposal
@@ -87,13 +101,15 @@ class SetupWorkflow:
     def run(self, plan: Plan, job: Job, *, confirmed: str, outcomes: list[StepOutcome]) -> None:
         """Run the latest plan. `outcomes` is kept up to date meanwhile."""
         assert self._session is not None
-        self._session.executor.run(plan, job, confirmed=confirmed, outcomes=outcomes)
+        with self._setup_lock:
+            self._session.executor.run(plan, job, confirmed=confirmed, outcomes=outcomes)
 
     @property
     def profile_file(self) -> Path | None:
         return self._session.file if self._session else None
 
     def close(self) -> None:
-        """Close the connections without waiting. May be called from any thread."""
+        """Close the connections without waiting, and release the lock. May be called from any thread."""
         if self._session is not None:
             self._session.close()
+        self._setup_lock.close()

@@ -15,6 +15,7 @@ from nasclustergui.cluster.setup.checks.report import build_report
 from nasclustergui.cluster.setup.description import ClusterDescription, ServicesDescription
 from nasclustergui.cluster.setup.description_file import read_description, write_description
 from nasclustergui.cluster.setup.drafts import list_drafts
+from nasclustergui.cluster.setup.lock import acquire_setup_lock
 from nasclustergui.cluster.setup.workflow import SetupProposal, SetupWorkflow
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import NasError, Unreachable
@@ -216,3 +217,11 @@ def test_equal_findings_are_listed_once_and_worst_first() -> None:
         report_with(survey(1, cores=2), survey(2, cores=2), survey(3, free_bytes={"/": 0})).findings
     )
     assert [[finding.node for finding in group] for group in groups[:2]] == [["node3"], ["node1", "node2"]]
+
+
+def test_second_setup_of_a_cluster_is_refused(qtbot: QtBot, wizard: SetupWizard, workflow: Mock) -> None:
+    workflow.propose.side_effect = lambda description, _job: acquire_setup_lock(description.name)
+    with acquire_setup_lock("web"):
+        go_to(qtbot, wizard, wizard.plan_step)
+    assert any("Another setup of cluster web" in banner.title() for banner in wizard.plan_step.findChildren(Banner))
+    assert not wizard.next_button.isEnabled()
