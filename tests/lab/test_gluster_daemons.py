@@ -75,6 +75,19 @@ def test_two_peers_lose_each_other(app: MonitoredApp, cluster: Lab, nodes: tuple
     app.wait_healthy()
 
 
+@pytest.mark.parametrize(("node", "target"), [(3, "DROP"), pytest.param(1, "REJECT", marks=pytest.mark.long)])
+def test_firewall_blocks_brick_ports_without_clients(app: MonitoredApp, cluster: Lab, node: int, target: str) -> None:
+    volume = app.wait_volume("files", lambda volume: all(brick.port for brick in volume.bricks), "the ports")
+    cluster.sh(node, f"iptables -A INPUT ! -i lo -p tcp --syn --dport 49152:60999 -j {target}")
+    try:
+        app.session.expire()  # open ports are only tested every few minutes
+        app.wait_for_alert(f"Brick port {volume.bricks[node - 1].port} on node{node} is blocked", TIMEOUT)
+        wait_for_status(app, cluster, f"gluster/brick-ports/node{node}")
+    finally:
+        cluster.sh(node, "iptables -F INPUT")
+    app.wait_healthy()
+
+
 @pytest.mark.long
 def test_dead_self_heal_daemon(app: MonitoredApp, cluster: Lab, monkeypatch: pytest.MonkeyPatch) -> None:
     with monkeypatch.context() as patch:

@@ -21,7 +21,7 @@ from nasclustergui.machines.details.smart import Smart
 from nasclustergui.machines.model import Link
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.etcd.model import Drain, Member, MemberAlarm, Registration
-from nasclustergui.subsystems.gluster.model import PeerState, TaskKind, TaskState, Volume, VolumeType
+from nasclustergui.subsystems.gluster.model import BlockedPort, PeerState, TaskKind, TaskState, Volume, VolumeType
 from nasclustergui.subsystems.scaling.model import PeakUsage, ScalingEngine, ScalingState
 from tests.recorded import balancer_troubles, discovery_problems, docker_troubles, gluster_troubles
 from tests.recorded.pools import GIB, peer, state, task, volume, with_bricks
@@ -210,6 +210,8 @@ def _peers() -> Iterator[tuple[str, ClusterState]]:
     yield "two peers have lost each other", _pool(volume(), lost_peer_connections=(("node2", "node3"),))
     without_daemon = replace(volume(), shd_online={"node2": False})
     yield "a self-heal daemon has stopped", _pool(without_daemon, stopped_heal_daemons=("node2",))
+    blocked = BlockedPort("node2", "node2", 49152, tested_from="node1")
+    yield "a brick port is blocked", _pool(volume(), blocked_ports=(blocked,))
 
 
 def _etcd() -> Iterator[tuple[str, ClusterState]]:

@@ -1,4 +1,4 @@
-"""Detect faults that leave all bricks online: peers that have lost each other, and stopped self-heal daemons."""
+"""Detect faults that leave all bricks online: lost peer connections, blocked ports and stopped self-heal daemons."""
 
 from __future__ import annotations
 
@@ -6,8 +6,9 @@ from collections import Counter
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity
-from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
+from nasclustergui.subsystems.gluster.parallel import group_by_key
 from nasclustergui.subsystems.gluster.self_heal import is_daemon_disabled
 
 
@@ -33,6 +34,39 @@ def peer_connection_problems(state: GlusterState) -> Iterator[Problem]:
             action=Action("gluster.peers", name, _("Show peer")),
             subject=name,
             explained_by=name,
+        )
+
+
+def blocked_port_problems(state: GlusterState) -> Iterator[Problem]:
+    """Report each node with running bricks that another node cannot connect to."""
+    for node, blocked in group_by_key((port.node, port) for port in state.blocked_ports).items():
+        ports = sorted({item.port for item in blocked})
+        sources = summarize_names(sorted({item.tested_from for item in blocked}))
+        volumes = [
+            volume.name
+            for volume in state.volumes
+            if any(brick.node == node and brick.port in ports for brick in volume.bricks)
+        ]
+        title = ngettext(
+            "Brick port {ports} on {node} is blocked", "Brick ports {ports} on {node} are blocked", len(ports)
+        )
+        text = _(
+            "From {sources}, glusterd on {node} is reachable, but running bricks of {volumes} are not. "
+            "New mounts and self-heal may be unable to use these bricks."
+        )
+        remedy = _(
+            "In the firewall on {node} and on the way there, allow the TCP ports from base-port to max-port in "
+            "glusterd.vol (by default 49152-60999) for all nodes and clients."
+        )
+        yield Problem(
+            key=f"gluster/brick-ports/{node}",
+            severity=Severity.WARN,
+            title=title.format(ports=summarize_names([str(port) for port in ports]), node=node),
+            text=text.format(sources=sources, node=node, volumes=summarize_names(volumes)),
+            todo=(remedy.format(node=node),),
+            action=Action("gluster.peers", node, _("Show peer")),
+            subject=node,
+            explained_by=node,
         )
 
 

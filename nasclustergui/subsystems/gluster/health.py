@@ -15,7 +15,11 @@ from nasclustergui.subsystems.gluster.brick_health import (
     volume_problem,
 )
 from nasclustergui.subsystems.gluster.client_health import client_problems
-from nasclustergui.subsystems.gluster.daemon_health import heal_daemon_problems, peer_connection_problems
+from nasclustergui.subsystems.gluster.daemon_health import (
+    blocked_port_problems,
+    heal_daemon_problems,
+    peer_connection_problems,
+)
 from nasclustergui.subsystems.gluster.layout import MAX_DATA_BRICKS
 from nasclustergui.subsystems.gluster.model import (
     GlusterState,
@@ -50,6 +54,7 @@ def find_problems(state: GlusterState) -> tuple[Problem, ...]:
             detected += client_problems(volume)
     detected += peer_connection_problems(state)
     detected += heal_daemon_problems(state)
+    detected += blocked_port_problems(state)
     detected += _no_pool_problems(state)
     detected += _version_problems(state)
     detected += status_read_problems(state)

@@ -166,6 +166,7 @@ class GlusterManager(Manager[GlusterState]):
             stopped_heal_daemons=tuple(
                 sorted(peer_names[uuid] for uuid in reading.stopped_heal_daemons if uuid in peer_names)
             ),
+            blocked_ports=self._liveness.ports.blocked_ports(merged),
         )
 
     def read_once(self, job: Job) -> GlusterState:
@@ -186,7 +187,9 @@ class GlusterManager(Manager[GlusterState]):
         findings = self._liveness.findings
         state = self.read(job, status_timeout=status_timeout)
         self._liveness.wait(job)
-        return state if self._liveness.findings == findings else self.read(job)
+        blocked_ports = self._liveness.ports.blocked_ports(state.volumes)
+        is_current = self._liveness.findings == findings and state.blocked_ports == blocked_ports
+        return state if is_current else self.read(job)
 
     def disconnected_nodes(self, job: Job) -> frozenset[str]:
         return frozenset(

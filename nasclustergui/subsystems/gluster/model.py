@@ -183,6 +183,16 @@ class PartialClient:
 
 
 @dataclass(frozen=True)
+class BlockedPort:
+    """The port of a running brick on `node` that the node `tested_from` cannot reach, although it reaches glusterd."""
+
+    node: str
+    host: str
+    port: int
+    tested_from: str
+
+
+@dataclass(frozen=True)
 class NodeProgress:
     """The progress of a rebalance or remove-brick on one node, from `… status --xml`.
 
@@ -422,6 +432,7 @@ class GlusterState:
     standalone_nodes: tuple[str, ...] = ()
     lost_peer_connections: tuple[tuple[str, str], ...] = ()
     stopped_heal_daemons: tuple[str, ...] = ()
+    blocked_ports: tuple[BlockedPort, ...] = ()
 
     def volume(self, name: str) -> Volume | None:
         return next((volume for volume in self.volumes if volume.name == name), None)

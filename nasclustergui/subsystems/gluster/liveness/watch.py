@@ -10,6 +10,7 @@ from dataclasses import dataclass, field
 
 from nasclustergui.core.errors import Cancelled, NasError
 from nasclustergui.core.job import Job
+from nasclustergui.subsystems.gluster.liveness.ports import BrickPortWatch
 from nasclustergui.subsystems.gluster.liveness.read import (
     RECONNECT_SECONDS,
     BrickSurvey,
@@ -36,11 +37,13 @@ class LivenessFindings:
         hung_bricks: The name and process ID of each brick that did not respond.
         partial_clients: The clients that are missing a brick, by volume name.
         investigated_counts: The irregular connection counts for which `partial_clients` was determined, by volume name.
+        responding_bricks: The names of the bricks that answered on their own node.
     """
 
     hung_bricks: frozenset[tuple[str, int | None]] = frozenset()
     partial_clients: Mapping[str, tuple[PartialClient, ...]] = field(default_factory=dict)
     investigated_counts: Mapping[str, ConnectionCounts] = field(default_factory=dict)
+    responding_bricks: frozenset[str] = field(default=frozenset(), compare=False)
 
     @property
     def failing(self) -> bool:
@@ -109,7 +112,7 @@ def examine(
         clients |= {volume.name: partial_machines(volume, survey) for volume in suspects}
 
     hung = frozenset((brick.name, brick.pid) for volume in volumes for brick in survey.hung_bricks(volume))
-    return LivenessFindings(hung, clients, explained)
+    return LivenessFindings(hung, clients, explained, responding_bricks=frozenset(survey.connections))
 
 
 class LivenessWatch:
@@ -124,6 +127,7 @@ class LivenessWatch:
         self._ended_at: float | None = None
         self._has_run = False
         self.findings = LivenessFindings()
+        self.ports = BrickPortWatch(pool)
 
     def start_if_due(self, volumes: Sequence[Volume]) -> None:
         """Start a round in the background if one is due."""
@@ -142,6 +146,7 @@ class LivenessWatch:
 
     def expire(self) -> None:
         """Make the next round due at once."""
+        self.ports.expire()
         with self._lock:
             self._ended_at = None
 
@@ -155,6 +160,7 @@ class LivenessWatch:
             else:
                 self.findings = examine_first(self._pool, volumes, self._job)
             self._has_run = True
+            self.ports.update(volumes, self.findings.responding_bricks, self._job)
         except Cancelled:
             pass
         finally:
