@@ -36,6 +36,11 @@ from nasclustergui.remote.ssh.tunnel import request_deadline
 if TYPE_CHECKING:
     from nasclustergui.remote.ssh.nodes import SshNodes
 
+SECRET_VARIABLES = {
+    ServerKind.PROMETHEUS: "NASCLUSTERGUI_PROMETHEUS_SECRET",
+    ServerKind.LOKI: "NASCLUSTERGUI_LOKI_SECRET",
+}
+
 
 class HttpServer:
     """An `HttpService` for the profile's Prometheus or Loki. Thread-safe.
@@ -53,7 +58,7 @@ class HttpServer:
         self._url = urlsplit(self.settings.url)
         self._host = self._url.hostname or ""
         self._uses_tls = self._url.scheme == "https"
-        self._secret_variable = f"NASCLUSTERGUI_{kind.upper()}_SECRET"
+        self._secret_variable = SECRET_VARIABLES[kind]
         self._secret_question = (PromptKind.SERVER_SECRET, self.settings.user, self.settings.url, profile.name)
         is_loopback = self._host in ("localhost", "127.0.0.1", "::1")
         self.own_node = self.settings.node if is_loopback else profile.hosts.get(self._host, "")

@@ -73,6 +73,7 @@ class Offline:
         for module_name in _command_line_modules():
             importlib.import_module(module_name)
         importlib.import_module("nasclustergui.local.toml_edit")
+        importlib.import_module("nasclustergui.subsystems.logs.external")
         Session(PROFILE).managers()  # Import the lazily loaded modules.
         discovery_modules()
         hints.cache_clear()  # More modules may now be available for resolving types.
