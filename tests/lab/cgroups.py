@@ -10,6 +10,8 @@ from tests.lab.paths import CGROUP_ROOT, LabError, LabPaths
 HYBRID = ("systemd", "unified")
 # The cgroup v1 hierarchies that Docker uses for its containers.
 CONTROLLERS = frozenset({"devices", "memory", "cpu", "cpuacct", "cpuset", "pids", "freezer", "blkio"})
+# Eight times the default, for cgroup v1 and v2.
+CPU_WEIGHTS = {"cpu.shares": "8192", "cpu.weight": "800"}
 
 
 def is_v2(root: Path = CGROUP_ROOT) -> bool:
@@ -52,7 +54,15 @@ def make(paths: LabPaths, n: int, *, containers: bool = False) -> tuple[str, str
             _create_group(group.parent)
             _create_group(group)
             files.append(str(group / "cgroup.procs"))
+        _raise_cpu_weight(root / paths.cgroup)
     return " ".join(node), " ".join(supervisor)
+
+
+def _raise_cpu_weight(group: Path) -> None:
+    """Keep a lab with a CPU controller from starving: by default it weighs as much as one daemon of another lab."""
+    for name, weight in CPU_WEIGHTS.items():
+        if (group / name).exists():
+            (group / name).write_text(weight)
 
 
 def _create_group(group: Path) -> None:
