@@ -15,10 +15,10 @@ UNITS = (
 def test_brick_disks_can_be_mounted_from_fstab(cluster: Lab) -> None:
     columns = ("--noheadings", "--raw", "--types=xfs", "--output=SOURCE,TARGET")
     mounted = cluster.exec(1, "findmnt", *columns).stdout
-    assert mounted.split()[1::2] == ["/bricks/d1", "/bricks/d2"]
+    assert sorted(mounted.split()[1::2]) == ["/bricks/d1", "/bricks/d2"]  # systemd mounts them in parallel
     cluster.exec(1, "umount", "/bricks/d1", "/bricks/d2")
     cluster.exec(1, "mount", "--all")
-    assert cluster.exec(1, "findmnt", *columns).stdout == mounted
+    assert sorted(cluster.exec(1, "findmnt", *columns).stdout.splitlines()) == sorted(mounted.splitlines())
 
 
 def test_services_are_enabled_and_stay_stopped_once_disabled(cluster: Lab) -> None:
