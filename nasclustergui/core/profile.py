@@ -126,6 +126,7 @@ class NodeService(StrEnum):
     """A service that a cluster has only if the profile lists its nodes. The value is its section in the profile."""
 
     CEPH = "ceph"
+    CONSUL = "consul"
     DRBD = "drbd"
     K3S = "k3s"
 
@@ -148,6 +149,35 @@ class CephProfile(ServiceProfile):
 
     command: str = ""
     rbd_command: str = ""
+
+
+@dataclass(frozen=True)
+class ConsulProfile(ServiceProfile):
+    """How to connect to Consul. Its `nodes` run agents of one datacenter. The ACL token is stored in the keyring.
+
+    Attributes:
+        port: The port of the agents' API, or 0 for Consul's usual one.
+        tls: Whether that port uses HTTPS.
+        ca_file: The CA certificate's PEM file on the nodes, or "" for this workstation's CAs.
+        cert_file: The client certificate's PEM file on the nodes, or "".
+        key_file: The client key's PEM file on the nodes, or "".
+        server_name: The name in the agents' certificates, or "" for "localhost".
+        anonymous: Whether to work without a token although ACLs are enabled.
+        cluster_store: Whether the cluster's own keys are in Consul although the profile also has etcd.
+    """
+
+    port: int = 0
+    tls: bool = False
+    ca_file: str = ""
+    cert_file: str = ""
+    key_file: str = ""
+    server_name: str = ""
+    anonymous: bool = False
+    cluster_store: bool = False
+
+    @property
+    def api_port(self) -> int:
+        return self.port or (8501 if self.tls else 8500)
 
 
 @dataclass(frozen=True)
@@ -180,6 +210,7 @@ class Profile:
     drbd: ServiceProfile = field(default_factory=ServiceProfile)
     k3s: ServiceProfile = field(default_factory=ServiceProfile)
     gluster: bool = True
+    consul: ConsulProfile = field(default_factory=ConsulProfile)
 
     @property
     def read_only_reason(self) -> str:

@@ -65,6 +65,7 @@ def _check_profile(profile: Profile) -> Iterator[InvalidInput]:
     yield from _check_command("ceph.command", profile.ceph.command)
     yield from _check_command("ceph.rbd_command", profile.ceph.rbd_command)
     yield from _check_etcd(profile)
+    yield from _check_consul(profile)
     for kind in ServerKind:
         if profile.server(kind) != ServerProfile():
             yield from server_errors(kind, profile.server(kind))
@@ -137,6 +138,17 @@ def _check_service_nodes(profile: Profile, service: NodeService) -> Iterator[Inv
             yield _error(f"{service}.nodes", _("There is no node “{name}”."), hint, name=name)
     for name in _duplicates(nodes):
         yield _error(f"{service}.nodes", _("The node “{name}” is listed twice."), name=name)
+
+
+def _check_consul(profile: Profile) -> Iterator[InvalidInput]:
+    consul = profile.consul
+    yield from _check_login("consul.", user="", port=consul.port, keys=())
+    for key in ("ca_file", "cert_file", "key_file"):
+        yield from _check_path(f"consul.{key}", getattr(consul, key))
+    if bool(consul.cert_file) != bool(consul.key_file):
+        yield _error("consul.key_file", _("Enter both the client certificate and its key, or neither."))
+    if consul.server_name:
+        yield from host_errors(consul.server_name, "consul.server_name")
 
 
 def _check_command(field: str, command: str) -> Iterator[InvalidInput]:

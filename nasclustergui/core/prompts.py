@@ -14,6 +14,7 @@ class PromptKind(StrEnum):
     PASSWORD = "password"  # For the SSH login.
     SUDO_PASSWORD = "sudo_password"
     ETCD_PASSWORD = "etcd_password"
+    CONSUL_TOKEN = "consul_token"
     SERVER_SECRET = "server_secret"
     CA_PASSPHRASE = "ca_passphrase"  # For the key of the cluster's certificate authority.
     ANSWER = "answer"  # A one-time code or another keyboard-interactive challenge.

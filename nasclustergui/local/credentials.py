@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import threading
+from collections.abc import Callable
 
 from nasclustergui.core.command import Secret
 
@@ -35,6 +36,13 @@ class Credentials:
 
     def server_secret(self, user: str, url: str, cluster: str) -> Secret | None:
         """Return the password for an HTTP server, or its token if `user` is empty."""
+        return None
+
+    def consul_token(self, cluster: str) -> Secret | None:
+        return None
+
+    def replace_consul_token(self, cluster: str, verify: Callable[[Secret], object]) -> Secret | None:
+        """Ask for another token, and keep it unless `verify` raises."""
         return None
 
     def answer(self, user: str, host: str, prompt: str) -> Secret | None:

@@ -11,6 +11,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import (
     CephProfile,
+    ConsulProfile,
     Environment,
     EtcdProfile,
     NodeProfile,
@@ -45,6 +46,7 @@ ETCD_KEYS = ("endpoints", "ca", "cert", "key", "user")
 SERVER_KEYS = ("url", "node", "user", "token", "ca", "tenant", "node_label")
 SERVICE_KEYS = ("nodes",)
 CEPH_KEYS = (*SERVICE_KEYS, "command", "rbd_command")
+CONSUL_KEYS = tuple(field.name for field in fields(ConsulProfile))
 _PATH_KEYS = ("identity_files", "known_hosts", "config", "ca", "cert", "key")
 
 
@@ -80,6 +82,7 @@ def profile_from(data: Mapping[str, Any], source: str) -> Profile:
         prometheus=_parse_server(data, ServerKind.PROMETHEUS, source),
         loki=_parse_server(data, ServerKind.LOKI, source),
         ceph=CephProfile(**_Table(data.get("ceph", {}), "ceph", source, CEPH_KEYS).values(CephProfile)),
+        consul=ConsulProfile(**_Table(data.get("consul", {}), "consul", source, CONSUL_KEYS).values(ConsulProfile)),
         drbd=_parse_service(data, NodeService.DRBD, source),
         k3s=_parse_service(data, NodeService.K3S, source),
     )
@@ -172,6 +175,7 @@ def profile_data(profile: Profile) -> dict[str, Any]:
         **{kind.value: _non_default_values(profile.server(kind), SERVER_KEYS) for kind in ServerKind},
         **{service.value: _non_default_values(profile.service(service), SERVICE_KEYS) for service in NodeService},
         "ceph": _non_default_values(profile.ceph, CEPH_KEYS),
+        "consul": _non_default_values(profile.consul, CONSUL_KEYS),
     }
     return (
         data

@@ -161,6 +161,17 @@ class StoredCredentials(Credentials):
         text = _("Password for {user} on {host}") if user else _("Token for {host}")
         return self._get_or_prompt(PromptKind.SERVER_SECRET, (user, url, cluster), text.format(user=user, host=url))
 
+    def consul_token(self, cluster: str) -> Secret | None:
+        return self._get_or_prompt(PromptKind.CONSUL_TOKEN, (cluster,), _consul_token_text(cluster))
+
+    def replace_consul_token(self, cluster: str, verify: Callable[[Secret], object]) -> Secret | None:
+        answer = self._prompt(PromptKind.CONSUL_TOKEN, (cluster,), _consul_token_text(cluster))
+        if answer is None:
+            return None
+        verify(answer.secret)
+        self._store.put(secret_key(PromptKind.CONSUL_TOKEN, cluster), answer.secret, remember=answer.remember)
+        return answer.secret
+
     def answer(self, user: str, host: str, prompt: str) -> Secret | None:
         """Prompt for the answer to a server's challenge. It is never stored."""
         if self._ask is None:
@@ -202,6 +213,10 @@ class StoredCredentials(Credentials):
         return self._ask(question)
 
 
+def _consul_token_text(cluster: str) -> str:
+    return _("Consul ACL token for {cluster}").format(cluster=cluster)
+
+
 def secret_key(kind: PromptKind, *identity: str) -> str:
     """Return the keyring entry's name, such as "key:/path", "ca:/path", "ssh:user@host" or "etcd:user@cluster"."""
     prefix = {
@@ -209,6 +224,7 @@ def secret_key(kind: PromptKind, *identity: str) -> str:
         PromptKind.PASSWORD: "ssh",
         PromptKind.SUDO_PASSWORD: "sudo",
         PromptKind.ETCD_PASSWORD: "etcd",
+        PromptKind.CONSUL_TOKEN: "consul",
         PromptKind.SERVER_SECRET: "http",
         PromptKind.CA_PASSPHRASE: "ca",
         PromptKind.ANSWER: "answer",

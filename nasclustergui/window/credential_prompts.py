@@ -210,6 +210,7 @@ def _dialog_texts(kind: PromptKind) -> tuple[str, str, str]:
         PromptKind.PASSWORD: (_("Log in"), _("Log in"), password),
         PromptKind.SUDO_PASSWORD: (_("sudo password"), _("Use password"), password),
         PromptKind.ETCD_PASSWORD: (_("Log in to etcd"), _("Log in"), password),
+        PromptKind.CONSUL_TOKEN: (_("Log in to Consul"), _("Log in"), _("Enter the token's secret ID")),
         PromptKind.SERVER_SECRET: (_("Log in"), _("Log in"), _("Enter the password or token")),
         PromptKind.ANSWER: (_("Server prompt"), _("Send answer"), _("Enter the answer")),
     }[kind]
@@ -218,7 +219,7 @@ def _dialog_texts(kind: PromptKind) -> tuple[str, str, str]:
 def _privacy_note(kind: PromptKind) -> str:
     if kind in _PASSPHRASE_KINDS:
         return _("It stays on this workstation and is never logged")
-    if kind in (PromptKind.SERVER_SECRET, PromptKind.ETCD_PASSWORD):
+    if kind in (PromptKind.SERVER_SECRET, PromptKind.ETCD_PASSWORD, PromptKind.CONSUL_TOKEN):
         return _("It is encrypted only with HTTPS, and never logged")
     return _("It is sent encrypted and never logged")
 

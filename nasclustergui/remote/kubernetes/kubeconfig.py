@@ -3,21 +3,19 @@
 from __future__ import annotations
 
 import base64
-import secrets
 import ssl
-import tempfile
 from collections.abc import Callable, Mapping
-from pathlib import Path, PurePosixPath
+from pathlib import PurePosixPath
 from typing import Any, NamedTuple
 from urllib.parse import urlsplit
 
 import yaml
-from cryptography.hazmat.primitives import serialization
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import NasError, ServiceDown, UnexpectedOutput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
+from nasclustergui.remote.client_certificate import load_client_certificate
 from nasclustergui.remote.node import Node
 
 KUBECONFIG = "/etc/rancher/k3s/k3s.yaml"  # With `write-kubeconfig`, K3s leaves a link here.
@@ -64,7 +62,7 @@ def load_access(node_name: str, read_file: Callable[[str], bytes]) -> ApiAccess:
         user = _named_entry(config, "user", current["user"])
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         context.load_verify_locations(cadata=read_pem(cluster, "certificate-authority").decode())
-        _load_client_certificate(context, read_pem(user, "client-certificate"), read_pem(user, "client-key"))
+        load_client_certificate(context, read_pem(user, "client-certificate"), read_pem(user, "client-key"))
         url = urlsplit(cluster["server"])
         return ApiAccess(url.hostname or "127.0.0.1", url.port or 443, context)
     except (yaml.YAMLError, ssl.SSLError, LookupError, TypeError, ValueError, AttributeError, RecursionError) as error:
@@ -80,15 +78,3 @@ def load_access(node_name: str, read_file: Callable[[str], bytes]) -> ApiAccess:
 
 def _named_entry(config: Mapping[str, Any], section: str, name: str) -> Any:
     return {entry["name"]: entry[section] for entry in config[f"{section}s"]}[name]
-
-
-def _load_client_certificate(context: ssl.SSLContext, certificate: bytes, key: bytes) -> None:
-    """`ssl` reads keys only from files, so it gets a temporary one, encrypted with a password that is never stored."""
-    password = secrets.token_hex(32).encode()
-    encrypted_key = serialization.load_pem_private_key(key, password=None).private_bytes(
-        serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.BestAvailableEncryption(password)
-    )
-    with tempfile.TemporaryDirectory() as folder:
-        path = Path(folder, "client.pem")
-        path.write_bytes(certificate + b"\n" + encrypted_key)
-        context.load_cert_chain(path, password=password)

@@ -1,0 +1,205 @@
+"""Requests to Consul, with fail-over between the agents of a datacenter. Nothing is recorded."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Callable, Collection, Mapping, Sequence
+from functools import partial
+from http import HTTPStatus
+from typing import IO, Any
+from urllib.parse import quote, urlencode
+
+from nasclustergui.core.i18n import _, join_sentences
+from nasclustergui.core.job import Job
+from nasclustergui.core.secret import Secret
+from nasclustergui.remote.consul.agent import Agent, ConsulRequest, ConsulResponse
+from nasclustergui.remote.consul.errors import AgentUnavailable, ConsulError, NoLeader, response_error
+from nasclustergui.remote.consul.token import TokenSource
+
+DEFAULT_TIMEOUT = 10.0  # Without a leader, Consul holds a request for 7 s before it says so.
+PROBE_TIMEOUT = 4.0
+DEFAULT_WAIT = 300.0
+WAIT_JITTER = 1 / 16  # Consul extends a blocking query by up to this fraction.
+
+QueryParameters = Mapping[str, object]
+
+
+class ConsulClient:
+    """Stays with one agent while it works, and otherwise fails over to the next. Thread-safe.
+
+    Requests raise ConsulError, UnexpectedOutput or Cancelled. A write is only repeated if it certainly had no effect;
+    otherwise its error is `ambiguous`. `remote.consul.connect` creates clients.
+
+    Attributes:
+        current_agent: The node whose agent responded last, or "".
+    """
+
+    def __init__(
+        self, candidates: Callable[[], Sequence[str]], find_agent: Callable[[str], Agent], tokens: TokenSource
+    ) -> None:
+        """`candidates` returns the names of the nodes to try, best first."""
+        self._candidates = candidates
+        self._find_agent = find_agent
+        self.tokens = tokens
+        self.current_agent = ""
+
+    def on(self, node: str) -> ConsulClient:
+        """Return a client for the agent on one node, which need not be a candidate. It never fails over."""
+        return ConsulClient(lambda: (node,), self._find_agent, self.tokens)
+
+    def with_token(self, token: Secret) -> ConsulClient:
+        return ConsulClient(self._candidates, self._find_agent, TokenSource(token))
+
+    def agent_names(self) -> list[str]:
+        """Return the nodes in the order in which they are tried."""
+        return sorted(self._candidates(), key=lambda name: name != self.current_agent)
+
+    def token(self, job: Job | None) -> Secret:
+        """Return the ACL token, which is empty if none is needed or given. May prompt."""
+        return self.tokens.get(partial(self._has_acls, job))
+
+    def get(self, path: str, job: Job | None, query: QueryParameters | None = None) -> Any:
+        """Return the parsed response to a GET request."""
+        return self.request("GET", path, job, query=query).json()
+
+    def blocking_query(
+        self,
+        path: str,
+        job: Job | None,
+        *,
+        index: int,
+        query: QueryParameters | None = None,
+        wait: float = DEFAULT_WAIT,
+        accept: Collection[int] = (),
+    ) -> ConsulResponse:
+        """Return the result once its index exceeds `index`, or after `wait` seconds. Index 0 returns at once."""
+        if not index:
+            return self.request("GET", path, job, query=query, accept=accept)
+        query = {**(query or {}), "index": index, "wait": f"{max(1, round(wait * 1000))}ms"}
+        seconds = wait * (1 + WAIT_JITTER) + DEFAULT_TIMEOUT
+        return self.request("GET", path, job, query=query, accept=accept, seconds=seconds)
+
+    def request(
+        self,
+        method: str,
+        path: str,
+        job: Job | None,
+        *,
+        query: QueryParameters | None = None,
+        body: object = None,
+        accept: Collection[int] = (),
+        seconds: float = DEFAULT_TIMEOUT,
+        idempotent: bool = False,
+    ) -> ConsulResponse:
+        """Send a request.
+
+        Args:
+            method: Any but GET is a write.
+            path: Without percent-encoding, such as "/v1/kv/a b".
+            job: Cancelling it ends the request at once.
+            query: True is sent as "true". None, False and "" are omitted.
+            body: Bytes, or an object to encode as JSON.
+            accept: Error statuses to return instead of raising.
+            seconds: The time limit for each agent.
+            idempotent: Whether it may be repeated like a read, as a session's renewal may.
+        """
+        request = ConsulRequest(
+            method=method,
+            target=request_target(path, query),
+            seconds=seconds,
+            is_write=method != "GET" and not idempotent,
+            headers=self._headers(job),
+            body=body if body is None or isinstance(body, bytes) else json.dumps(body).encode(),
+        )
+        return self._send(request, job, accept=accept, datacenter=_datacenter(query))
+
+    def download(
+        self, path: str, job: Job | None, sink: Callable[[bytes], object], *, query: QueryParameters | None = None
+    ) -> ConsulResponse:
+        """GET a response of any size, and pass its chunks to `sink`."""
+        target = request_target(path, query)
+        request = ConsulRequest("GET", target, seconds=DEFAULT_WAIT, headers=self._headers(job), sink=sink)
+        return self._send_once(request, job, _datacenter(query))
+
+    def upload(
+        self, path: str, job: Job | None, source: IO[bytes], *, seconds: float, query: QueryParameters | None = None
+    ) -> ConsulResponse:
+        """PUT a file of any size."""
+        target = request_target(path, query)
+        request = ConsulRequest("PUT", target, seconds, is_write=True, headers=self._headers(job), body=source)
+        return self._send_once(request, job, _datacenter(query))
+
+    def leader(self, job: Job | None) -> str:
+        """Return the leader's Raft address, or "" if the agent knows none. Needs no token."""
+        try:
+            return str(self._send(ConsulRequest("GET", "/v1/status/leader", PROBE_TIMEOUT), job).json())
+        except NoLeader:
+            return ""
+
+    def _headers(self, job: Job | None) -> dict[str, str]:
+        token = self.token(job)
+        return {"X-Consul-Token": token.reveal()} if token else {}
+
+    def _has_acls(self, job: Job | None) -> bool:
+        request = ConsulRequest("GET", "/v1/acl/token/self?stale", DEFAULT_TIMEOUT)
+        statuses = (HTTPStatus.UNAUTHORIZED, HTTPStatus.FORBIDDEN, HTTPStatus.INTERNAL_SERVER_ERROR)
+        return self._send(request, job, accept=statuses).status != HTTPStatus.UNAUTHORIZED
+
+    def _send_once(self, request: ConsulRequest, job: Job | None, datacenter: str) -> ConsulResponse:
+        """Find a responding agent first, because a stream cannot be repeated."""
+        self.leader(job)
+        return self.on(self.agent_names()[0])._send(request, job, datacenter=datacenter)
+
+    def _send(
+        self, request: ConsulRequest, job: Job | None, *, accept: Collection[int] = (), datacenter: str = ""
+    ) -> ConsulResponse:
+        errors: list[ConsulError] = []
+        names = self.agent_names()
+        for position, name in enumerate(names):
+            try:
+                # Another agent may be on the majority's side of a partition. The rest would each wait in vain.
+                if any(isinstance(error, NoLeader) for error in errors) and not self.on(name).leader(job):
+                    continue
+                response = self._find_agent(name).exchange(request, job)
+                self.current_agent = name
+                if response.status // 100 == 2 or response.status in accept:
+                    return response
+                raise response_error(
+                    response.status,
+                    response.body,
+                    request_line=f"{name}: {request.line}",
+                    is_write=request.is_write,
+                    datacenter=datacenter,
+                )
+            except (AgentUnavailable, NoLeader) as error:
+                if error.ambiguous:
+                    self.current_agent = names[(position + 1) % len(names)]
+                    raise
+                errors.append(error)
+        raise combined_error(errors)
+
+
+def request_target(path: str, query: QueryParameters | None = None) -> str:
+    parameters = {
+        name: "true" if value is True else value
+        for name, value in (query or {}).items()
+        if value is not False and value not in (None, "")
+    }
+    encoded_path = quote(path, errors="surrogateescape")
+    return f"{encoded_path}?{urlencode(parameters, doseq=True)}" if parameters else encoded_path
+
+
+def combined_error(errors: Sequence[ConsulError]) -> ConsulError:
+    """Return the error to report when every agent has failed."""
+    for error in errors:
+        if isinstance(error, NoLeader) or len(errors) == 1:
+            return error
+    return AgentUnavailable(
+        join_sentences(_("No Consul agent responds."), *map(str, errors[:3])),
+        hint=errors[0].hint if errors else "",
+        details="\n".join(error.details for error in errors),
+    )
+
+
+def _datacenter(query: QueryParameters | None) -> str:
+    return str((query or {}).get("dc") or "")

@@ -1,0 +1,122 @@
+"""Create Consul clients: for the nodes of a profile, or for agents on this machine."""
+
+from __future__ import annotations
+
+import ssl
+import time
+from collections.abc import Callable, Mapping
+from contextlib import suppress
+from functools import partial
+from typing import TYPE_CHECKING
+
+from nasclustergui.core.command import Command
+from nasclustergui.core.errors import NotFound, ServiceDown
+from nasclustergui.core.i18n import _
+from nasclustergui.core.job import Job
+from nasclustergui.core.profile import ConsulProfile, Profile
+from nasclustergui.core.prompts import PromptKind
+from nasclustergui.core.secret import Secret
+from nasclustergui.remote.consul.agent import Agent
+from nasclustergui.remote.consul.client import ConsulClient
+from nasclustergui.remote.consul.token import TokenSource, environment_token
+from nasclustergui.remote.http import HOST, HttpNode
+from nasclustergui.remote.http_transport import DirectConnection, TlsConnection
+from nasclustergui.remote.ssh.tunnel import Tunnel, current_deadline
+
+if TYPE_CHECKING:
+    from nasclustergui.remote.node import Node, Nodes
+    from nasclustergui.remote.ssh.nodes import SshNodes
+
+MAX_PEM_BYTES = 2**20
+
+
+def cluster_client(current_profile: Callable[[], Profile], nodes: SshNodes) -> ConsulClient:
+    """Return a client for the profile's agents. Does no I/O."""
+
+    def ask_for_token() -> Secret | None:
+        profile = current_profile()
+        return None if profile.consul.anonymous else nodes.server_credentials.ask(PromptKind.CONSUL_TOKEN, profile.name)
+
+    agents = _SshAgents(lambda: current_profile().consul, nodes)
+    return ConsulClient(agents.candidates, agents.find, TokenSource(environment_token(), ask_for_token))
+
+
+def loopback_client(ports: Mapping[str, int], token: str = "") -> ConsulClient:
+    """Return a client for agents on this machine, given the HTTP port of each by name."""
+    agents = {name: Agent(name, partial(DirectConnection, HOST, port)) for name, port in ports.items()}
+    return ConsulClient(lambda: tuple(agents), agents.__getitem__, TokenSource(Secret(token)))
+
+
+class _SshAgents:
+    def __init__(self, current_settings: Callable[[], ConsulProfile], nodes: Nodes) -> None:
+        self._current_settings = current_settings
+        self._nodes = nodes
+        self._tls_contexts: dict[tuple[str, ConsulProfile], ssl.SSLContext] = {}
+
+    def candidates(self) -> list[str]:
+        online = self._nodes.online_names()
+        return sorted(self._current_settings().nodes, key=lambda name: name not in online)
+
+    def find(self, name: str) -> Agent:
+        if name not in self._nodes:
+            raise NotFound(_("There is no node {node}.").format(node=name))
+        return Agent(name, partial(self._connect, self._nodes[name]))
+
+    def _connect(self, node: Node) -> Tunnel:
+        settings = self._current_settings()
+        tunnel = open_agent_tunnel(node, settings.api_port)
+        if not settings.tls:
+            return tunnel
+        try:
+            return TlsConnection(tunnel, self._tls_context(node, settings), settings.server_name or "localhost")
+        except BaseException:
+            self._tls_contexts.pop((node.name, settings), None)  # The files may have been renewed.
+            tunnel.close()
+            raise
+
+    def _tls_context(self, node: Node, settings: ConsulProfile) -> ssl.SSLContext:
+        context = self._tls_contexts.get((node.name, settings))
+        if context is None:
+            deadline = current_deadline.get()
+            started_at = time.monotonic()
+            context = _read_tls_context(node, settings, deadline.job)
+            deadline.extend(time.monotonic() - started_at)  # sudo may have asked for a password.
+            self._tls_contexts[node.name, settings] = context
+        return context
+
+
+def open_agent_tunnel(node: Node, port: int) -> Tunnel:
+    """Connect to the node's loopback address, or else to its own, to which `client_addr` is often set."""
+    try:
+        return HttpNode(node, port).open_tunnel()
+    except ServiceDown:
+        with suppress(ServiceDown):
+            return HttpNode(node, port, node.host).open_tunnel()
+        raise
+
+
+def _read_tls_context(node: Node, settings: ConsulProfile, job: Job | None) -> ssl.SSLContext:
+    from nasclustergui.remote.client_certificate import load_client_certificate  # Imports cryptography.
+
+    hint = _("Check Consul's CA certificate, client certificate and server name in the cluster settings.")
+
+    def read_pem(path: str) -> bytes:
+        command = Command(("head", "-c", str(MAX_PEM_BYTES), "--", path), recorded=False, only_reads=True)
+        result = node.run(command, job)
+        if result.status:
+            message = _("{path} cannot be read on {node}.").format(path=path, node=node.name)
+            raise ServiceDown(message, hint=hint, details=result.stderr)
+        return result.stdout.encode("ascii", "ignore")
+
+    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+    try:
+        if settings.ca_file:
+            context.load_verify_locations(cadata=read_pem(settings.ca_file).decode())
+        else:
+            context.load_default_certs()
+        if settings.cert_file:
+            load_client_certificate(context, read_pem(settings.cert_file), read_pem(settings.key_file))
+    except (ssl.SSLError, ValueError, TypeError) as error:  # The error's text may quote the key.
+        message = _("Consul's certificates or key on {node} are not valid PEM files.").format(node=node.name)
+        raise ServiceDown(message, hint=hint, details=type(error).__name__) from None
+    return context

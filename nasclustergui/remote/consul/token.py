@@ -1,0 +1,47 @@
+"""The ACL token that is sent with each request."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Callable
+
+from nasclustergui.core.i18n import _
+from nasclustergui.core.secret import Secret
+from nasclustergui.remote.consul.errors import ConsulError, token_hint
+
+# Not CONSUL_HTTP_TOKEN, which may hold the token of another cluster.
+TOKEN_VARIABLE = "NASCLUSTERGUI_CONSUL_TOKEN"
+
+
+class TokenSource:
+    """Provides a fixed token, or asks for one once Consul is known to have ACLs.
+
+    Attributes:
+        fixed: The token to use without asking, if any.
+        ask: Returns the token from the keyring or the user, and caches its own answer.
+        acls_enabled: None until an agent has been asked.
+    """
+
+    def __init__(self, fixed: Secret | None = None, ask: Callable[[], Secret | None] | None = None) -> None:
+        self.fixed = fixed
+        self.ask = ask
+        self.acls_enabled: bool | None = None
+
+    def get(self, probe_acls: Callable[[], bool]) -> Secret:
+        """Return the token, which is empty if none is needed or given."""
+        if self.fixed or self.ask is None:
+            return _normalized(self.fixed)
+        if self.acls_enabled is None:
+            self.acls_enabled = probe_acls()
+        return _normalized(self.ask() if self.acls_enabled else None)
+
+
+def environment_token() -> Secret:
+    return Secret(os.environ.get(TOKEN_VARIABLE, "").strip())
+
+
+def _normalized(token: Secret | None) -> Secret:
+    text = token.reveal().removeprefix("\ufeff").strip() if token else ""
+    if not (text.isascii() and text.isprintable()):
+        raise ConsulError(_("The ACL token contains invalid characters."), hint=token_hint(), login_failed=True)
+    return Secret(text)
