@@ -97,6 +97,13 @@ def _add_up(up: argparse.ArgumentParser) -> None:
         "--k3s", type=int, nargs="?", const=-1, default=0, metavar="N", help="run Kubernetes on N nodes (default: all)"
     )
     up.add_argument("--k3s-servers", type=int, default=1, metavar="N", help="make N of them servers (default: 1)")
+    up.add_argument(
+        "--consul", type=int, nargs="?", const=-1, default=0, metavar="N", help="run Consul on N nodes (default: all)"
+    )
+    up.add_argument("--consul-servers", type=int, default=3, metavar="N", help="make N of them servers (default: 3)")
+    up.add_argument("--no-consul-acl", dest="consul_acl", action="store_false", help="let Consul ask for no token")
+    up.add_argument("--no-consul-dc2", dest="consul_dc2", action="store_false", help="omit the second datacenter")
+    up.add_argument("--no-gluster", dest="gluster", action="store_false", help="omit GlusterFS")
     up.add_argument("--prometheus", type=int, default=0, metavar="N", help="run Prometheus on N nodes")
     up.add_argument(
         "--ceph", type=int, nargs="?", const=-1, default=0, metavar="N", help="run Ceph on N nodes (default: all)"
@@ -118,6 +125,8 @@ def _up(args: argparse.Namespace) -> int:
         args.docker = args.nodes
     if args.ceph < 0:
         args.ceph = args.nodes
+    if args.consul < 0:
+        args.consul = args.nodes
     if args.k3s < 0:
         args.k3s = args.nodes
     if args.blank_disks is None:

@@ -120,7 +120,8 @@ class App:
             toast.close_toast()
         self.workspace.dock.hide()
         self.frame.resize(*self._size)
-        self.workspace.services["gluster"].show_table()
+        if self.session.has(GLUSTER):
+            self.workspace.services["gluster"].show_table()
         self.page("overview")
 
     def read_for_planning(self) -> None:
@@ -169,7 +170,8 @@ class App:
         def ready() -> bool:
             state = self.controller.state
             online = all(node.online for node in state.nodes.nodes)
-            read = state.of(GLUSTER) is not None and bool(self.controller.disks) and not unscanned_nodes(state)
+            has_storage = state.of(GLUSTER) is not None and bool(self.controller.disks)
+            read = (has_storage or not self.session.has(GLUSTER)) and not unscanned_nodes(state)
             return online and read and not state.errors
 
         self.wait(ready, "the cluster to be read")

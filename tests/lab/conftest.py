@@ -16,6 +16,7 @@ if sys.platform == "linux":
     from tests.lab.cluster import Lab, take_down
     from tests.lab.netns import on_hub
     from tests.lab.requirements import lab_name, require_lab, require_programs
+    from tests.lab.services.consul import CONSUL_PROGRAMS
     from tests.lab.services.k3s import KUBERNETES
     from tests.lab.shared_window import Lend, SharedWindow
 else:  # the lab's modules import fcntl
@@ -58,6 +59,8 @@ def cluster(request: pytest.FixtureRequest) -> "Iterator[Lab]":
     require_lab()
     if request.module.LAB.get("k3s"):
         require_programs(KUBERNETES)
+    if request.module.LAB.get("consul"):
+        require_programs(CONSUL_PROGRAMS)
     name = lab_name(request.module.__name__.rpartition("test_")[2].removeprefix("window_").replace("_", "")[:12])
     try:
         yield Lab.up(name=name, **{"shell": "/bin/sh", **request.module.LAB})  # sh starts in half the time of bash

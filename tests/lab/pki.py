@@ -20,9 +20,9 @@ def make(spec: Spec) -> None:
     make_authority(spec, directory / "ca", f"NAS lab {spec.name} CA")
     for n in spec.numbers:
         names = f"IP:{node_address(n)},IP:127.0.0.1,DNS:{node_name(n)},DNS:localhost"
-        _issue(spec, node_name(n), node_name(n), "serverAuth,clientAuth", f"subjectAltName={names}")
+        issue(spec, directory / node_name(n), node_name(n), "serverAuth,clientAuth", f"subjectAltName={names}")
     for file, common_name in CLIENTS.items():
-        _issue(spec, file, common_name, "clientAuth")
+        issue(spec, directory / file, common_name, "clientAuth")
 
 
 def make_authority(spec: Spec, path: Path, common_name: str) -> None:
@@ -31,12 +31,13 @@ def make_authority(spec: Spec, path: Path, common_name: str) -> None:
     _request(spec, path, common_name, *authority)
 
 
-def _issue(spec: Spec, file: str, common_name: str, usage: str, *extensions: str) -> None:
-    directory = spec.paths.pki
+def issue(spec: Spec, path: Path, common_name: str, usage: str, *extensions: str) -> None:
+    """Create `path`.crt and `path`.key, signed by the CA in the same directory."""
+    directory = path.parent
     args = ["-CA", str(directory / "ca.crt"), "-CAkey", str(directory / "ca.key")]
     for extension in ("basicConstraints=critical,CA:FALSE", f"extendedKeyUsage={usage}", *extensions):
         args += ["-addext", extension]
-    _request(spec, directory / file, common_name, *args)
+    _request(spec, path, common_name, *args)
 
 
 def _request(spec: Spec, path: Path, common_name: str, *args: str) -> None:

@@ -15,7 +15,7 @@ def text(spec: Spec) -> str:
         f"name = {_quoted(spec.name)}",
         'environment = "lab"',
         "read_only = false",
-        *(() if spec.nodes or spec.guest_gluster else ("gluster = false",)),
+        *(() if (spec.nodes and spec.gluster) or spec.guest_gluster else ("gluster = false",)),
         f"balancers = [{', '.join(_quoted(node_name(n)) for n in spec.balancer_numbers)}]",
         "",
         "[ssh]",
@@ -33,6 +33,9 @@ def text(spec: Spec) -> str:
     if spec.k3s:
         servers = [node_name(n) for n in range(1, spec.k3s_servers + 1)]
         lines += ["", "[k3s]", f"nodes = {json.dumps(servers)}"]
+    if spec.consul:
+        agents = [node_name(n) for n in spec.consul_numbers if n in spec.joined_numbers]
+        lines += ["", "[consul]", f"nodes = {json.dumps(agents)}"]
     if spec.etcd:
         lines += ["", *_etcd(spec)]
     return "\n".join(lines) + "\n"

@@ -5,6 +5,7 @@ import json
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from tests.lab.consul_settings import MANAGEMENT_TOKEN
 from tests.lab.paths import MAX_NODES, LabError, LabPaths
 from tests.lab.roots import NodeOS, default_os, parse_os, root_path
 
@@ -27,6 +28,7 @@ class Spec:
     Attributes:
         disks, disk_mb: Number of brick disks per node, and the size of each (sparse files).
         memory_mb: Limit on what a node can write outside its bricks.
+        gluster: Run glusterd. Without it, the nodes lack its programs.
         peer: Join the GlusterFS nodes into one pool.
         snap: Install a fake thin LVM so that snapshots work, since the kernel may lack a device mapper.
         georep: Keep gsyncd and allow root logins between nodes.
@@ -40,6 +42,10 @@ class Spec:
         swarm: Join those into one swarm, with the first three as managers.
         k3s: Number of nodes that run Kubernetes in the layout of K3s.
         k3s_servers: How many of those are servers.
+        consul: Number of nodes that run a Consul agent.
+        consul_servers: The most servers among them.
+        consul_acl: Deny requests without a token.
+        consul_dc2: Run a second datacenter on the workstation.
         prometheus: Number of nodes that run Prometheus. The first is the central server.
         ceph: Number of nodes that run Ceph.
         ceph_installed: Keep Ceph's programs on the nodes that do not run it.
@@ -60,6 +66,7 @@ class Spec:
     memory_mb: int = 1024
     etcd: bool = True
     etcd_auth: bool = False
+    gluster: bool = True
     peer: bool = True
     snap: bool = False
     georep: bool = False
@@ -71,6 +78,10 @@ class Spec:
     swarm: bool = False
     k3s: int = 0
     k3s_servers: int = 1
+    consul: int = 0
+    consul_servers: int = 3
+    consul_acl: bool = True
+    consul_dc2: bool = False
     prometheus: int = 0
     ceph: int = 0
     ceph_installed: bool = False
@@ -106,8 +117,10 @@ class Spec:
         _check_range("ceph", self.ceph, 0, self.nodes)
         _check_range("k3s", self.k3s, 0, self.nodes)
         _check_range("k3s-servers", self.k3s_servers, 1, self.k3s or 1)
-        if self.k3s and self.system is not NodeOS.HOST:
-            raise LabError("--k3s requires nodes that boot the host's system")
+        _check_range("consul", self.consul, 0, self.nodes)
+        _check_range("consul-servers", self.consul_servers, 1, MAX_NODES)
+        if (self.k3s or self.consul) and self.system is not NodeOS.HOST:
+            raise LabError("--k3s and --consul require nodes that boot the host's system")
         if self.swarm and not self.docker:
             raise LabError("--swarm requires --docker")
         if self.etcd_auth and not self.etcd:
@@ -176,6 +189,15 @@ class Spec:
         """Numbers of the Kubernetes nodes."""
         return range(1, self.k3s + 1)
 
+    @property
+    def consul_numbers(self) -> range:
+        """Numbers of the nodes that run a Consul agent."""
+        return range(1, self.consul + 1)
+
+    @property
+    def consul_server_numbers(self) -> range:
+        return self.consul_numbers[: self.consul_servers]
+
     def pool_name(self, n: int) -> str:
         """Return the name of node `n` in GlusterFS."""
         return f"{self.called}{n}"
@@ -187,6 +209,8 @@ class Spec:
             known["ssh"]["root"] = ROOT_PASSWORD
         if self.etcd_auth:
             known["etcd"] = {ETCD_USER: ETCD_PASSWORD, "root": ETCD_ROOT_PASSWORD}
+        if self.consul and self.consul_acl:
+            known["consul"] = {"management": MANAGEMENT_TOKEN}
         return known
 
     def check_node(self, n: int) -> int:

@@ -8,6 +8,7 @@ from tests.lab.services.agent import Agent
 from tests.lab.services.balancer import Balancer
 from tests.lab.services.bare import Repository
 from tests.lab.services.ceph import Ceph
+from tests.lab.services.consul import Consul
 from tests.lab.services.docker import Docker
 from tests.lab.services.etcd import Etcd
 from tests.lab.services.gluster import Gluster
@@ -23,6 +24,7 @@ SERVICES: tuple[Service, ...] = (
     Ssh(),
     Repository(),
     Etcd(),
+    Consul(),
     Agent(),
     Gluster(),
     Balancer(),

@@ -34,7 +34,7 @@ class Gluster(Service):
     unit = "glusterd.service"
 
     def runs_on(self, spec: Spec, n: int) -> bool:
-        return not spec.bare
+        return spec.gluster and not spec.bare
 
     def write_files(self, context: Context, tree: OverlayTree) -> None:
         tree.empty("/var/lib/glusterd")
