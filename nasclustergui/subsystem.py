@@ -31,6 +31,7 @@ from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.profile import Profile, ServerKind
 from nasclustergui.core.recipe import Reader
 from nasclustergui.core.search import SearchItem, SearchSource
+from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.topology import Edge, TopologyRow
 from nasclustergui.machines.model import NodeState
 
@@ -43,6 +44,7 @@ if TYPE_CHECKING:
     from nasclustergui.recording.recorder import Recorder
     from nasclustergui.recording.states import StateRecorder
     from nasclustergui.remote.etcd.client import EtcdClient
+    from nasclustergui.remote.keyvalue.store import KeyValueStore
     from nasclustergui.remote.ssh.nodes import SshNodes
 
 S = TypeVar("S")
@@ -75,8 +77,14 @@ class Cluster(Protocol):
     def changed(self, subsystem: str) -> None:
         """Request an early refresh of the subsystem's state. Thread-safe."""
 
+    def key_value_store(self, kind: StoreKind | None = None) -> KeyValueStore:
+        """Return a store, by default the one with the data that all administrators share (see `core.store_kind`).
+
+        May prompt for a password or token. Raises InvalidInput if the cluster has no such store, and Cancelled.
+        """
+
     def etcd_client(self) -> EtcdClient:
-        """Return the etcd client that stores data shared by all administrators (see `session.shared_settings`).
+        """Return the etcd client, for what only etcd can do.
 
         May prompt for a password. Raises InvalidInput if the cluster has no etcd, and Cancelled.
         """
@@ -150,7 +158,11 @@ class Manager(ABC, Generic[S]):
         """Apply a profile that was edited while the cluster is open."""
 
     def etcd_client(self) -> EtcdClient:
-        """Return the etcd client. Only the subsystem that provides the cluster lock implements this."""
+        """Return the etcd client. Only etcd's manager implements this."""
+        raise NotImplementedError
+
+    def key_value_store(self) -> KeyValueStore:
+        """Return the service's keys. Only the managers of etcd and Consul implement this."""
         raise NotImplementedError
 
     def close(self) -> None:

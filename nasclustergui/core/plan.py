@@ -140,14 +140,15 @@ class Step:
 
     @property
     def line(self) -> str:
-        """The command for display, with an etcd transaction or file content as a here-document.
+        """The command for display, with a key-value transaction or file content as a here-document.
 
         File content is included only if `args` is `SHOW_STDIN`. Other input is never shown, as it may be a
         password.
         """
         if self.command.stdin_file:
             return f"{self.command} < {shlex.quote(self.command.stdin_file.path)}"
-        transaction = not self.node and self.command.argv[-1:] == ("txn",)
+        argv = self.command.argv
+        transaction = not self.node and (argv[-1:] == ("txn",) or argv[1:3] == ("consul", "txn"))
         if not transaction and not self.shows_input:
             return str(self.command)
         secret = f"{self.command.secret}\n" if self.command.secret else ""

@@ -26,7 +26,8 @@ from nasclustergui.remote.etcd.connection import MemberConnection
 from nasclustergui.remote.etcd.endpoint import Endpoint
 from nasclustergui.remote.etcd.session import DEFAULT_TIMEOUT
 from nasclustergui.remote.etcd.types import KeyValue, WatchKind, WatchState
-from nasclustergui.remote.etcd.watch import KeyHistory, KeyWatch, OnEvents, OnState
+from nasclustergui.remote.etcd.watch import KeyHistory, KeyWatch
+from nasclustergui.remote.keyvalue.types import OnEvents, OnState
 
 T = TypeVar("T")
 _OPEN_END = b"\0"  # As range_end, means no upper bound.

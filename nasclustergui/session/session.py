@@ -20,6 +20,7 @@ from nasclustergui.core.parallel import gather
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import Reader, Replanner
+from nasclustergui.core.store_kind import StoreKind, require_cluster_store
 from nasclustergui.execution.driver import Driver
 from nasclustergui.execution.executor import Executor
 from nasclustergui.execution.guard import Guard, NoGuard
@@ -46,6 +47,7 @@ if TYPE_CHECKING:
     from nasclustergui.recording.playback import Playback
     from nasclustergui.recording.recorder import Recorder
     from nasclustergui.remote.etcd.client import EtcdClient
+    from nasclustergui.remote.keyvalue.store import KeyValueStore
 
 CERTIFICATES_DRIVER = "certificates"
 CONNECT_TIMEOUT = 8.0  # Seconds that a one-time read, as on the command line, waits for the nodes to connect.
@@ -154,8 +156,15 @@ class Session:
 
     def etcd_client(self) -> EtcdClient:
         """Return the etcd client; see `subsystem.Cluster`."""
-        provider: Manager[Any] = self.of(next(subsystem for subsystem in subsystems() if subsystem.has_cluster_lock))
-        return provider.etcd_client()
+        return self._store_manager(StoreKind.ETCD).etcd_client()
+
+    def key_value_store(self, kind: StoreKind | None = None) -> KeyValueStore:
+        """Return a store, by default the cluster's own; see `subsystem.Cluster`."""
+        return self._store_manager(kind or require_cluster_store(self.profile)).key_value_store()
+
+    def _store_manager(self, kind: StoreKind) -> Manager[Any]:
+        manager: Manager[Any] = self.of(next(subsystem for subsystem in subsystems() if subsystem.id == kind))
+        return manager
 
     def changed(self, subsystem: str) -> None:
         """Request an early refresh of the subsystem with this ID."""

@@ -14,6 +14,7 @@ from collections.abc import Sequence
 
 from nasclustergui.core.errors import StoreError
 from nasclustergui.core.job import Job
+from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.remote.etcd import messages as wire
 from nasclustergui.remote.etcd.admin import EtcdAdmin
 from nasclustergui.remote.etcd.connection import MemberConnection, PendingQuery
@@ -35,7 +36,8 @@ from nasclustergui.remote.etcd.types import (
     TxnResult,
     printable,
 )
-from nasclustergui.remote.etcd.watch import KeyHistory, KeyWatch, OnEvents, OnState, replay
+from nasclustergui.remote.etcd.watch import KeyHistory, KeyWatch, replay
+from nasclustergui.remote.keyvalue.types import OnEvents, OnState
 
 _PAGE_SIZE = 1000  # Keys per page.
 _REPLAY_SECONDS = 30.0
@@ -44,6 +46,8 @@ _MAX_RESTARTS = 3  # How often a listing restarts if its revision is compacted w
 
 class EtcdClient(EtcdAdmin, EtcdLeases):
     """A client for one etcd cluster. Thread-safe."""
+
+    kind = StoreKind.ETCD
 
     def get(
         self, key: str | bytes, *, revision: int = 0, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None
@@ -93,6 +97,19 @@ class EtcdClient(EtcdAdmin, EtcdLeases):
             if not reply.more or (limit and len(items) >= limit):
                 return Listing(tuple(items), revision, bool(reply.more))
             start = items[-1].key + b"\0"
+
+    def get_range(
+        self,
+        start: bytes,
+        end: bytes | None,
+        *,
+        limit: int = 0,
+        keys_only: bool = False,
+        count_only: bool = False,
+        job: Job | None = None,
+    ) -> Listing:
+        """Read the keys in [start, end), where an `end` of None means no upper bound."""
+        return read_page(self, start, end, limit=limit, keys_only=keys_only, count_only=count_only, job=job)
 
     def count(
         self, prefix: str | bytes, *, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None
@@ -168,6 +185,12 @@ class EtcdClient(EtcdAdmin, EtcdLeases):
         `listing.revision + 1`; list them again on a COMPACTED state.
         """
         return self.watch(wire.key_range(prefix, prefix=True), on_events, on_state, start_revision, prev)
+
+    def watch_range(
+        self, start: bytes, end: bytes | None, on_events: OnEvents, on_state: OnState, start_revision: int
+    ) -> KeyWatch:
+        """Watch the keys in [start, end), like `watch_prefix`."""
+        return watch_range(self, start, end, on_events, on_state, start_revision)
 
     def watch(
         self, span: tuple[bytes, bytes], on_events: OnEvents, on_state: OnState, start: int | None, prev: bool = False

@@ -2,21 +2,16 @@
 
 from __future__ import annotations
 
-import logging
-import threading
-import time
 from dataclasses import dataclass
 from typing import Any
 
-from nasclustergui.core.errors import Cancelled, NasError
 from nasclustergui.core.job import Job
 from nasclustergui.core.stored import stored_as
 from nasclustergui.remote.etcd.connection import MemberConnection
 from nasclustergui.remote.etcd.recorded import recorded
 from nasclustergui.remote.etcd.rpc import messages
 from nasclustergui.remote.etcd.session import DEFAULT_TIMEOUT, CallKind, EtcdSession
-
-_log = logging.getLogger(__name__)
+from nasclustergui.remote.keyvalue.leases import LeaseKeeper
 
 
 @stored_as(granted_ttl="granted", remaining_ttl="left")
@@ -81,53 +76,3 @@ class EtcdLeases(EtcdSession):
         keeper = LeaseKeeper(self, lease, ttl)
         self.stop_on_close(keeper)
         return keeper
-
-
-class LeaseKeeper:
-    """Renews a lease in a background thread, every third of its `ttl` (in seconds).
-
-    `lost` is set if the lease is gone or could not be renewed for a whole TTL. Whatever relies on it must then stop.
-    """
-
-    def __init__(self, client: EtcdLeases, lease: int, ttl: int) -> None:
-        self._client = client
-        self.id = lease
-        self.ttl = ttl
-        self.lost = False
-        self._stop = threading.Event()
-        self._thread = threading.Thread(target=self._run, name="etcd-lease", daemon=True)
-        self._thread.start()
-
-    def stop(self) -> None:
-        """Stop renewing, without waiting. The lease then expires."""
-        self._stop.set()
-
-    def close(self, *, revoke: bool = True, seconds: float = 1.0) -> None:
-        """Stop renewing and, by default, revoke the lease.
-
-        A failed revocation is ignored, since the lease will expire.
-        """
-        self._stop.set()
-        if revoke and not self.lost:
-            try:
-                self._client.revoke(self.id, seconds=seconds)
-            except (NasError, Cancelled) as error:
-                _log.info("lease %x not revoked, it runs out by itself: %s", self.id, error)
-        if self._thread is not threading.current_thread():
-            self._thread.join(seconds)
-
-    def _run(self) -> None:
-        renewed = time.monotonic()
-        while not self._stop.wait(self.ttl / 3):
-            requested_at = time.monotonic()
-            try:
-                if self._client.keep_alive(self.id, seconds=self.ttl / 3) <= 0:
-                    break
-                renewed = requested_at
-            except Cancelled:
-                return
-            except NasError as error:
-                _log.info("lease %x not renewed: %s", self.id, error)
-                if time.monotonic() - renewed >= self.ttl:
-                    break
-        self.lost = not self._stop.is_set()

@@ -19,6 +19,7 @@ from nasclustergui.remote.etcd.connection import MemberConnection, Watchdog, rea
 from nasclustergui.remote.etcd.errors import RetryAction, RpcFailed, short_reason
 from nasclustergui.remote.etcd.session import Failover
 from nasclustergui.remote.etcd.types import WatchEvent, WatchKind, WatchState
+from nasclustergui.remote.keyvalue.types import OnEvents, OnState
 
 _log = logging.getLogger(__name__)
 # Seconds between rounds over all members.
@@ -26,9 +27,6 @@ _MIN_BACKOFF = 0.1
 _MAX_BACKOFF = 2.0
 # Seconds between rounds while all members refuse, since logins are expensive for the server.
 _MAX_BACKOFF_WHEN_REFUSED = 30.0
-
-OnEvents = Callable[[tuple[WatchEvent, ...]], None]
-OnState = Callable[[WatchState], None]
 
 
 @contextmanager

@@ -130,6 +130,9 @@ class EtcdService(Manager[EtcdState]):
     def etcd_client(self) -> EtcdClient:
         return self.store().client
 
+    def key_value_store(self) -> EtcdClient:
+        return self.etcd_client()
+
     def manager(self) -> EtcdManager:
         """Return the manager, connecting on the first call."""
         with self._lock:

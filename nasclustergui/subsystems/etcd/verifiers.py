@@ -13,9 +13,10 @@ from nasclustergui.core.errors import StoreError
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
+from nasclustergui.keyvalue.transactions import overwritten_text, verify_txn
 from nasclustergui.remote.etcd import users
-from nasclustergui.remote.etcd.txn import KEYS_WRITTEN, Txn, parse_txn
-from nasclustergui.remote.etcd.types import CompareTarget, Delete, Get, KeyValue, MemberInfo, Put, printable, to_bytes
+from nasclustergui.remote.etcd.txn import KEYS_WRITTEN
+from nasclustergui.remote.etcd.types import MemberInfo, printable, to_bytes
 from nasclustergui.subsystems.etcd.access.commands import parse_permission
 from nasclustergui.subsystems.etcd.changes.archive import load_archive
 from nasclustergui.subsystems.etcd.commands.members import parse_member_id
@@ -31,44 +32,13 @@ Predicate = Callable[[Store, Step, Job], bool]
 
 
 def _keys_written(store: Store, step: Step, job: Job) -> str:
-    transaction = parse_txn(step.command.stdin.decode("ascii"))
-    prefixes = [op for op in transaction.success if isinstance(op, Delete) and op.prefix]
-    single_key_operations = [op for op in transaction.success if op not in prefixes]
-    mismatched_keys = [op.key for op in prefixes if store.client.count(op.key, job=job)[0]]
-    if single_key_operations:
-        results = store.client.txn([], [Get(op.key) for op in single_key_operations], job=job).results
-        for operation, keys in zip(single_key_operations, results, strict=True):
-            if not _is_in_effect(operation, keys[0] if keys else None, transaction):
-                mismatched_keys.append(operation.key)
-    return _overwritten_text(mismatched_keys)
-
-
-def _is_in_effect(operation: Put | Delete, current: KeyValue | None, transaction: Txn) -> bool:
-    if isinstance(operation, Put):
-        return current is not None and current.value == to_bytes(operation.value)
-    if current is None:
-        return True
-    # A lock is deleted by its creation revision, and the next waiter may recreate the key immediately.
-    return any(
-        compare.target is CompareTarget.CREATE_REVISION
-        and to_bytes(compare.key) == current.key
-        and compare.operand != current.create_revision
-        for compare in transaction.compare
-    )
-
-
-def _overwritten_text(keys: list[str | bytes]) -> str:
-    if not keys:
-        return ""
-    return _("Another client has written to etcd since then: {keys}.").format(
-        keys=summarize_names(map(printable, keys))
-    )
+    return verify_txn(store.client, step, job)
 
 
 def _key_updated(store: Store, step: Step, job: Job) -> str:
     key, value = step.command.argv[4:6]
     current = store.client.get(key, job=job)
-    return "" if current is None or current.value == to_bytes(value) else _overwritten_text([key])
+    return "" if current is None or current.value == to_bytes(value) else overwritten_text(store.client, [key])
 
 
 def _keys_deleted(store: Store, step: Step, job: Job) -> str:

@@ -31,9 +31,9 @@ from nasclustergui.subsystems.etcd.coordination.holdings import retry_if_ambiguo
 
 if TYPE_CHECKING:
     from nasclustergui.remote.etcd.client import EtcdClient
-    from nasclustergui.remote.etcd.leases import LeaseKeeper
     from nasclustergui.remote.etcd.types import KeyValue, Operation, WatchEvent, WatchState
     from nasclustergui.remote.etcd.watch import KeyWatch
+    from nasclustergui.remote.keyvalue.leases import LeaseKeeper
 
 
 ACQUIRE_TIMEOUT = 3.0  # seconds that a plan waits for etcd before it runs without the lock

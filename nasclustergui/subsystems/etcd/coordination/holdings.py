@@ -17,7 +17,7 @@ from nasclustergui.subsystems.etcd.coordination.model import queue_name
 
 if TYPE_CHECKING:
     from nasclustergui.remote.etcd.client import EtcdClient
-    from nasclustergui.remote.etcd.leases import LeaseKeeper
+    from nasclustergui.remote.keyvalue.leases import LeaseKeeper
 
 T = TypeVar("T")
 _RELEASE_TIMEOUT = 1.0

@@ -1,0 +1,1 @@
+"""Features that work on either key-value store, etcd or Consul."""

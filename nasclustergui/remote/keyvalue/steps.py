@@ -1,0 +1,31 @@
+"""Plan steps that write keys to either store."""
+
+from __future__ import annotations
+
+from nasclustergui.core.plan import Risk, Step
+from nasclustergui.core.store_kind import StoreKind
+from nasclustergui.remote.keyvalue.txn import Txn, keys_written
+
+
+def write_step(
+    store: StoreKind,
+    title: str,
+    change: Txn,
+    *,
+    undo: Txn | None = None,
+    undo_text: str = "",
+    risk: Risk = Risk.SAFE,
+    datacenter: str = "",
+) -> Step:
+    """Return a step that sends a transaction from this workstation and reads its keys back."""
+    return Step(
+        title=title,
+        node="",
+        command=change.command(store, datacenter),
+        driver=store.value,
+        risk=risk,
+        undo_text=undo_text,
+        undo=undo.command(store, datacenter) if undo else None,
+        postconditions=(keys_written(store),),
+        undo_postconditions=(keys_written(store),) if undo else (),
+    )
