@@ -114,6 +114,16 @@ def entries() -> tuple[Entry, ...]:
             keywords="storage mirror replicated block devices resources",
         ),
         Entry(
+            id="share",
+            icon="share-2",
+            title=_("Shares"),
+            package=f"{package}.share",
+            commands=_("manage SMB shares and NFS exports: set up, create, users, sessions …"),
+            profile=True,
+            group=Group.CLIENT_ACCESS,
+            keywords="shares smb cifs samba ctdb nfs ganesha exports users sessions",
+        ),
+        Entry(
             id="balancer",
             icon="scale",
             title=_("Load balancer"),

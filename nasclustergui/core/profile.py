@@ -129,6 +129,7 @@ class NodeService(StrEnum):
     CONSUL = "consul"
     DRBD = "drbd"
     K3S = "k3s"
+    SHARE = "share"
 
 
 @dataclass(frozen=True)
@@ -211,6 +212,7 @@ class Profile:
     k3s: ServiceProfile = field(default_factory=ServiceProfile)
     gluster: bool = True
     consul: ConsulProfile = field(default_factory=ConsulProfile)
+    share: ServiceProfile = field(default_factory=ServiceProfile)
 
     @property
     def read_only_reason(self) -> str:

@@ -85,6 +85,7 @@ def profile_from(data: Mapping[str, Any], source: str) -> Profile:
         consul=ConsulProfile(**_Table(data.get("consul", {}), "consul", source, CONSUL_KEYS).values(ConsulProfile)),
         drbd=_parse_service(data, NodeService.DRBD, source),
         k3s=_parse_service(data, NodeService.K3S, source),
+        share=_parse_service(data, NodeService.SHARE, source),
     )
 
 

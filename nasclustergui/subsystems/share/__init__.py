@@ -1,0 +1,1 @@
+"""Shares: Samba with CTDB, and NFS exports, on the cluster's volumes."""

@@ -1,0 +1,7 @@
+"""The modules that check, follow and verify the steps of share plans."""
+
+from nasclustergui.session.driver_tables import DriverTables
+
+DRIVERS = DriverTables(
+    "nasclustergui.subsystems.share",
+)

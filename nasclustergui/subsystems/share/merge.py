@@ -1,0 +1,112 @@
+"""Combine what the nodes report into one state."""
+
+from __future__ import annotations
+
+import posixpath
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass, field, replace
+
+from nasclustergui.subsystems.share.model import Ctdb, PublicAddress, ShareNode, ShareState, SmbShare
+from nasclustergui.subsystems.share.parse.config import NodeConfig
+from nasclustergui.subsystems.share.parse.status import NodeStatus
+
+
+@dataclass(frozen=True)
+class NodeReport:
+    """One node's answers. `private_address` is its last known address in CTDB."""
+
+    name: str
+    status: NodeStatus = field(default_factory=NodeStatus)
+    config: NodeConfig = field(default_factory=NodeConfig)
+    private_address: str = ""
+    error: str = ""
+
+
+def build_state(reports: Sequence[NodeReport], hosts: Mapping[str, str]) -> ShareState:
+    """Return the state without sessions. `hosts` maps the addresses in the profile to node names."""
+    names = {**hosts, **{report.private_address: report.name for report in reports if report.private_address}}
+    nodes = {report.name: _build_node(report, names) for report in reports}
+    return ShareState(tuple(nodes.values()), _merge_ctdb(reports, names), _merge_shares(reports, nodes))
+
+
+def _build_node(report: NodeReport, names: Mapping[str, str]) -> ShareNode:
+    status = report.status
+    config = report.config
+    leader = status.ctdb.leader if status.ctdb and status.is_active_member else ""
+    return ShareNode(
+        name=report.name,
+        error=report.error,
+        samba_version=config.version,
+        smbd_running="smbd" in status.daemons,
+        is_clustered=config.is_clustered,
+        ctdb_running="ctdbd" in status.daemons,
+        ctdb_error=status.ctdb_error,
+        ctdb_leader=names.get(leader, leader),
+        failed_checks=status.failed_checks,
+        mounts=status.mounts,
+        settings=config.settings,
+        config_error=config.error,
+        users=config.users,
+        groups=config.groups,
+        accounts=config.accounts,
+    )
+
+
+def _merge_ctdb(reports: Sequence[NodeReport], names: Mapping[str, str]) -> Ctdb | None:
+    """Return the view of an active node that sees the most members, with the addresses that any node knows."""
+    views = {report.name: report.status.ctdb for report in reports if report.status.ctdb}
+    if not views:
+        return None
+    active = {report.name for report in reports if report.status.is_active_member}
+    ranked = sorted(
+        views,
+        key=lambda name: (name in active, sum(member.is_active for member in views[name].members)),
+        reverse=True,
+    )
+    addresses: dict[str, PublicAddress] = {}
+    for name in ranked:
+        for address in views[name].addresses:
+            known = addresses.get(address.address) or replace(address, node=names.get(address.node, address.node))
+            addresses[address.address] = replace(
+                known, interface=known.interface or address.interface, candidates=(*known.candidates, name)
+            )
+    best = views[ranked[0]]
+    return replace(
+        best,
+        members=tuple(replace(member, node=names.get(member.node, member.node)) for member in best.members),
+        addresses=tuple(addresses.values()),
+        leader=names.get(best.leader, best.leader),
+    )
+
+
+def _merge_shares(reports: Sequence[NodeReport], nodes: Mapping[str, ShareNode]) -> tuple[SmbShare, ...]:
+    """Merge the shares by name. The clustered registry is the same everywhere, so it is taken from one node."""
+    by_freshness = sorted(
+        reports, key=lambda report: (bool(report.error or report.config.error), not report.config.shares)
+    )
+    clustered = [report for report in by_freshness if report.config.is_clustered]
+    registry = [share for report in clustered[:1] for share in report.config.shares if share.in_registry]
+    merged: dict[str, SmbShare] = {}
+    for report in reports:
+        shares = list(report.config.shares)
+        if report.config.is_clustered:
+            shares = [*registry, *(share for share in shares if not share.in_registry)]
+        for share in shares:
+            known = merged.get(share.name.lower(), share)
+            if known.parameters != share.parameters:
+                known = replace(known, differing_nodes=(*known.differing_nodes, report.name))
+            if not known.volume:
+                volume, directory = _location(share, nodes[report.name])
+                known = replace(known, volume=volume, directory=directory)
+            merged[share.name.lower()] = replace(known, nodes=(*known.nodes, report.name))
+    return tuple(merged[name] for name in sorted(merged))
+
+
+def _location(share: SmbShare, node: ShareNode) -> tuple[str, str]:
+    """Return the share's volume and its directory there, or two empty strings."""
+    if share.uses_libgfapi:
+        return share.value("glusterfs:volume", share.name), share.path.strip("/")
+    if mount := node.mount_of(share.path):
+        inside = posixpath.join("/", mount.directory, posixpath.relpath(share.path, mount.path))
+        return mount.volume, posixpath.normpath(inside).strip("/")
+    return "", ""

@@ -1,0 +1,284 @@
+"""The state of Samba and CTDB on the share nodes."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from enum import StrEnum
+from pathlib import PurePosixPath
+
+from nasclustergui.core.errors import NotFound
+from nasclustergui.core.i18n import _
+
+DRIVER = "share"
+
+
+def is_enabled(value: str) -> bool:
+    """Interpret a boolean of smb.conf."""
+    return value.lower() in ("yes", "true", "on", "1")
+
+
+@dataclass(frozen=True)
+class VolumeMount:
+    """A GlusterFS volume, or its `directory`, that is mounted at `path`, or that /etc/fstab mounts there."""
+
+    volume: str
+    path: str
+    is_mounted: bool = True
+    directory: str = ""
+
+    def contains(self, path: str) -> bool:
+        return PurePosixPath(path).is_relative_to(self.path)
+
+
+class CtdbFlag(StrEnum):
+    """A reason why a CTDB node is not OK, most severe first. The values are the columns of `ctdb -X status`."""
+
+    DISCONNECTED = "Disconnected"
+    UNKNOWN = "Unknown"
+    BANNED = "Banned"
+    STOPPED = "Stopped"
+    UNHEALTHY = "Unhealthy"
+    DISABLED = "Disabled"
+
+
+@dataclass(frozen=True)
+class CtdbMember:
+    """An entry of CTDB's nodes file. `node` is its name in the profile, or else its private `address`."""
+
+    number: int
+    address: str
+    node: str
+    flags: tuple[CtdbFlag, ...] = ()
+
+    @property
+    def is_ok(self) -> bool:
+        return not self.flags
+
+    @property
+    def is_active(self) -> bool:
+        """Whether it has access to the cluster's databases, even if it serves no clients."""
+        return set(self.flags) <= {CtdbFlag.UNHEALTHY, CtdbFlag.DISABLED}
+
+
+@dataclass(frozen=True)
+class PublicAddress:
+    """A floating address. `node` holds it ("" for nobody), and `candidates` are known to be configured for it."""
+
+    address: str
+    node: str = ""
+    interface: str = ""
+    candidates: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True)
+class Ctdb:
+    """The CTDB cluster as one of its nodes sees it. `leader` is "" during an election."""
+
+    members: tuple[CtdbMember, ...]
+    addresses: tuple[PublicAddress, ...] = ()
+    leader: str = ""
+    in_recovery: bool = False
+    cluster_lock: str = ""
+
+    def member(self, node: str) -> CtdbMember | None:
+        return next((member for member in self.members if member.node == node), None)
+
+
+@dataclass(frozen=True)
+class FailedCheck:
+    """An event script that failed in CTDB's last monitoring run, such as "50.samba"."""
+
+    script: str
+    output: str = ""
+
+
+@dataclass(frozen=True)
+class LocalUser:
+    name: str
+    uid: int
+    gid: int
+
+
+@dataclass(frozen=True)
+class LocalGroup:
+    name: str
+    gid: int
+    members: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True)
+class SambaAccount:
+    """An entry of Samba's password database."""
+
+    name: str
+    is_disabled: bool = False
+
+
+@dataclass(frozen=True)
+class ShareNode:
+    """What one node reports about itself.
+
+    Attributes:
+        error: Why it cannot be read. Its configuration is then the last known one.
+        samba_version: "" if Samba is not installed.
+        is_clustered: Whether Samba is configured with `clustering = yes`.
+        ctdb_error: Why the running CTDB does not respond.
+        ctdb_leader: The leader as this node sees it.
+        settings: The parameters of `[global]` that differ from Samba's defaults.
+        config_error: Why Samba's configuration cannot be read. It is then the last known one.
+        sessions_error: Why its sessions are unknown.
+        users: The entries of /etc/passwd, like `groups` for /etc/group.
+    """
+
+    name: str
+    error: str = ""
+    samba_version: str = ""
+    smbd_running: bool = False
+    is_clustered: bool = False
+    ctdb_running: bool = False
+    ctdb_error: str = ""
+    ctdb_leader: str = ""
+    failed_checks: tuple[FailedCheck, ...] = ()
+    mounts: tuple[VolumeMount, ...] = ()
+    settings: Mapping[str, str] = field(default_factory=dict)
+    config_error: str = ""
+    sessions_error: str = ""
+    users: tuple[LocalUser, ...] = ()
+    groups: tuple[LocalGroup, ...] = ()
+    accounts: tuple[SambaAccount, ...] = ()
+
+    @property
+    def domain(self) -> str:
+        """The Windows domain that Samba belongs to, or "" for a standalone server."""
+        role = self.settings.get("server role", "").lower()
+        if self.settings.get("security", "").lower() in ("ads", "domain") or "member" in role or "controller" in role:
+            return self.settings.get("realm") or self.settings.get("workgroup", "WORKGROUP")
+        return ""
+
+    def mount_of(self, path: str) -> VolumeMount | None:
+        mounts = (mount for mount in self.mounts if mount.contains(path))
+        return max(mounts, key=lambda mount: len(mount.path), default=None)
+
+    def user(self, name: str) -> LocalUser | None:
+        return next((user for user in self.users if user.name == name), None)
+
+    def group(self, name: str) -> LocalGroup | None:
+        return next((group for group in self.groups if group.name == name), None)
+
+    def account(self, name: str) -> SambaAccount | None:
+        return next((account for account in self.accounts if account.name == name), None)
+
+
+@dataclass(frozen=True)
+class SmbShare:
+    """A section of Samba's configuration.
+
+    Attributes:
+        parameters: Its own parameters, by their canonical names.
+        nodes: The nodes that define it.
+        in_registry: Whether it is in Samba's registry rather than in a file. Only these shares can be changed.
+        volume: The GlusterFS volume that it is on, or "".
+        directory: Its directory in that volume, without a leading slash.
+        inherited: The share parameters that `[global]` sets for all shares.
+        differing_nodes: The nodes that define it differently from the first one.
+    """
+
+    name: str
+    parameters: Mapping[str, str]
+    nodes: tuple[str, ...] = ()
+    in_registry: bool = True
+    volume: str = ""
+    directory: str = ""
+    inherited: Mapping[str, str] = field(default_factory=dict)
+    differing_nodes: tuple[str, ...] = ()
+
+    def value(self, parameter: str, default: str = "") -> str:
+        return self.parameters.get(parameter, self.inherited.get(parameter, default))
+
+    @property
+    def path(self) -> str:
+        return self.value("path")
+
+    @property
+    def vfs_modules(self) -> list[str]:
+        return self.value("vfs objects").replace(",", " ").split()
+
+    @property
+    def uses_libgfapi(self) -> bool:
+        """Whether Samba connects to the volume itself, so that `path` is relative to the volume."""
+        return "glusterfs" in self.vfs_modules
+
+
+@dataclass(frozen=True)
+class OpenFile:
+    """One handle of a file. `oplock` is the oplock or lease, and `locks` counts byte-range locks."""
+
+    id: str
+    name: str
+    share_path: str
+    is_writing: bool = False
+    is_exclusive: bool = False
+    oplock: str = ""
+    locks: int = 0
+    opened_at: float | None = None
+
+
+@dataclass(frozen=True)
+class SmbSession:
+    """A logged-in client. `process` is the ID of the smbd process on `node` that serves its connection."""
+
+    id: str
+    node: str
+    process: int
+    user: str
+    client: str
+    protocol: str = ""
+    is_encrypted: bool = False
+    connected_at: float | None = None
+    shares: tuple[str, ...] = ()
+    files: tuple[OpenFile, ...] = ()
+
+
+@dataclass(frozen=True)
+class ShareState:
+    """Everything known about the shares at one moment. `ctdb` is None if it responds on no node."""
+
+    nodes: tuple[ShareNode, ...] = ()
+    ctdb: Ctdb | None = None
+    shares: tuple[SmbShare, ...] = ()
+    sessions: tuple[SmbSession, ...] = ()
+    read_at: float = 0.0
+
+    @property
+    def addresses(self) -> tuple[PublicAddress, ...]:
+        return self.ctdb.addresses if self.ctdb else ()
+
+    @property
+    def samba_nodes(self) -> tuple[ShareNode, ...]:
+        """The nodes that have Samba, or may have it because they cannot be read."""
+        return tuple(node for node in self.nodes if node.samba_version or node.error)
+
+    def node(self, name: str) -> ShareNode | None:
+        return next((node for node in self.nodes if node.name == name), None)
+
+    def member(self, node: str) -> CtdbMember | None:
+        return self.ctdb.member(node) if self.ctdb else None
+
+    def find_share(self, name: str) -> SmbShare | None:
+        """Return the share with this name. Like Samba, ignore case."""
+        return next((share for share in self.shares if share.name.lower() == name.lower()), None)
+
+    def share(self, name: str) -> SmbShare:
+        if share := self.find_share(name):
+            return share
+        raise NotFound(_("There is no share named {name}.").format(name=name))
+
+    def sessions_of(self, share: SmbShare) -> list[SmbSession]:
+        return [session for session in self.sessions if share.name.lower() in map(str.lower, session.shares)]
+
+    def sessions_on(self, node: str) -> list[SmbSession]:
+        return [session for session in self.sessions if session.node == node]
+
+    def addresses_on(self, node: str) -> list[str]:
+        return [address.address for address in self.addresses if address.node == node]

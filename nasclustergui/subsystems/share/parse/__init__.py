@@ -1,0 +1,1 @@
+"""Parsers for the output of `resources/share/snapshot.py`."""

@@ -1,0 +1,81 @@
+"""Parse a node's Samba configuration and its accounts."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator, Mapping
+from dataclasses import dataclass, field, replace
+from typing import Any
+
+from nasclustergui.core.command import Result
+from nasclustergui.subsystems.share.model import LocalGroup, LocalUser, SambaAccount, SmbShare, is_enabled
+from nasclustergui.subsystems.share.parse.failure import failure_text
+
+Sections = dict[str, dict[str, str]]
+
+_ACCOUNT = re.compile(r"Unix username: *(.*)\nAccount Flags: *\[(.*)\]")
+_CLUSTERING = re.compile(r"\s*clustering\s*=\s*(\w+)", re.IGNORECASE)
+_INHERITED = ("read only", "guest ok", "valid users", "read list", "write list", "hosts allow", "vfs objects")
+
+
+@dataclass(frozen=True)
+class NodeConfig:
+    """With an `error`, the settings, shares and accounts are those of an earlier reading."""
+
+    users: tuple[LocalUser, ...] = ()
+    groups: tuple[LocalGroup, ...] = ()
+    version: str = ""
+    is_clustered: bool = False
+    settings: Mapping[str, str] = field(default_factory=dict)
+    shares: tuple[SmbShare, ...] = ()
+    accounts: tuple[SambaAccount, ...] = ()
+    error: str = ""
+
+
+def parse_config(data: Mapping[str, Any], previous: NodeConfig) -> NodeConfig:
+    users = tuple(LocalUser(name, int(uid), int(gid)) for name, uid, gid in data["users"])
+    groups = tuple(
+        LocalGroup(name, int(gid), tuple(filter(None, members.split(",")))) for name, gid, members in data["groups"]
+    )
+    if "samba" not in data:
+        return NodeConfig(users, groups)
+    results = {name: Result(**result) for name, result in data["samba"].items()}
+    version = re.search(r"\d+(\.\d+)+", results["version"].stdout)
+    config = replace(previous, users=users, groups=groups, version=version[0] if version else "?")
+    if error := failure_text(results["effective"], results["registry"], results["accounts"]):
+        in_file = any(is_enabled(match[1]) for match in map(_CLUSTERING.match, data["clustering"]) if match)
+        return replace(config, error=error, is_clustered=in_file or previous.is_clustered)
+    effective = parse_sections(results["effective"].stdout)
+    settings = effective.pop("global", {})
+    accounts = _ACCOUNT.findall(results["accounts"].stdout)
+    return replace(
+        config,
+        error="",
+        is_clustered=is_enabled(settings.get("clustering", "")),
+        settings=settings,
+        shares=tuple(_file_shares(effective, parse_sections(results["registry"].stdout), settings)),
+        accounts=tuple(SambaAccount(name, is_disabled="D" in flags) for name, flags in accounts if "U" in flags),
+    )
+
+
+def parse_sections(text: str) -> Sections:
+    """Parse the normalized configuration that `testparm -s` and `net conf list` print."""
+    sections: Sections = {}
+    parameters: dict[str, str] = {}
+    for line in text.split("\n"):
+        if line.startswith("[") and line.endswith("]"):
+            parameters = sections.setdefault(line[1:-1], {})
+        elif line.startswith("\t") and "=" in line:
+            name, _equals, value = line.partition("=")
+            parameters[name.strip()] = value.removeprefix(" ")
+    return sections
+
+
+def _file_shares(effective: Sections, registry: Sections, settings: Mapping[str, str]) -> Iterator[SmbShare]:
+    """Yield the shares that Samba serves, without printers and their drivers."""
+    inherited = {name: settings[name] for name in _INHERITED if name in settings}
+    if not is_enabled(settings.get("registry shares", "")):
+        registry = {}
+    for name, parameters in effective.items():
+        if not is_enabled(parameters.get("printable", "")) and name.lower() not in ("print$", "ipc$"):
+            yield SmbShare(name, registry.get(name, parameters), in_registry=name in registry, inherited=inherited)

@@ -1,0 +1,76 @@
+"""Parse a node's daemons and mounts, and its view of CTDB."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, replace
+from typing import Any
+
+from nasclustergui.core.command import Result
+from nasclustergui.subsystems.share.model import Ctdb, CtdbFlag, CtdbMember, FailedCheck, PublicAddress, VolumeMount
+from nasclustergui.subsystems.share.parse.failure import failure_text
+
+_MEMBER = re.compile(r"^pnn:(\d+) +(\S+) +(\S+)( \(THIS NODE\))?", re.MULTILINE)
+_LEADER = re.compile(r"^(?:Leader|Recovery master):(\d+)", re.MULTILINE)
+_FAILED_CHECK = re.compile(r"^(\S+) +(ERROR|TIMEDOUT|SIGNAL) .*\n?((?s:.*))", re.MULTILINE)
+
+
+@dataclass(frozen=True)
+class NodeStatus:
+    """`ctdb` names the nodes by their private addresses, of which `private_address` is this node's."""
+
+    daemons: tuple[str, ...] = ()
+    mounts: tuple[VolumeMount, ...] = ()
+    ctdb: Ctdb | None = None
+    ctdb_error: str = ""
+    private_address: str = ""
+    failed_checks: tuple[FailedCheck, ...] = ()
+
+    @property
+    def is_active_member(self) -> bool:
+        member = self.ctdb.member(self.private_address) if self.ctdb else None
+        return member is not None and member.is_active
+
+
+def parse_status(data: Mapping[str, Any]) -> NodeStatus:
+    mounts = (*_parse_mounts(data["fstab"], is_mounted=False), *_parse_mounts(data["mounts"], is_mounted=True))
+    status = NodeStatus(tuple(data["daemons"]), tuple({mount.path: mount for mount in mounts}.values()))
+    if "ctdb" not in data:
+        return status
+    results = {name: Result(**result) for name, result in data["ctdb"].items()}
+    if error := failure_text(results["status"], results["addresses"], results["lock"]):
+        return replace(status, ctdb_error=error)
+    (own_address,) = (match[2] for match in _MEMBER.finditer(results["status"].stdout) if match[4])
+    checks = tuple(
+        FailedCheck(script, " ".join(output.replace("OUTPUT:", "").split()) or outcome)
+        for script, outcome, output in _FAILED_CHECK.findall(results["checks"].stdout)
+    )
+    return replace(status, ctdb=_parse_ctdb(results), private_address=own_address, failed_checks=checks)
+
+
+def _parse_ctdb(results: Mapping[str, Result]) -> Ctdb:
+    """Parse the plain `ctdb status`, because the machine-readable one lacks the leader and the recovery mode."""
+    text = results["status"].stdout
+    members = tuple(
+        CtdbMember(int(number), address, node=address, flags=tuple(flag for flag in CtdbFlag if flag.name in flags))
+        for number, address, flags, _is_this_node in _MEMBER.findall(text)
+    )
+    nodes = {str(member.number): member.node for member in members}
+    rows = (line.split("|") for line in results["addresses"].stdout.splitlines()[1:])
+    leader = _LEADER.search(text)
+    return Ctdb(
+        members=members,
+        addresses=tuple(PublicAddress(row[1], node=nodes.get(row[2], ""), interface=row[3]) for row in rows),
+        leader=nodes.get(leader[1], "") if leader else "",
+        in_recovery="Recovery mode:NORMAL" not in text,
+        cluster_lock=results["lock"].stdout.strip(),
+    )
+
+
+def _parse_mounts(lines: Iterable[str], *, is_mounted: bool) -> Iterator[VolumeMount]:
+    for line in lines:
+        source, path = (re.sub(r"\\([0-7]{3})", lambda code: chr(int(code[1], 8)), word) for word in line.split()[:2])
+        if not source.startswith("#"):
+            volume, _slash, directory = source.rpartition(":")[2].strip("/").partition("/")
+            yield VolumeMount(volume, path.rstrip("/"), is_mounted=is_mounted, directory=directory)

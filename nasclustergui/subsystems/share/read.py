@@ -1,0 +1,119 @@
+"""Read Samba and CTDB on all share nodes."""
+
+from __future__ import annotations
+
+import json
+import math
+import time
+from collections.abc import Callable, Sequence
+from dataclasses import replace
+from functools import partial
+from typing import Any, Literal, TypeVar
+
+from nasclustergui.core.command import Command, Result
+from nasclustergui.core.errors import NasError
+from nasclustergui.core.i18n import _
+from nasclustergui.core.job import Job
+from nasclustergui.core.parallel import gather
+from nasclustergui.core.profile import Profile
+from nasclustergui.core.resources import resource_text
+from nasclustergui.machines.scripts import unexpected_output_error
+from nasclustergui.remote.node import Node, Nodes
+from nasclustergui.subsystems.share.merge import NodeReport, build_state
+from nasclustergui.subsystems.share.model import ShareState, SmbSession
+from nasclustergui.subsystems.share.parse.config import parse_config
+from nasclustergui.subsystems.share.parse.failure import failure_text
+from nasclustergui.subsystems.share.parse.sessions import parse_sessions
+from nasclustergui.subsystems.share.parse.status import NodeStatus, parse_status
+
+T = TypeVar("T")
+Part = Literal["status", "config", "sessions"]
+
+CONFIG_INTERVAL = 30.0  # Seconds between two readings of the configuration
+# Seconds for each tool on a node. A poll runs three in a row, and the window gives up after 20 s.
+POLL_TIMEOUT = 5.0
+READ_TIMEOUT = 15.0
+_SCRIPT_ALLOWANCE = 8.0
+
+
+def query_node(node: Node, part: Part, parse: Callable[[Any], T], job: Job, timeout: float = READ_TIMEOUT) -> T:
+    argv = ("python3", "-ISc", resource_text("share", "snapshot.py"), part, str(timeout))
+    result = node.run(Command(argv, timeout=timeout + _SCRIPT_ALLOWANCE, recorded=False, only_reads=True), job)
+    try:
+        return parse(json.loads(result.stdout))
+    except (ValueError, LookupError, TypeError, AttributeError) as error:
+        hint = _("Reading the shares needs Python 3 and Samba 4.17 or later on the node.")
+        raise unexpected_output_error(node.name, result, hint) from error
+
+
+class SambaReader:
+    """Reads the status and the sessions every time, and the configuration only when it is due."""
+
+    def __init__(self, nodes: Nodes) -> None:
+        self._nodes = nodes
+        self._reports: dict[str, NodeReport] = {}
+        self._config_read_at = -math.inf
+        self._expired_at = -math.inf
+
+    def expire(self) -> None:
+        self._expired_at = time.monotonic()
+
+    def read(self, profile: Profile, job: Job, timeout: float) -> ShareState:
+        """Return the state. If no node can be read, raise the error of the first one."""
+        started = time.monotonic()
+        config_read_at = self._config_read_at
+        is_due = config_read_at <= self._expired_at or started - config_read_at > CONFIG_INTERVAL
+        known = {name: self._reports.get(name, NodeReport(name)) for name in profile.share.nodes if name in self._nodes}
+        read_node = partial(self._read_node, with_config=is_due, timeout=timeout)
+        results = gather({name: partial(read_node, report) for name, report in known.items()}, job)
+        errors = [result for result in results.values() if isinstance(result, NasError)]
+        if errors and len(errors) == len(results):
+            raise errors[0]
+        reports = {
+            name: _failed_report(known[name], result) if isinstance(result, NasError) else result
+            for name, result in results.items()
+        }
+        # Kept together, so that a slow poll cannot pass off its old configuration as that of a later reading.
+        self._reports = reports
+        self._config_read_at = started if is_due else config_read_at
+        state = build_state(list(reports.values()), profile.hosts)
+        return self._with_sessions(state, job, timeout)
+
+    def _read_node(self, previous: NodeReport, job: Job, *, with_config: bool, timeout: float) -> NodeReport:
+        node = self._nodes[previous.name]
+        status = query_node(node, "status", parse_status, job, timeout)
+        config = previous.config
+        can_retry = bool(config.error) and status.is_active_member
+        if with_config or can_retry or previous.error or status.daemons != previous.status.daemons:
+            config = query_node(node, "config", partial(parse_config, previous=config), job, timeout)
+        return NodeReport(previous.name, status, config, status.private_address or previous.private_address)
+
+    def _with_sessions(self, state: ShareState, job: Job, timeout: float) -> ShareState:
+        """Ask one clustered node for the whole cluster, and each standalone server for itself."""
+        serving = [node for node in state.nodes if node.smbd_running]
+        clustered = [node for node in serving if node.is_clustered]
+        sources = {node.name: node.name for node in serving}
+        if clustered:
+            source = min(clustered, key=lambda node: (not node.ctdb_leader, bool(node.config_error)))
+            sources.update({node.name: source.name for node in clustered})
+        read = partial(self._read_sessions, state, timeout=timeout)
+        results = gather({name: partial(read, name) for name in sources.values()}, job)
+        errors = {name: str(result) for name, result in results.items() if isinstance(result, NasError)}
+        nodes = tuple(replace(node, sessions_error=errors.get(sources.get(node.name, ""), "")) for node in state.nodes)
+        sessions = (session for result in results.values() if not isinstance(result, NasError) for session in result)
+        return replace(state, nodes=nodes, sessions=tuple(sessions))
+
+    def _read_sessions(self, state: ShareState, name: str, job: Job, *, timeout: float) -> Sequence[SmbSession]:
+        node_names = {member.number: member.node for member in state.ctdb.members} if state.ctdb else {}
+
+        def parse(data: Any) -> Sequence[SmbSession]:
+            result = Result(**data)
+            if error := failure_text(result):
+                raise NasError(error)
+            return parse_sessions(result.stdout, node_names, name)
+
+        return query_node(self._nodes[name], "sessions", parse, job, timeout)
+
+
+def _failed_report(previous: NodeReport, error: NasError) -> NodeReport:
+    return replace(previous, status=NodeStatus(mounts=previous.status.mounts), error=error.with_hint)

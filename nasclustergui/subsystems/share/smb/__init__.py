@@ -1,0 +1,1 @@
+"""SMB shares in Samba's registry."""
