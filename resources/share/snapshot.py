@@ -92,4 +92,4 @@ def sessions():
     return run("smbstatus --json --byterange")
 
 
-print(json.dumps({"status": status, "config": config, "sessions": sessions}[sys.argv[1]]()))
+json.dump({"status": status, "config": config, "sessions": sessions}[sys.argv[1]](), sys.stdout)
