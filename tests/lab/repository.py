@@ -11,6 +11,7 @@ PACKAGE_GROUPS = (
     " haproxy iptables keepalived logrotate lvm2 mdadm nftables prometheus prometheus-alertmanager"
     " prometheus-node-exporter psmisc python3 rsyslog rsyslog-relp socat thin-provisioning-tools xfsprogs",
     "systemd-timesyncd ufw",
+    "ctdb ethtool fio nfs-ganesha nfs-ganesha-gluster nfs-ganesha-vfs samba samba-vfs-glusterfs samba-vfs-modules",
 )
 
 

@@ -24,6 +24,7 @@ DEBIAN13_PACKAGES = (
     "prometheus-node-exporter", "python3", "rsyslog", "rsyslog-relp", "sudo", "systemd", "systemd-sysv", "tzdata",
     "util-linux", "xfsprogs",
     "ceph-mgr", "ceph-mon", "ceph-osd", "ceph-volume",
+    "ctdb", "ethtool", "fio", "nfs-ganesha", "nfs-ganesha-gluster", "nfs-ganesha-vfs", "samba", "samba-vfs-glusterfs",
 )  # fmt: skip
 # A minimal installation. Python's library, without the python3 command, and the CA certificates are included because
 # setting them up would take most of the time of every installation of GlusterFS.

@@ -49,6 +49,8 @@ class Spec:
         prometheus: Number of nodes that run Prometheus. The first is the central server.
         ceph: Number of nodes that run Ceph.
         ceph_installed: Keep Ceph's programs on the nodes that do not run it.
+        shares: Run Samba and CTDB on the joined nodes, with a volume, a share and a user. NFS-Ganesha is installed.
+        shares_installed: Provide the same programs and volume, but configure nothing.
         shell: root's login shell, which every SSH command starts.
         os: What the nodes boot, a value of `roots.NodeOS`.
         bare: Boot freshly installed Debian 13 machines with a package repository, and without services or brick disks.
@@ -85,6 +87,8 @@ class Spec:
     prometheus: int = 0
     ceph: int = 0
     ceph_installed: bool = False
+    shares: bool = False
+    shares_installed: bool = False
     shell: str = "/bin/bash"
     os: str = field(default_factory=default_os)
     bare: bool = False
@@ -121,6 +125,10 @@ class Spec:
         _check_range("consul-servers", self.consul_servers, 1, MAX_NODES)
         if (self.k3s or self.consul) and self.system is not NodeOS.HOST:
             raise LabError("--k3s and --consul require nodes that boot the host's system")
+        if self.k3s and self.system is not NodeOS.HOST:
+            raise LabError("--k3s requires nodes that boot the host's system")
+        if (self.shares or self.shares_installed) and (self.balancers or not self.disks or not self.peer):
+            raise LabError("--shares requires a GlusterFS pool with disks, and the ports that --balancers occupies")
         if self.swarm and not self.docker:
             raise LabError("--swarm requires --docker")
         if self.etcd_auth and not self.etcd:

@@ -14,6 +14,7 @@ from tests.lab.services.etcd import Etcd
 from tests.lab.services.gluster import Gluster
 from tests.lab.services.k3s import K3s
 from tests.lab.services.prometheus import Prometheus
+from tests.lab.services.shares import Shares
 from tests.lab.services.ssh import Ssh
 from tests.lab.spec import Spec
 
@@ -27,6 +28,7 @@ SERVICES: tuple[Service, ...] = (
     Consul(),
     Agent(),
     Gluster(),
+    Shares(),
     Balancer(),
     Docker(),
     K3s(),
