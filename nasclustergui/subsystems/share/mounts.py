@@ -1,0 +1,75 @@
+"""Mount the GlusterFS volumes that hold shares, now and at every boot."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from nasclustergui.core.i18n import _
+from nasclustergui.core.plan import SHOW_STDIN, Step, in_parallel
+from nasclustergui.core.postcondition import command_succeeds, unit_is_enabled
+from nasclustergui.machines.scripts import shell
+
+MOUNT_ROOT = "/srv/gluster"
+LOCK_DIRECTORY = ".ctdb"  # In the root of the volume that has CTDB's cluster lock. It must not be shared.
+UNIT_FILE = "/etc/systemd/system/nascluster-mount@.service"
+# Unlike an entry in /etc/fstab, a service keeps trying. After a power cut, the bricks are not online at first.
+_UNIT = f"""\
+[Unit]
+Description=GlusterFS volume %i for shares
+Wants=network-online.target
+After=network-online.target remote-fs.target glusterd.service
+ConditionPathIsMountPoint=!{MOUNT_ROOT}/%i
+StartLimitIntervalSec=0
+
+[Service]
+Type=forking
+ExecStart=/bin/mount -t glusterfs -o acl localhost:/%i {MOUNT_ROOT}/%i
+ExecStopPost=-/bin/umount --lazy {MOUNT_ROOT}/%i
+Restart=always
+RestartSec=3
+
+[Install]
+WantedBy=multi-user.target
+"""
+# While the volume is not mounted, the directory's mode keeps users out, and its immutable flag keeps root out.
+_MOUNT = """set -e
+directory=$1 unit=$2 unit_file=$3
+umask 022
+if ! findmnt --mountpoint "$directory" >/dev/null; then
+  mkdir -p "$directory"
+  [ -z "$(ls -A "$directory")" ] || { echo "$directory is not empty. The volume would hide its files." >&2; exit 1; }
+  [ "$(stat -c %a "$directory")" = 0 ] || chmod 00000 "$directory"
+  chattr +i "$directory" || echo "$directory cannot be protected from root."
+fi
+cat >"$unit_file.new"
+mv "$unit_file.new" "$unit_file"
+systemctl enable --now --no-block "$unit"
+sync -f /etc"""
+_IS_MOUNTED = (
+    'findmnt -n -t fuse.glusterfs -o SOURCE --mountpoint "$1" | grep -q "[:/]$2$" && stat -f "$1" >/dev/null ||\n'
+    '{ journalctl -q -n 5 -o cat -u "$3" >&2; exit 1; }'
+)
+
+
+def mount_point(volume: str) -> str:
+    return f"{MOUNT_ROOT}/{volume}"
+
+
+def mount_unit(volume: str) -> str:
+    """Return the service that mounts the volume. It fails and restarts for as long as the volume is unavailable."""
+    return f"nascluster-mount@{volume}.service"
+
+
+def mount_steps(volume: str, nodes: Iterable[str]) -> tuple[Step, ...]:
+    """Return the steps that mount the volume on these members of the pool. They are safe to repeat."""
+    names = {"volume": volume, "path": mount_point(volume)}
+    title = _("Mount volume {volume} at {path}").format(**names)
+    unit = mount_unit(volume)
+    mount = shell(_MOUNT, mount_point(volume), unit, UNIT_FILE, stdin=_UNIT.encode(), timeout=120.0)
+    is_mounted = command_succeeds(
+        _("Volume {volume} is mounted at {path}").format(**names),
+        shell(_IS_MOUNTED, mount_point(volume), volume, unit),
+        timeout=90.0,
+    )
+    steps = (Step(title, node, mount, "nodes", args=SHOW_STDIN) for node in nodes)
+    return in_parallel(title, (step.verified_by(is_mounted, unit_is_enabled(unit)) for step in steps))
