@@ -131,9 +131,9 @@ def test_leader_node_failure(workplace: Workplace, healthy: EtcdState, harm: Cal
         assert f"{lost.leader.node} is now the etcd leader" in titles
         assert f"etcd member {victim} went offline" in titles
         assert problems(lost)[0].title == "2 of 3 etcd members online"
-        if victim not in lost.unregistered_nodes:  # otherwise the watch has already fired
+        if victim not in lost.node_records.unregistered_nodes:  # otherwise the watch has already fired
             told.clear()
-        gone = wait_for(lambda: state_if(manager, lambda s: victim in s.unregistered_nodes), 40)
+        gone = wait_for(lambda: state_if(manager, lambda s: victim in s.node_records.unregistered_nodes), 40)
         wait_for(told.is_set)
         assert f"No heartbeat from node {victim}" in [p.title for p in problems(gone)]
     finally:

@@ -9,6 +9,7 @@ from typing import Any
 
 from nasclustergui.core.errors import ServiceDown, StoreError
 from nasclustergui.core.metrics import FileSystem, Sample
+from nasclustergui.keyvalue.nodes.model import Drain, Registration
 from nasclustergui.machines.details.model import (
     BlockDevice,
     ClockOffset,
@@ -20,7 +21,7 @@ from nasclustergui.machines.details.model import (
 from nasclustergui.machines.details.smart import Smart
 from nasclustergui.machines.model import Link
 from nasclustergui.session.state import ClusterState
-from nasclustergui.subsystems.etcd.model import Drain, Member, MemberAlarm, Registration
+from nasclustergui.subsystems.etcd.model import Member, MemberAlarm
 from nasclustergui.subsystems.gluster.model import BlockedPort, PeerState, TaskKind, TaskState, Volume, VolumeType
 from nasclustergui.subsystems.scaling.model import PeakUsage, ScalingEngine, ScalingState
 from tests.recorded import (

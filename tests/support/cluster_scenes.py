@@ -11,10 +11,11 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.metrics import FileSystem, Sample
 from nasclustergui.core.profile import EtcdProfile, NodeProfile, Profile
 from nasclustergui.core.series import SeriesStore
+from nasclustergui.keyvalue.nodes.model import Registration
 from nasclustergui.machines.model import Link, NodesState, NodeState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.docker.model import DockerState
-from nasclustergui.subsystems.etcd.model import EtcdState, Member, Registration
+from nasclustergui.subsystems.etcd.model import EtcdState, Member
 from nasclustergui.subsystems.gluster.model import GlusterState
 from nasclustergui.subsystems.scaling.model import ScalingState
 from tests.support import monitoring_states, storage_scenes

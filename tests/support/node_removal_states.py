@@ -10,8 +10,9 @@ from nasclustergui.cluster.membership.leave.bricks import destinations_for, elig
 from nasclustergui.cluster.membership.leave.model import HostedBrick, NodeRemovalFacts
 from nasclustergui.core.disks import Disk
 from nasclustergui.core.profile import EtcdProfile, NodeProfile, Profile
+from nasclustergui.keyvalue.nodes.model import Drain
 from nasclustergui.machines.joining.model import MachineInspection
-from nasclustergui.subsystems.etcd.model import Drain, EtcdState, Member
+from nasclustergui.subsystems.etcd.model import EtcdState, Member
 from nasclustergui.subsystems.etcd.node_roles.plans import DemotionCandidate
 from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyCopy
 from nasclustergui.subsystems.gluster.disk_replacement.model import BrickStorage, DirectoryState, MountEntry

@@ -11,9 +11,9 @@ from hashlib import sha256
 from nasclustergui.cluster.impact.engine import SubsystemEffect
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
+from nasclustergui.keyvalue.nodes.drain import DrainKey, parse_drain, serialize_drain
+from nasclustergui.keyvalue.nodes.model import NODES_PREFIX, Drain
 from nasclustergui.session.state import ClusterState
-from nasclustergui.subsystems.etcd.drain import DrainKey, parse_drain, serialize_drain
-from nasclustergui.subsystems.etcd.model import NODES_PREFIX, Drain
 
 
 @dataclass(frozen=True)

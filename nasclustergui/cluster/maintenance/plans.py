@@ -39,14 +39,15 @@ from nasclustergui.core.plan import Consequence, Plan, Recipe, Risk, Step, as_bo
 from nasclustergui.core.postcondition import Postcondition, observed_by_follow
 from nasclustergui.core.recipe import plan_time, replannable
 from nasclustergui.core.resource_paths import resource_path
+from nasclustergui.core.store_kind import require_cluster_store
 from nasclustergui.core.undo import cleanup_steps
+from nasclustergui.keyvalue.nodes import drain as drains
+from nasclustergui.keyvalue.nodes.model import Drain
 from nasclustergui.remote.etcd.txn import apply_atomically
 from nasclustergui.remote.etcd.types import Delete, Put
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import LifecycleEvent, LifecycleSteps
 from nasclustergui.subsystems.docker.subsystem import DOCKER
-from nasclustergui.subsystems.etcd import drain as drains
-from nasclustergui.subsystems.etcd.model import Drain
 from nasclustergui.subsystems.etcd.store import etcd_step
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 from nasclustergui.subsystems.monitoring.alerts.plans import plan_end_silence, plan_silence
@@ -304,7 +305,7 @@ def _leftover_drain_steps(facts: MaintenanceFacts, node: str) -> Iterator[Step]:
     key = facts.drains.get(node)
     record = (facts.records or {}).get(node)
     if key is not None and key.drain is not None and record is not None and (key.drain.created_at or 0.0) >= record.at:
-        yield drains.undrain_step(node, key)
+        yield drains.undrain_step(node, key, require_cluster_store(facts.state.profile))
         yield from merge_lifecycle_steps(facts.state.subsystem_states, node, LifecycleEvent.UNDRAIN).steps
 
 

@@ -16,10 +16,10 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather
 from nasclustergui.core.recipe import Replanner
+from nasclustergui.keyvalue.grouping import group_entries
+from nasclustergui.keyvalue.nodes.drain import DrainKey, parse_drain
+from nasclustergui.keyvalue.nodes.model import NODES_PREFIX
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.etcd.coordination.model import group_entries
-from nasclustergui.subsystems.etcd.drain import DrainKey, parse_drain
-from nasclustergui.subsystems.etcd.model import NODES_PREFIX
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 
 MAX_PRECHECKED_NODES = 5  # each check queries the whole cluster, and is repeated at the node's turn anyway

@@ -4,11 +4,12 @@ from __future__ import annotations
 
 from nasclustergui.cluster.discovery.findings import REVIEW_ACTION
 from nasclustergui.core.i18n import _
+from nasclustergui.core.store_kind import cluster_store
+from nasclustergui.keyvalue.nodes.hooks import node_records
 from nasclustergui.machines.model import NodeState
 from nasclustergui.registry import subsystems
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import NodeAction, NodeActionGroup
-from nasclustergui.subsystems.etcd.subsystem import ETCD
 from nasclustergui.subsystems.gluster.subsystem import GLUSTER
 
 
@@ -28,6 +29,7 @@ def node_actions() -> tuple[NodeAction, ...]:
         NodeAction("node.join", "plus", _("Join cluster…"), join_unavailable_reason),
         NodeAction(REVIEW_ACTION, "search", _("Unchecked services…"), review_unavailable_reason),
         NodeAction("node.undo_join", "undo-2", _("Undo join…"), undo_join_unavailable_reason, destructive=True),
+        NodeAction("node.heartbeat", "heart-pulse", _("Heartbeat service…"), heartbeat_unavailable_reason),
     )
     actions = (
         *(action._replace(group=NodeActionGroup.OPERATION) for action in operations),
@@ -48,6 +50,12 @@ def join_unavailable_reason(state: ClusterState, node: NodeState) -> str:
         for subsystem, subsystem_state in state.fresh_subsystem_states
     )
     return "" if is_incomplete else _("{node} has fully joined the cluster.").format(node=node.name)
+
+
+def heartbeat_unavailable_reason(state: ClusterState, node: NodeState) -> str:
+    if cluster_store(state.profile) is None:
+        return _("The cluster's profile has neither etcd nor Consul.")
+    return "" if node.online else _("{node} is not responding.").format(node=node.name)
 
 
 def review_unavailable_reason(state: ClusterState, node: NodeState) -> str:
@@ -72,26 +80,26 @@ def maintenance_unavailable_reason(_state: ClusterState, node: NodeState) -> str
 
 
 def end_maintenance_unavailable_reason(state: ClusterState, node: NodeState) -> str:
-    etcd = state.of(ETCD)
-    is_pending = etcd is not None and node.name in etcd.pending_maintenance
-    return _etcd_unavailable_reason(state) or (
+    records = node_records(state)
+    is_pending = records is not None and node.name in records.pending_maintenance
+    return _store_unavailable_reason(state) or (
         "" if is_pending else _("{node} has no pending maintenance.").format(node=node.name)
     )
 
 
 def drain_unavailable_reason(state: ClusterState, node: NodeState) -> str:
     text = _("{node} is already being drained.").format(node=node.name)
-    return _etcd_unavailable_reason(state) or (text if _is_drained(state, node) else "")
+    return _store_unavailable_reason(state) or (text if _is_drained(state, node) else "")
 
 
 def undrain_unavailable_reason(state: ClusterState, node: NodeState) -> str:
     text = _("{node} is not being drained.").format(node=node.name)
-    return _etcd_unavailable_reason(state) or ("" if _is_drained(state, node) else text)
+    return _store_unavailable_reason(state) or ("" if _is_drained(state, node) else text)
 
 
 def _is_drained(state: ClusterState, node: NodeState) -> bool:
-    etcd = state.of(ETCD)
-    return etcd is not None and node.name in etcd.drains
+    records = node_records(state)
+    return records is not None and node.name in records.drains
 
 
 def removal_unavailable_reason(state: ClusterState, node: NodeState) -> str:
@@ -105,10 +113,11 @@ def removal_unavailable_reason(state: ClusterState, node: NodeState) -> str:
     return ""
 
 
-def _etcd_unavailable_reason(state: ClusterState) -> str:
-    if ETCD.absence_error(state.profile):
-        return _("The profile has no etcd endpoints, so this cannot be recorded.")
-    etcd = state.fresh(ETCD)
-    if etcd is None:
-        return _("etcd is not responding.")
-    return "" if etcd.has_leader else _("etcd has no leader.")
+def _store_unavailable_reason(state: ClusterState) -> str:
+    store = cluster_store(state.profile)
+    if store is None:
+        return _("The profile has neither etcd nor Consul, so this cannot be recorded.")
+    records = node_records(state, fresh=True)
+    if records is None:
+        return _("{store} is not responding.").format(store=store.label)
+    return "" if records.has_leader else _("{store} has no leader.").format(store=store.label)

@@ -6,7 +6,8 @@ from collections.abc import Iterator
 
 from nasclustergui.core.events import Event, Severity
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.etcd.health import alarm_title, drain_note, online_count_text
+from nasclustergui.keyvalue.nodes.health import node_events
+from nasclustergui.subsystems.etcd.health import alarm_title, online_count_text
 from nasclustergui.subsystems.etcd.model import EtcdState
 
 EventFields = tuple[Severity, str, str, str]  # severity, title, details, subject
@@ -14,8 +15,9 @@ EventFields = tuple[Severity, str, str, str]  # severity, title, details, subjec
 
 def events_between(old: EtcdState, new: EtcdState) -> tuple[Event, ...]:
     """Return the events between two states, with the timestamp of the newer one."""
-    parts = (_leader_changes, _member_changes, _alarm_changes, _node_changes, _drain_changes)
-    return tuple(Event(new.read_at, *change) for part in parts for change in part(old, new))
+    parts = (_leader_changes, _member_changes, _alarm_changes)
+    own_events = (Event(new.read_at, *change) for part in parts for change in part(old, new))
+    return (*own_events, *node_events(old.node_records, new.node_records, new.read_at))
 
 
 def _leader_changes(old: EtcdState, new: EtcdState) -> Iterator[EventFields]:
@@ -65,23 +67,3 @@ def _alarm_changes(old: EtcdState, new: EtcdState) -> Iterator[EventFields]:
         if alarm not in new.alarms:
             title = _("etcd alarm {alarm} on {member} is cleared")
             yield Severity.OK, title.format(alarm=alarm.kind, member=alarm.member), "", alarm.member
-
-
-def _node_changes(old: EtcdState, new: EtcdState) -> Iterator[EventFields]:
-    if old.registrations_error or new.registrations_error:
-        return  # registrations can't be compared
-    before = {registration.name for registration in old.registrations}
-    after = {registration.name for registration in new.registrations}
-    for name in sorted(after - before):
-        yield Severity.OK, _("Node {node} registered in etcd").format(node=name), "", name
-    for name in sorted(before - after):
-        title = _("Node {node} stopped sending heartbeats").format(node=name)
-        text = _("Its registration in etcd has expired.")
-        yield Severity.WARN, title, text, name
-
-
-def _drain_changes(old: EtcdState, new: EtcdState) -> Iterator[EventFields]:
-    for name in sorted(new.drains.keys() - old.drains.keys()):
-        yield Severity.INFO, _("Node {node} is being drained").format(node=name), drain_note(new.drains[name]), name
-    for name in sorted(old.drains.keys() - new.drains.keys()):
-        yield Severity.OK, _("Node {node} was undrained").format(node=name), "", name

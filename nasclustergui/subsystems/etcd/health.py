@@ -6,9 +6,9 @@ from collections.abc import Collection, Iterator
 from typing import TYPE_CHECKING
 
 from nasclustergui.core.events import Action, Problem, Severity
-from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
-from nasclustergui.core.units import short_time
-from nasclustergui.subsystems.etcd.model import Drain, EtcdState, Member, MemberAlarm, login_hint
+from nasclustergui.core.i18n import _, join_sentences, ngettext
+from nasclustergui.keyvalue.nodes.health import node_problems
+from nasclustergui.subsystems.etcd.model import EtcdState, Member, MemberAlarm, login_hint
 
 if TYPE_CHECKING:  # imports a library that is not needed at startup
     from nasclustergui.local.certificates import Certificate
@@ -26,10 +26,8 @@ def problems(state: EtcdState, offline_nodes: Collection[str] = ()) -> tuple[Pro
         *_quorum_problems(state, offline_nodes),
         *_alarm_problems(state),
         *_learner_problems(state, offline_nodes),
-        *_registration_problems(state),
+        *node_problems(state.node_records),
         *_version_problems(state),
-        *_drain_problems(state),
-        *_maintenance_problems(state),
         *_certificate_problems(state),
     ]
     return tuple(sorted(all_problems, key=lambda problem: -problem.severity))
@@ -186,46 +184,6 @@ def _learner_problems(state: EtcdState, offline_nodes: Collection[str]) -> Itera
             )
 
 
-def _registration_problems(state: EtcdState) -> Iterator[Problem]:
-    if state.registrations_error and state.has_leader:  # otherwise the missing leader explains it
-        title = _("Node heartbeats are unavailable")
-        if state.login_refused:
-            title = _("etcd login failed, node heartbeats are unavailable")
-        text = state.registrations_error
-        todo = tuple(filter(None, (state.registrations_hint,)))
-        refresh = Action("etcd.read", subject="", label=_("Refresh"))
-        # same severity as a missing heartbeat
-        yield Problem(
-            key="etcd/registrations",
-            severity=Severity.WARN,
-            title=title,
-            text=text,
-            todo=todo,
-            action=refresh,
-            subject="etcd",
-        )
-    text = _(
-        "Its registration in etcd has expired: the node is down, cannot reach etcd, or its heartbeat service "
-        "has stopped."
-    )
-    for name in state.unregistered_nodes:
-        title = _("No heartbeat from node {node}")
-        advice = _("Check that {node} is up and can reach the etcd members.")
-        todo = (advice.format(node=name), _("Restart its heartbeat service."))
-        action = Action("node.heartbeat", name, _("Heartbeat service…"))
-        key = f"etcd/registration/{name}"
-        yield Problem(
-            key=key,
-            severity=Severity.WARN,
-            title=title.format(node=name),
-            text=text,
-            todo=todo,
-            action=action,
-            subject=name,
-            explained_by=name,  # not shown separately while this node is unreachable
-        )
-
-
 def _version_problems(state: EtcdState) -> Iterator[Problem]:
     versions = sorted({member.version for member in state.members if member.version})
     data_loss_text = _(
@@ -292,58 +250,6 @@ def _expiry_title(owner: str, seconds_left: float) -> str:
         "The certificate of {owner} expires in {n} day", "The certificate of {owner} expires in {n} days", days
     )
     return text.format(owner=owner, n=days)
-
-
-def _drain_problems(state: EtcdState) -> Iterator[Problem]:
-    text = _("No new work is placed on it. Its bricks remain and keep serving files. {note}")
-    for name, drain in sorted(state.drains.items()):
-        if name in state.pending_maintenance and (drain.created_at or 0.0) >= (
-            state.pending_maintenance[name].created_at or 0.0
-        ):
-            continue  # the drain is part of the maintenance and ends with it
-        title = _("Node {node} is being drained").format(node=name)
-        undrain_advice = _("Undrain {node} when the work on it is finished.").format(node=name)
-        todo = (undrain_advice, _("Or remove it from the cluster."))
-        action = Action("node.undrain", name, _("Undrain…"))
-        note = text.format(note=drain_note(drain))
-        yield Problem(
-            key=f"etcd/drain/{name}",
-            severity=Severity.INFO,
-            title=title,
-            text=note,
-            todo=todo,
-            action=action,
-            subject=name,
-            since=drain.created_at,
-        )
-
-
-def _maintenance_problems(state: EtcdState) -> Iterator[Problem]:
-    """Report all pending maintenance as one problem, since the nodes are processed in sequence."""
-    for name, first in sorted(state.pending_maintenance.items())[:1]:
-        title = _("Maintenance is unfinished: {nodes}").format(nodes=summarize_names(sorted(state.pending_maintenance)))
-        todo = _(
-            "It continues automatically while its plan is running. Otherwise resume it, or end it from the node's menu."
-        )
-        action = Action("node.resume_maintenance", name, _("Resume…"))
-        # No subject node: the silence that maintenance sets for a node would hide this problem.
-        yield Problem(
-            key="etcd/maintenance",
-            severity=Severity.INFO,
-            title=title,
-            text=drain_note(first),
-            todo=(todo,),
-            action=action,
-            since=first.created_at,
-        )
-
-
-def drain_note(drain: Drain) -> str:
-    """Describe who drained the node, when and why, for example "By anna@desk since 12:03: new disks." """
-    user = drain.created_by or _("someone")
-    text = _("By {who} since {time}") if drain.created_at else _("By {who}")
-    note = text.format(who=user, time=short_time(drain.created_at))
-    return f"{note}: {drain.reason.rstrip('.')}." if drain.reason else f"{note}."
 
 
 def days_until_expiry(certificate: Certificate, now: float) -> float:

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import replace
 
 from nasclustergui.core.clock import wall_time
@@ -14,26 +14,26 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import Reader, Replanner
+from nasclustergui.core.store_kind import StoreKind
+from nasclustergui.keyvalue.nodes.model import NODES_PREFIX, NodeRecords
+from nasclustergui.keyvalue.nodes.read import refresh_records
 from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.remote.etcd.endpoint import parse_endpoint
-from nasclustergui.remote.etcd.types import Alarm, EventKind, KeyValue, MemberInfo, MemberStatus, WatchEvent, visible
+from nasclustergui.remote.etcd.types import Alarm, EventKind, MemberInfo, MemberStatus, WatchEvent
 from nasclustergui.remote.etcd.users import SecondaryLogin
 from nasclustergui.remote.etcd.watch import KeyWatch
 from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystems.etcd.access.model import AccessState
 from nasclustergui.subsystems.etcd.commands.postconditions import lookup_by_subcommand
-from nasclustergui.subsystems.etcd.coordination.model import group_entries
-from nasclustergui.subsystems.etcd.drain import parse_drains
 from nasclustergui.subsystems.etcd.drivers import DRIVERS
 from nasclustergui.subsystems.etcd.members import read as member_queries
-from nasclustergui.subsystems.etcd.model import NODES_PREFIX, Drain, EtcdState, Member, MemberAlarm, Registration
+from nasclustergui.subsystems.etcd.model import EtcdState, Member, MemberAlarm
 from nasclustergui.subsystems.etcd.store import CommandHandler, Store
 
 _ALARM_PATTERN = re.compile(r"memberID:\s*(\d+)\s+alarm:\s*(\w+)")  # etcd 3.7 separates the fields by one or two spaces
 _NO_LEADER = "no leader"
 # copied from each member's status; "seconds" is the response time
 _STATUS_FIELDS = ("version", "db_size", "db_in_use", "raft_term", "raft_index", "seconds")
-_READ_TIMEOUT = 3.0
 
 
 class EtcdManager:
@@ -48,12 +48,14 @@ class EtcdManager:
         nodes: Nodes,
         login: SecondaryLogin | None = None,
         certificates: Callable[[], tuple[tuple[str, float], ...]] = tuple,
+        holds_cluster_keys: Callable[[], bool] = lambda: True,
     ) -> None:
         """Create the manager.
 
         Args:
             node_names_by_host: Maps each address or host name in the profile to its node name.
             certificates: Returns the known expiry times without blocking (see `CertificateExpiryCache`).
+            holds_cluster_keys: Returns False if Consul has replaced etcd, whose records about nodes are then obsolete.
         """
         self._client = client
         self.store = Store(client, nodes, lambda job: self.read(job), admin_login=login or SecondaryLogin())
@@ -61,9 +63,8 @@ class EtcdManager:
         self._expected_nodes = tuple(dict.fromkeys(node_names_by_host.values()))
         self._certificates = certificates
         self._alarm_cache = member_queries.AlarmCache()
-        self._roles: dict[str, str] = {}
-        self._drains: dict[str, Drain] = {}
-        self._pending_maintenance: dict[str, Drain] = {}
+        self._holds_cluster_keys = holds_cluster_keys
+        self._records = NodeRecords(StoreKind.ETCD, expected_nodes=self._expected_nodes)
 
     def read(self, job: Job | None = None) -> EtcdState:
         """Read the members, leader, alarms and registrations. Blocks for up to 10 s if members are unreachable.
@@ -79,25 +80,25 @@ class EtcdManager:
         members = tuple(self._build_member(info, _status_of(info, statuses), leader) for info in infos or ())
         # some etcd releases show the status only to root
         hidden = any(status.denied_reason for status in statuses)
-        registrations, error = self._read_registrations(bool(leader) or hidden, job)
-        refused = error is not None and error.login_failed
+        records, error = refresh_records(self._records, self._client, job, has_leader=bool(leader) or hidden)
+        self._records = records
+        if not self._holds_cluster_keys():
+            records = NodeRecords(StoreKind.ETCD, login_refused=records.login_refused)
         hidden_leader = hidden and not leader and not (error is not None and _NO_LEADER in error.details)
         listed_alarms = self._alarm_cache.current(self.store, job) if hidden and (leader or hidden_leader) else ()
         alarms = _merge_alarms(statuses, listed_alarms, {member.id: member.label for member in members})
-        # Remember the roles, so that an offline node keeps its last one.
-        self._roles |= {registration.name: registration.role for registration in registrations if registration.role}
         return EtcdState(
             members=members,
-            registrations=registrations,
+            registrations=records.registrations,
             alarms=alarms,
             read_at=wall_time(),
-            expected_nodes=self._expected_nodes,
-            registrations_error=str(error) if error else "",
-            registrations_hint=error.hint if error else "",
-            login_refused=refused,
-            last_roles=dict(self._roles),
-            drains=self._drains,
-            pending_maintenance=self._pending_maintenance,
+            expected_nodes=records.expected_nodes,
+            registrations_error=records.error,
+            registrations_hint=records.hint,
+            login_refused=records.login_refused,
+            last_roles=records.last_roles,
+            drains=records.drains,
+            pending_maintenance=records.pending_maintenance,
             certificates=self._certificates(),
             members_hidden=infos is None,
             alarms_hidden=hidden and self._alarm_cache.hidden,
@@ -195,19 +196,6 @@ class EtcdManager:
         node = next((self._node_names[host] for host in hosts if host in self._node_names), "")
         return node or (info.name if info.name in self._expected_nodes else "")
 
-    def _read_registrations(
-        self, has_leader: bool, job: Job | None
-    ) -> tuple[tuple[Registration, ...], StoreError | None]:
-        if not has_leader:
-            return (), StoreError(_("etcd has no leader, so node heartbeats are unavailable."))
-        try:
-            listing = self._client.get_prefix(NODES_PREFIX, seconds=_READ_TIMEOUT, job=job)
-        except StoreError as error:
-            return (), error
-        self._drains = parse_drains(listing.items)  # kept when etcd is unavailable, so that no bricks are placed there
-        self._pending_maintenance = parse_drains(listing.items, "maintenance")
-        return parse_registrations(listing.items), None
-
 
 def _find_handler(command: Command) -> CommandHandler:
     """Return the handler whose subcommand is the longest match for the `etcdctl` command."""
@@ -215,16 +203,6 @@ def _find_handler(command: Command) -> CommandHandler:
     if handler is None:
         raise InvalidInput(_("“{command}” is not supported.").format(command=command))
     return handler
-
-
-def parse_registrations(items: Iterable[KeyValue]) -> tuple[Registration, ...]:
-    """Parse `/cluster/nodes/<name>/<field>` keys into one Registration per node with a lease, sorted by name."""
-    result = []
-    for name, keys in group_entries(items, NODES_PREFIX).items():
-        if any(kv.lease for kv in keys.values()):
-            fields = (keys.get(field) for field in ("ip", "role", "status", "last_heartbeat"))
-            result.append(Registration(name, *(visible(kv.text) if kv else "" for kv in fields)))
-    return tuple(result)
 
 
 def _host_and_port(url: str) -> str:

@@ -6,9 +6,9 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 
 from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.stored import stored_as
-
-NODES_PREFIX = "/cluster/nodes/"  # key prefix of node registrations, drains and maintenance markers
+from nasclustergui.keyvalue.nodes.model import Drain, NodeRecords, Registration
 
 
 @dataclass(frozen=True)
@@ -97,28 +97,6 @@ def count_quorum(members: Iterable[Member]) -> QuorumCounts:
 
 
 @dataclass(frozen=True)
-class Registration:
-    """The keys that a node writes to `/cluster/nodes/<name>/` under its lease. They expire with the lease."""
-
-    name: str
-    ip: str = ""
-    role: str = ""
-    status: str = ""
-    last_heartbeat: str = ""
-
-
-@stored_as(created_by="who", created_at="at", reason="why")
-@dataclass(frozen=True)
-class Drain:
-    """The marker `/cluster/nodes/<name>/drain`: no new work may be placed on the node, whether it is online or not."""
-
-    node: str
-    created_by: str = ""  # "user@host", "" if unknown
-    created_at: float | None = None  # Unix time, None if unknown
-    reason: str = ""  # free text, may be empty
-
-
-@dataclass(frozen=True)
 class MemberAlarm:
     """An alarm ("NOSPACE" or "CORRUPT") and the label of the member that raised it."""
 
@@ -174,12 +152,19 @@ class EtcdState:
         return count_quorum(self.members)
 
     @property
-    def unregistered_nodes(self) -> tuple[str, ...]:
-        """The profile's nodes that send no heartbeat. Empty if that is unknown or no node is registered at all."""
-        if self.registrations_error or not self.registrations:
-            return ()
-        registered = {registration.name for registration in self.registrations}
-        return tuple(name for name in self.expected_nodes if name not in registered)
+    def node_records(self) -> NodeRecords:
+        return NodeRecords(
+            store=StoreKind.ETCD,
+            has_leader=self.has_leader,
+            registrations=self.registrations,
+            expected_nodes=self.expected_nodes,
+            error=self.registrations_error,
+            hint=self.registrations_hint,
+            login_refused=self.login_refused,
+            last_roles=self.last_roles,
+            drains=self.drains,
+            pending_maintenance=self.pending_maintenance,
+        )
 
 
 # ---- Information that only etcd's root role may see (depends on the etcd release: docs/design/etcd.md#releases)

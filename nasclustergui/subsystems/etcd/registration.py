@@ -15,11 +15,11 @@ from nasclustergui.core.events import Event, Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
+from nasclustergui.keyvalue.nodes.model import NODES_PREFIX
 from nasclustergui.remote.etcd import users as etcd_users
 from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.remote.etcd.types import EventKind, WatchEvent
 from nasclustergui.subsystems.etcd.access import commands
-from nasclustergui.subsystems.etcd.model import NODES_PREFIX
 from nasclustergui.subsystems.etcd.store import Store, etcd_step, journal_tail, wait_until
 
 HEARTBEAT_ROLE = "heartbeat"

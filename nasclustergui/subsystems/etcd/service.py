@@ -26,6 +26,7 @@ from nasclustergui.core.plan import Plan, Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.profile import EtcdProfile, Profile
 from nasclustergui.core.recipe import Reader
+from nasclustergui.core.store_kind import StoreKind, cluster_store
 from nasclustergui.execution.guard import LockHold
 from nasclustergui.recording.states import recorded
 from nasclustergui.subsystem import Cluster, Manager
@@ -159,6 +160,7 @@ class EtcdService(Manager[EtcdState]):
             nodes=cluster.nodes,
             login=self._second_login,
             certificates=self._certificate_check(),
+            holds_cluster_keys=lambda: cluster_store(cluster.profile) is StoreKind.ETCD,
         )
         if cluster.live and cluster.playback is None:  # the watches end when the client is closed
             manager.watch(self._on_change)

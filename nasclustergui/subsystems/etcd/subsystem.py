@@ -18,6 +18,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.profile import NodeRole, Profile
 from nasclustergui.core.units import DASH, short_time
 from nasclustergui.execution.guard import Guard, NoGuard
+from nasclustergui.keyvalue.nodes.hooks import drain_components, drain_notes, missing_heartbeats, registered_roles
 from nasclustergui.machines.model import NodeState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import (
@@ -34,7 +35,7 @@ from nasclustergui.subsystem import (
 from nasclustergui.subsystems.etcd import health
 from nasclustergui.subsystems.etcd.events import events_between
 from nasclustergui.subsystems.etcd.impact import critical_node_sets, impact
-from nasclustergui.subsystems.etcd.model import Drain, EtcdState, Member, hidden_info_text
+from nasclustergui.subsystems.etcd.model import EtcdState, Member, hidden_info_text
 from nasclustergui.subsystems.etcd.service import EtcdService
 
 
@@ -83,11 +84,10 @@ class Etcd(Subsystem[EtcdState, EtcdService]):
     def node_components(self, state: EtcdState, profile: Profile) -> Iterator[NodeComponent]:
         """Yield the members and the drain markers stored in etcd."""
         yield from (_member_component(member) for member in state.members if member.node)
-        yield from (_drain_component(drain) for drain in state.drains.values())
+        yield from drain_components(state.node_records)
 
     def node_actions(self) -> tuple[NodeAction, ...]:
         actions = (
-            NodeAction("node.heartbeat", "heart-pulse", _("Heartbeat service…"), why_not_heartbeat),
             NodeAction("roles.promote", "crown", _("Promote to manager…"), why_not_promote),
             NodeAction("roles.demote", "circle-arrow-down", _("Demote to worker…"), why_not_demote),
             NodeAction("roles.demote", "undo-2", _("Clean up etcd…"), why_not_clean_up),
@@ -99,23 +99,18 @@ class Etcd(Subsystem[EtcdState, EtcdService]):
         members = {
             m.node or m.name: Role("" if m.learner else NodeRole.MANAGER, is_leader=m.leader) for m in state.members
         }
-        last = {node: Role(name, stale=True) for node, name in state.last_roles.items()}
-        registered = last | {
-            registration.name: Role(registration.role) for registration in state.registrations if registration.role
-        }
+        registered = registered_roles(state.node_records)
         leader = {node for node, role in members.items() if role.is_leader}
         return members | {node: role._replace(is_leader=node in leader) for node, role in registered.items()}
 
     def drained_nodes(self, state: EtcdState) -> Mapping[str, str]:
-        return {node: health.drain_note(drain) for node, drain in state.drains.items()}
+        return drain_notes(state.node_records)
 
     def incomplete_nodes(self, state: EtcdState, profile: Profile) -> Mapping[str, str]:
-        """Return the nodes without a heartbeat: all of them if no node is registered."""
-        none_registered = not state.registrations and not state.registrations_error
-        return dict.fromkeys(state.expected_nodes if none_registered else state.unregistered_nodes, _("no heartbeat"))
+        return missing_heartbeats(state.node_records)
 
     def online_nodes(self, state: EtcdState) -> frozenset[str]:
-        return frozenset(registration.name for registration in state.registrations)
+        return state.node_records.registered_nodes
 
     def responding_nodes(self, state: EtcdState) -> frozenset[str]:
         return frozenset(member.node for member in state.members if member.healthy and member.node)
@@ -193,13 +188,6 @@ def _member_component(member: Member) -> NodeComponent:
     )
 
 
-def _drain_component(drain: Drain) -> NodeComponent:
-    since = _("since {time}").format(time=short_time(drain.created_at)) if drain.created_at else ""
-    return NodeComponent(
-        drain.node, "drain", _("Draining"), ", ".join(part for part in (since, drain.created_by) if part)
-    )
-
-
 def _online_members(state: EtcdState) -> int:
     """Return the number of members that are online, including learners."""
     return sum(member.healthy for member in state.members)
@@ -231,12 +219,6 @@ def _leader_tile(state: EtcdState | None, *, stale: bool) -> OverviewTile:
 
 
 SUBSYSTEM = ETCD = Etcd()
-
-
-def why_not_heartbeat(state: ClusterState, node: NodeState) -> str:
-    if not state.profile.etcd.endpoints:
-        return _("This cluster has no etcd.")
-    return "" if node.online else _("{node} is not responding.").format(node=node.name)
 
 
 def why_not_promote(state: ClusterState, node: NodeState) -> str:

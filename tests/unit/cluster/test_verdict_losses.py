@@ -13,10 +13,11 @@ from nasclustergui.cluster.verdict import compute_verdict, find_problems
 from nasclustergui.core.errors import NasError, ServiceDown, StoreError
 from nasclustergui.core.events import Severity
 from nasclustergui.core.profile import EtcdProfile, NodeProfile, Profile
+from nasclustergui.keyvalue.nodes.model import Registration
 from nasclustergui.machines.model import Link, NodesState, NodeState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.docker.model import DockerState
-from nasclustergui.subsystems.etcd.model import EtcdState, Member, Registration
+from nasclustergui.subsystems.etcd.model import EtcdState, Member
 from nasclustergui.subsystems.gluster.model import GlusterState, PeerState, Volume, VolumeType
 from nasclustergui.subsystems.monitoring.model import MonitoringState
 from nasclustergui.subsystems.scaling.model import ScalingState

@@ -38,6 +38,7 @@ from nasclustergui.core.profile import NodeProfile, with_node
 from nasclustergui.core.profile_validation import validate_profile
 from nasclustergui.core.prompts import LoginPrompt, PromptKind
 from nasclustergui.core.units import DASH, short_time
+from nasclustergui.keyvalue.nodes.model import Registration
 from nasclustergui.local.profile_edit import edit_profile_file
 from nasclustergui.local.secret_store import SecretStore, StoredCredentials
 from nasclustergui.machines.heartbeat.commands import read_heartbeats
@@ -45,7 +46,7 @@ from nasclustergui.machines.heartbeat.files import version
 from nasclustergui.machines.heartbeat.model import HeartbeatLogin, HeartbeatStatus
 from nasclustergui.remote.ssh.host_keys import console_command
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.etcd.model import EtcdState, Registration
+from nasclustergui.subsystems.etcd.model import EtcdState
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 
 PLACEHOLDER_NAME = "new-node"

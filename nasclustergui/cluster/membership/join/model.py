@@ -14,10 +14,11 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import NodeProfile, NodeRole
 from nasclustergui.core.stored import stored_as
+from nasclustergui.keyvalue.nodes.model import Registration
 from nasclustergui.machines.heartbeat.model import HeartbeatLogin, HeartbeatStatus
 from nasclustergui.machines.joining.model import ClockOffset, MachineInspection, PortStatus
 from nasclustergui.subsystem import LifecycleSteps
-from nasclustergui.subsystems.etcd.model import EtcdState, Member, Registration
+from nasclustergui.subsystems.etcd.model import EtcdState, Member
 from nasclustergui.subsystems.gluster.model import GlusterState, Peer
 from nasclustergui.subsystems.gluster.peers.model import NodeConfig
 

@@ -7,9 +7,11 @@ from dataclasses import dataclass, field
 
 from nasclustergui.cluster.membership.join.model import JoinFacts
 from nasclustergui.core.plan import Consequence, Step
+from nasclustergui.core.store_kind import StoreKind
+from nasclustergui.keyvalue.nodes.drain import DrainKey
+from nasclustergui.keyvalue.nodes.model import Drain
 from nasclustergui.subsystem import LifecycleSteps
-from nasclustergui.subsystems.etcd.drain import DrainKey
-from nasclustergui.subsystems.etcd.model import Drain, EtcdState
+from nasclustergui.subsystems.etcd.model import EtcdState
 from nasclustergui.subsystems.etcd.node_roles.model import PreflightFinding
 from nasclustergui.subsystems.etcd.node_roles.plans import DemotionCandidate
 from nasclustergui.subsystems.gluster.bricks.only_copy import OnlyCopy
@@ -116,15 +118,18 @@ class DrainFacts:
     """The facts about a node that is being drained or undrained.
 
     Attributes:
+        etcd: None if the cluster has no etcd.
         key: The current drain record.
         gluster: The pool, or None if it could not be read.
         mounting_nodes: Nodes that mounted a volume through this one and would need it to mount again.
         lifecycle_steps: What subsystems other than GlusterFS and etcd add to the drain or undrain.
+        store: Where the drain is recorded.
     """
 
     node: str
-    etcd: EtcdState
+    etcd: EtcdState | None
     key: DrainKey = field(default_factory=DrainKey)
     gluster: GlusterState | None = None
     mounting_nodes: tuple[str, ...] = ()
     lifecycle_steps: LifecycleSteps = field(default_factory=LifecycleSteps)
+    store: StoreKind = StoreKind.ETCD

@@ -28,14 +28,16 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Step
 from nasclustergui.core.profile import Profile
+from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.units import count
+from nasclustergui.keyvalue.nodes import drain as drain_steps
+from nasclustergui.keyvalue.nodes.drain import sanitize_line
+from nasclustergui.keyvalue.nodes.health import drain_note
+from nasclustergui.keyvalue.nodes.model import Drain
 from nasclustergui.session.touched import membership_paths, system_paths
-from nasclustergui.subsystems.etcd import drain as drain_steps
 from nasclustergui.subsystems.etcd import registration as etcd_registration
-from nasclustergui.subsystems.etcd.drain import sanitize_line
-from nasclustergui.subsystems.etcd.health import drain_note
 from nasclustergui.subsystems.etcd.members.plans import MEMBERS_RESOURCE
-from nasclustergui.subsystems.etcd.model import Drain, Member, hidden_info_text, login_hint
+from nasclustergui.subsystems.etcd.model import EtcdState, Member, hidden_info_text, login_hint
 from nasclustergui.subsystems.etcd.node_roles import steps as role_steps
 from nasclustergui.subsystems.etcd.node_roles.model import PreflightFinding
 from nasclustergui.subsystems.etcd.node_roles.plans import plan_demote
@@ -135,7 +137,7 @@ def _drain_part(facts: NodeRemovalFacts) -> RemovalPart:
         return RemovalPart()
     drain = Drain(facts.node, facts.user, wall_time(), _("node removal"))
     consequence = Consequence(Severity.INFO, _("Nothing new is placed on {node} from now on").format(node=facts.node))
-    return RemovalPart((drain_steps.drain_step(drain),), (consequence,))
+    return RemovalPart((drain_steps.drain_step(drain, StoreKind.ETCD),), (consequence,))
 
 
 def _demotion_part(facts: NodeRemovalFacts, profile: Profile) -> RemovalPart:
@@ -190,7 +192,7 @@ def _etcd_cleanup_steps(facts: NodeRemovalFacts, steps: Sequence[Step]) -> Itera
     """
     if facts.demotion is None:
         return
-    yield drain_steps.delete_node_keys_step(facts.node)
+    yield drain_steps.delete_node_keys_step(facts.node, StoreKind.ETCD)
     delete_user_step = etcd_registration.delete_user_step(facts.node)
     if facts.has_dedicated_etcd_user and delete_user_step.command not in [step.command for step in steps]:
         yield delete_user_step
@@ -259,7 +261,7 @@ def removal_phases(facts: NodeRemovalFacts, selected: BrickDestinations) -> Iter
 
 
 def plan_drain(facts: DrainFacts, reason: str, user: str, cluster: str) -> Plan:
-    """Plan to record the drain in etcd and transfer the etcd leadership.
+    """Plan to record the drain and transfer the etcd leadership.
 
     Raises InvalidInput if it is already drained.
     """
@@ -283,7 +285,7 @@ def plan_drain(facts: DrainFacts, reason: str, user: str, cluster: str) -> Plan:
 
 
 def plan_undrain(facts: DrainFacts, cluster: str) -> Plan:
-    """Plan to delete the drain record from etcd. Raises InvalidInput if there is none."""
+    """Plan to delete the drain record. Raises InvalidInput if there is none."""
     if facts.key.drain is None:
         raise AlreadyInEffect(_("{node} is not being drained.").format(node=facts.node), field="node")
     title = _("{node} accepts new bricks again").format(node=facts.node)
@@ -291,7 +293,7 @@ def plan_undrain(facts: DrainFacts, cluster: str) -> Plan:
     return Plan(
         _("Undrain {node}").format(node=facts.node),
         cluster,
-        (drain_steps.undrain_step(facts.node, facts.key), *facts.lifecycle_steps.steps),
+        (drain_steps.undrain_step(facts.node, facts.key, facts.store), *facts.lifecycle_steps.steps),
         (
             Consequence(Severity.OK, title, text),
             *facts.lifecycle_steps.consequences,
@@ -308,54 +310,55 @@ def plan_undrain(facts: DrainFacts, cluster: str) -> Plan:
 
 def drain_node_steps(facts: DrainFacts, drain: Drain) -> Iterator[Step]:
     """Yield the steps of a drain. Also used as part of other plans."""
-    yield drain_steps.drain_step(drain)
+    yield drain_steps.drain_step(drain, facts.store)
     yield from facts.lifecycle_steps.steps
+    if facts.etcd is None:
+        return
     leader = facts.etcd.leader
-    successor = _next_leader(facts)
+    successor = _next_leader(facts.etcd, facts.node)
     if leader is not None and leader.node == facts.node and successor is not None:
         yield role_steps.transfer_leadership(leader, successor)
 
 
-def _next_leader(facts: DrainFacts) -> Member | None:
+def _next_leader(etcd: EtcdState, node: str) -> Member | None:
     """Return the best new etcd leader: a healthy voting member, preferably not draining and most up to date."""
-    candidates = [
-        member for member in facts.etcd.members if member.healthy and not member.learner and member.node != facts.node
-    ]
-    return max(candidates, key=lambda m: (m.node not in facts.etcd.drains, m.raft_index or 0), default=None)
+    candidates = [member for member in etcd.members if member.healthy and not member.learner and member.node != node]
+    return max(candidates, key=lambda m: (m.node not in etcd.drains, m.raft_index or 0), default=None)
 
 
 def _drain_consequences(facts: DrainFacts) -> Iterator[Consequence]:
     text = _("The application and its command line no longer offer its disks for bricks to any administrator.")
     yield Consequence(Severity.INFO, _("Nothing new is placed on {node}").format(node=facts.node), text)
     yield from facts.lifecycle_steps.consequences
-    yield from _etcd_consequences(facts)
+    if facts.etcd is not None:
+        yield from _etcd_consequences(facts.etcd, facts.node)
     yield from _brick_consequences(facts)
     yield from _mount_consequences(facts)
 
 
-def _etcd_consequences(facts: DrainFacts) -> Iterator[Consequence]:
-    member = next((member for member in facts.etcd.members if member.node == facts.node), None)
+def _etcd_consequences(etcd: EtcdState, node: str) -> Iterator[Consequence]:
+    member = next((member for member in etcd.members if member.node == node), None)
     if member is None:
         return
-    if member.leader and _next_leader(facts) is not None:
+    if member.leader and _next_leader(etcd, node) is not None:
         text = _("Writes to etcd pause briefly, usually for less than a second.")
         yield Consequence(Severity.INFO, _("etcd leadership moves to another member"), text)
     elif member.leader:
         text = _("No other member can take over. While the node is down, etcd accepts no writes.")
-        yield Consequence(Severity.WARN, _("{node} remains the etcd leader").format(node=facts.node), text)
+        yield Consequence(Severity.WARN, _("{node} remains the etcd leader").format(node=node), text)
     if not member.learner:
         remaining = sum(
             other_member.healthy and not other_member.learner
-            for other_member in facts.etcd.members
+            for other_member in etcd.members
             if other_member is not member
         )
-        keeps_quorum = remaining >= facts.etcd.quorum.majority
+        keeps_quorum = remaining >= etcd.quorum.majority
         text = (
             _("etcd keeps its quorum while the node is down.")
             if keeps_quorum
             else _("While the node is down, etcd accepts no writes.")
         )
-        title = _("{node} remains an etcd member").format(node=facts.node)
+        title = _("{node} remains an etcd member").format(node=node)
         yield Consequence(Severity.INFO if keeps_quorum else Severity.WARN, title, text)
 
 

@@ -22,12 +22,12 @@ from nasclustergui.core.errors import InvalidInput, NasError, StoreError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather
+from nasclustergui.keyvalue.nodes.drain import DrainKey, read_drain
 from nasclustergui.local.audit import local_user_name
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import LifecycleEvent
 from nasclustergui.subsystems.etcd import registration as etcd_registration
-from nasclustergui.subsystems.etcd.drain import DrainKey, read_drain
 from nasclustergui.subsystems.etcd.node_roles.read import read_demotion_candidate
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 from nasclustergui.subsystems.gluster.bricks.only_copy import only_good_copies, read_pending
@@ -59,7 +59,7 @@ def read_drain_facts(session: Session, node: str, job: Job, event: LifecycleEven
     session.nodes.connect_all()
     tasks: dict[str, Callable[[Job], Any]] = {
         "etcd": session.of(ETCD).read,
-        "drain": lambda inner: read_drain(session.of(ETCD).store(), node, inner),
+        "drain": lambda inner: read_drain(session.key_value_store(), node, inner),
         "gluster": session.of(GLUSTER).pool.read,
         "lifecycle": partial(read_lifecycle_steps, session, node, event),
     }
@@ -121,7 +121,7 @@ def read_removal_facts(session: Session, node: str, job: Job) -> NodeRemovalFact
     }
     if session.has(ETCD):
         tasks["demotion"] = lambda inner: read_demotion_candidate(session.of(ETCD).store(), node, inner)
-        tasks["drain"] = lambda inner: read_drain(session.of(ETCD).store(), node, inner)
+        tasks["drain"] = lambda inner: read_drain(session.key_value_store(), node, inner)
         tasks["users"] = lambda inner: (
             etcd_registration.read_users_and_roles(session.of(ETCD).store(), inner) or ((), ())
         )

@@ -8,6 +8,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 
 from nasclustergui.core.errors import NasError
+from nasclustergui.keyvalue.grouping import group_entries
 from nasclustergui.remote.etcd.leases import LeaseInfo
 from nasclustergui.remote.etcd.types import KeyValue, printable
 
@@ -90,15 +91,6 @@ def queue_name(key: bytes, lease: int) -> bytes:
     """Return the name of the lock or election that the key belongs to, or b"" if it is not such a key."""
     name, slash, suffix = key.rpartition(b"/")
     return name if slash and suffix.lstrip(b"0") == f"{lease:x}".encode() else b""
-
-
-def group_entries(items: Iterable[KeyValue], prefix: str | bytes) -> dict[str, dict[str, KeyValue]]:
-    """Group the keys NAME/ENTRY under a prefix as {name: {entry: key}}, sorted by name."""
-    groups: dict[str, dict[str, KeyValue]] = {}
-    for kv in items:
-        name, _slash, entry = kv.name.removeprefix(printable(prefix)).partition("/")
-        groups.setdefault(name, {})[entry] = kv
-    return dict(sorted(groups.items()))
 
 
 def node_names_of(keys: Iterable[bytes]) -> list[str]:

@@ -7,12 +7,13 @@ from nasclustergui.core.errors import NasError, PlanOutdated, ServiceDown, Store
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
+from nasclustergui.keyvalue.nodes.model import NODES_PREFIX
 from nasclustergui.remote.etcd.txn import unchanged
 from nasclustergui.remote.etcd.types import Put
 from nasclustergui.subsystems.etcd.commands.members import parse_member_id
 from nasclustergui.subsystems.etcd.members.driver import catching_up_text
 from nasclustergui.subsystems.etcd.members.quorum import assess_remove
-from nasclustergui.subsystems.etcd.model import NODES_PREFIX, EtcdState, Member
+from nasclustergui.subsystems.etcd.model import EtcdState, Member
 from nasclustergui.subsystems.etcd.store import Store, journal_tail, wait_until
 
 START_TIMEOUT = 120.0  # seconds; systemd gives up after 90

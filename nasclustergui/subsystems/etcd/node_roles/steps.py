@@ -14,12 +14,13 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Risk, Step
 from nasclustergui.core.postcondition import command_succeeds, observed_by_follow, unit_is_enabled
+from nasclustergui.keyvalue.nodes.model import NODES_PREFIX
 from nasclustergui.machines.heartbeat.files import SETTINGS_PATH, UNIT
 from nasclustergui.machines.packages import install_step
 from nasclustergui.session.profile_driver import verified_in_profile
 from nasclustergui.subsystems.etcd.commands import members, on_node
 from nasclustergui.subsystems.etcd.members.plans import member_ids
-from nasclustergui.subsystems.etcd.model import NODES_PREFIX, EtcdState, Member
+from nasclustergui.subsystems.etcd.model import EtcdState, Member
 from nasclustergui.subsystems.etcd.node_roles.model import FileUpload, PromotionCandidate
 from nasclustergui.subsystems.etcd.node_roles.settings import ENVIRONMENT_FILE, EtcdSettings, format_environment_file
 from nasclustergui.subsystems.etcd.store import etcd_step

@@ -24,9 +24,10 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Environment, NodeProfile, Profile
 from nasclustergui.core.series import SeriesStore
+from nasclustergui.keyvalue.nodes.model import Registration
 from nasclustergui.machines.heartbeat.model import HeartbeatLogin, HeartbeatStatus
 from nasclustergui.machines.joining.model import ClockOffset
-from nasclustergui.subsystems.etcd.model import EtcdState, Registration
+from nasclustergui.subsystems.etcd.model import EtcdState
 from nasclustergui.ui.jobs.runner import Jobs
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme import style

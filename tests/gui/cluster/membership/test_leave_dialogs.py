@@ -15,10 +15,11 @@ from nasclustergui.cluster.nodes.actions import (
 )
 from nasclustergui.core.errors import NasError, StoreError
 from nasclustergui.core.plan import Plan
+from nasclustergui.keyvalue.nodes.drain import DrainKey
+from nasclustergui.keyvalue.nodes.model import Drain
 from nasclustergui.machines.model import Link, NodeState
 from nasclustergui.session.state import ClusterState
-from nasclustergui.subsystems.etcd.drain import DrainKey
-from nasclustergui.subsystems.etcd.model import Drain, EtcdState
+from nasclustergui.subsystems.etcd.model import EtcdState
 from nasclustergui.ui.theme import manager as theme
 from tests.recorded.pools import state, volume
 from tests.recorded.pools import with_bricks as changed

@@ -13,8 +13,8 @@ from nasclustergui.cluster.verdict import FirstSeenTracker, Verdict, compute_ver
 from nasclustergui.core.cluster_lock import LockHolder, LockState, LockStatus
 from nasclustergui.core.errors import ServiceDown
 from nasclustergui.core.events import Problem, Severity
+from nasclustergui.keyvalue.nodes.model import Drain
 from nasclustergui.session.state import ClusterState
-from nasclustergui.subsystems.etcd.model import Drain
 from nasclustergui.subsystems.monitoring.model import Silence
 from tests.recorded.states import having
 from tests.recorded.troubles import troubles

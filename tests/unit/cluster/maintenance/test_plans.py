@@ -35,9 +35,9 @@ from nasclustergui.core.impact import Effect, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, Risk, Step
 from nasclustergui.core.recipe import with_follow_ups
+from nasclustergui.keyvalue.nodes.drain import DrainKey
+from nasclustergui.keyvalue.nodes.model import Drain
 from nasclustergui.machines.model import Link
-from nasclustergui.subsystems.etcd.drain import DrainKey
-from nasclustergui.subsystems.etcd.model import Drain
 from nasclustergui.subsystems.monitoring.model import MonitoringState, Silence
 from tests.recorded.pools import state, volume
 from tests.support.docker_states import service, task

@@ -12,8 +12,9 @@ from nasclustergui.cluster.membership.cli import join
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.profile import NodeProfile, Profile
+from nasclustergui.keyvalue.nodes.model import Registration
 from nasclustergui.machines.heartbeat.model import HeartbeatStatus
-from nasclustergui.subsystems.etcd.model import EtcdState, Registration
+from nasclustergui.subsystems.etcd.model import EtcdState
 from tests.recorded.joining import inspection, machine, verdict
 
 

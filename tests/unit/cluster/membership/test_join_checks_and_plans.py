@@ -23,13 +23,14 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.core.script import to_script
+from nasclustergui.keyvalue.nodes.model import Registration
 from nasclustergui.machines.heartbeat.commands import settings_values
 from nasclustergui.machines.heartbeat.model import HeartbeatLogin, HeartbeatSettings, HeartbeatStatus
 from nasclustergui.machines.joining import prepare, read
 from nasclustergui.machines.joining.model import ClockOffset, PortStatus
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystem import LifecycleSteps
-from nasclustergui.subsystems.etcd.model import EtcdState, Member, Registration
+from nasclustergui.subsystems.etcd.model import EtcdState, Member
 from nasclustergui.subsystems.gluster.model import GlusterState, Peer, PeerState
 from nasclustergui.subsystems.gluster.peers.model import NodeConfig, VolumeConfig
 from tests.recorded.joining import LOGIN, NODES, VERSIONS, inspection, machine, member, peer, verdict

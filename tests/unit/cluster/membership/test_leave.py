@@ -22,13 +22,14 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.resource_paths import overlap
+from nasclustergui.keyvalue.nodes.drain import DrainKey, parse_drain, parse_drains, serialize_drain
+from nasclustergui.keyvalue.nodes.model import Drain
 from nasclustergui.machines.model import Link, NodesState, NodeState
 from nasclustergui.remote.etcd.types import KeyValue
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import LifecycleSteps
-from nasclustergui.subsystems.etcd.drain import DrainKey, parse_drain, parse_drains, serialize_drain
 from nasclustergui.subsystems.etcd.events import events_between
-from nasclustergui.subsystems.etcd.model import Drain, EtcdState
+from nasclustergui.subsystems.etcd.model import EtcdState
 from nasclustergui.subsystems.gluster.layout import BrickSpec, VolumeSpec
 from nasclustergui.subsystems.gluster.model import GlusterState, PeerState, TaskKind, TaskState, VolumeType
 from nasclustergui.subsystems.gluster.node_components import describe_file_impact

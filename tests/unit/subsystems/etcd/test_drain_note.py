@@ -2,8 +2,8 @@
 
 import pytest
 
-from nasclustergui.subsystems.etcd.health import drain_note
-from nasclustergui.subsystems.etcd.model import Drain
+from nasclustergui.keyvalue.nodes.health import drain_note
+from nasclustergui.keyvalue.nodes.model import Drain
 
 
 @pytest.mark.parametrize("created_at", [None, 1_800_000_000.0])

@@ -12,6 +12,8 @@ import pytest
 
 from nasclustergui.core.errors import StoreError
 from nasclustergui.core.events import Action, Severity
+from nasclustergui.keyvalue.nodes.model import Registration
+from nasclustergui.keyvalue.nodes.read import parse_registrations
 from nasclustergui.remote.etcd.types import (
     EventKind,
     KeyValue,
@@ -24,8 +26,8 @@ from nasclustergui.remote.etcd.types import (
 )
 from nasclustergui.subsystems.etcd.events import events_between
 from nasclustergui.subsystems.etcd.health import problems
-from nasclustergui.subsystems.etcd.manager import EtcdManager, parse_registrations
-from nasclustergui.subsystems.etcd.model import EtcdState, Member, MemberAlarm, Registration
+from nasclustergui.subsystems.etcd.manager import EtcdManager
+from nasclustergui.subsystems.etcd.model import EtcdState, Member, MemberAlarm
 from tests.support.etcd_cluster import NO_NODES
 
 RECORDED = Path(__file__).parents[3] / "recorded" / "etcd" / "etcdctl"
@@ -116,7 +118,12 @@ def test_a_healthy_cluster() -> None:
     assert state.leader is not None
     assert (state.leader.version, state.leader.db_size, state.leader.db_in_use) == ("3.4.23", 20480, 16384)
     assert [r.name for r in state.registrations] == ["node1", "node2", "node3", "node4"]
-    assert (state.quorum.online_voters, state.quorum.majority, state.unregistered_nodes, state.alarms) == (3, 2, (), ())
+    assert (state.quorum.online_voters, state.quorum.majority, state.node_records.unregistered_nodes, state.alarms) == (
+        3,
+        2,
+        (),
+        (),
+    )
     assert problems(state) == ()
 
 
@@ -208,7 +215,7 @@ def test_unreadable_registrations() -> None:
     state = read(client)
     (problem,) = problems(state)
     assert (problem.severity, problem.text) == (Severity.WARN, str(client.keys))
-    assert state.unregistered_nodes == ()
+    assert state.node_records.unregistered_nodes == ()
 
 
 def test_a_node_without_heartbeat() -> None:

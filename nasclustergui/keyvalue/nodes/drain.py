@@ -10,11 +10,13 @@ from datetime import UTC, datetime
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Risk, Step
-from nasclustergui.remote.etcd.txn import apply_atomically, delete_if_unchanged, put_if_unchanged
-from nasclustergui.remote.etcd.types import Delete, KeyValue, Put, visible
-from nasclustergui.subsystems.etcd.coordination.model import group_entries
-from nasclustergui.subsystems.etcd.model import NODES_PREFIX, Drain
-from nasclustergui.subsystems.etcd.store import Store, etcd_step
+from nasclustergui.core.store_kind import StoreKind
+from nasclustergui.keyvalue.grouping import group_entries
+from nasclustergui.keyvalue.nodes.model import NODES_PREFIX, Drain
+from nasclustergui.remote.keyvalue.steps import write_step
+from nasclustergui.remote.keyvalue.store import KeyValueStore
+from nasclustergui.remote.keyvalue.txn import Txn
+from nasclustergui.remote.keyvalue.types import Delete, KeyValue, Put, visible
 
 MAX_REASON_LENGTH = 500  # characters
 
@@ -80,38 +82,42 @@ def parse_drains(items: Iterable[KeyValue], key_name: str = "drain") -> dict[str
     return {name: parse_drain(name, keys[key_name].text) for name, keys in entries if key_name in keys}
 
 
-def read_drain(store: Store, node: str, job: Job) -> DrainKey:
+def read_drain(store: KeyValueStore, node: str, job: Job) -> DrainKey:
     """Read the node's drain key. Raises StoreError."""
-    if (kv := store.client.get(drain_key(node), job=job)) is None:
+    if (kv := store.get(drain_key(node), job=job)) is None:
         return DrainKey()
     return DrainKey(parse_drain(node, kv.text), kv.mod_revision, kv.text)
 
 
-def drain_step(drain: Drain) -> Step:
+def drain_step(drain: Drain, store: StoreKind) -> Step:
     """Return the step that creates the drain key, unless it exists by then."""
     key = drain_key(drain.node)
-    title = _("Mark {node} as drained in etcd").format(node=drain.node)
-    return etcd_step(
-        title,
-        put_if_unchanged(key, serialize_drain(drain), 0),
-        _("Undo: undrain the node"),
-        apply_atomically([Delete(key)]),
+    return write_step(
+        store,
+        _("Mark {node} as drained in {store}").format(node=drain.node, store=store.label),
+        Txn.if_unchanged(Put(key, serialize_drain(drain)), mod_revision=0),
+        undo=Txn.unconditional(Delete(key)),
+        undo_text=_("Undo: undrain the node"),
     )
 
 
-def undrain_step(node: str, current: DrainKey) -> Step:
+def undrain_step(node: str, current: DrainKey, store: StoreKind) -> Step:
     """Return the step that deletes the drain key, unless it has changed since it was read."""
     key = drain_key(node)
-    title = _("Remove the drain mark of {node} from etcd").format(node=node)
-    return etcd_step(
-        title,
-        delete_if_unchanged(key, current.revision),
-        _("Undo: drain the node again"),
-        apply_atomically([Put(key, current.text)]),
+    return write_step(
+        store,
+        _("Remove the drain mark of {node} from {store}").format(node=node, store=store.label),
+        Txn.if_unchanged(Delete(key), current.revision),
+        undo=Txn.unconditional(Put(key, current.text)),
+        undo_text=_("Undo: drain the node again"),
     )
 
 
-def delete_node_keys_step(node: str) -> Step:
-    title = _("Delete the keys of {node} from etcd").format(node=node)
-    command = apply_atomically([Delete(f"{NODES_PREFIX}{node}/", prefix=True)])
-    return etcd_step(title, command, _("They are recreated if the node joins again"), risk=Risk.CAUTION)
+def delete_node_keys_step(node: str, store: StoreKind) -> Step:
+    return write_step(
+        store,
+        _("Delete the keys of {node} from {store}").format(node=node, store=store.label),
+        Txn.unconditional(Delete(f"{NODES_PREFIX}{node}/", prefix=True)),
+        undo_text=_("They are recreated if the node joins again"),
+        risk=Risk.CAUTION,
+    )

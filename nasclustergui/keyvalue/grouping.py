@@ -1,0 +1,16 @@
+"""Groups keys by the first part of their name below a prefix."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from nasclustergui.remote.keyvalue.types import KeyValue, printable
+
+
+def group_entries(items: Iterable[KeyValue], prefix: str | bytes) -> dict[str, dict[str, KeyValue]]:
+    """Group the keys NAME/ENTRY under a prefix as {name: {entry: key}}, sorted by name."""
+    groups: dict[str, dict[str, KeyValue]] = {}
+    for kv in items:
+        name, _slash, entry = kv.name.removeprefix(printable(prefix)).partition("/")
+        groups.setdefault(name, {})[entry] = kv
+    return dict(sorted(groups.items()))

@@ -1,0 +1,1 @@
+"""What the cluster's store records about each node: its registration, drain and unfinished maintenance."""
