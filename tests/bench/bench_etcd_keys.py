@@ -14,12 +14,12 @@ from PySide6.QtWidgets import QApplication
 
 from nasclustergui.core.command import Secret
 from nasclustergui.core.profile import EtcdProfile
+from nasclustergui.keyvalue.keys.view.items import TreeItem
+from nasclustergui.keyvalue.keys.view.section import KeysSection
 from nasclustergui.local.credentials import Credentials
 from nasclustergui.local.profiles import load_profile
 from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.remote.etcd.types import Put
-from nasclustergui.subsystems.etcd.keys.view.items import TreeItem
-from nasclustergui.subsystems.etcd.keys.view.section import KeysSection
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 from nasclustergui.ui.garbage import GarbageCollector
 from tests.bench.measure import Figure, multiple

@@ -12,6 +12,8 @@ from pathlib import Path
 from tempfile import TemporaryDirectory
 
 from nasclustergui.core.masking import mask_text
+from nasclustergui.keyvalue.keys.values import yaml_error
+from nasclustergui.keyvalue.prefixes import archive
 from nasclustergui.local.audit import AuditEntry, AuditLog
 from nasclustergui.local.audit_reader import latest_entries
 from nasclustergui.local.toml_files import parse_toml
@@ -21,8 +23,6 @@ from nasclustergui.remote.ssh.config_files import ConfigFiles
 from nasclustergui.remote.ssh.host_keys import HostKeys
 from nasclustergui.subsystems.balancer import edits, proxies, vrrp
 from nasclustergui.subsystems.docker.compose.read import read_compose
-from nasclustergui.subsystems.etcd.changes import archive
-from nasclustergui.subsystems.etcd.keys.values import yaml_error
 from tests.bench.measure import Figure, multiple
 
 REPEATS = 5

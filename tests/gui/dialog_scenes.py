@@ -29,6 +29,9 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.prompts import LoginPrompt, PromptKind
+from nasclustergui.keyvalue.keys.dialogs import MergeDialog
+from nasclustergui.keyvalue.keys.drafts import EditConflict
+from nasclustergui.keyvalue.keys.values import merge
 from nasclustergui.local.profiles import StoredProfile
 from nasclustergui.remote.ssh.host_keys import HostKeys
 from nasclustergui.subsystems.balancer.dialogs.configuration import HaproxyConfigDialog
@@ -36,9 +39,6 @@ from nasclustergui.subsystems.balancer.dialogs.forms import ConfigDriftDialog
 from nasclustergui.subsystems.docker.dialogs import access, forms, service, stack
 from nasclustergui.subsystems.drbd.split_brain.dialogs import ResolveSplitBrainDialog
 from nasclustergui.subsystems.etcd.access.view.section import AdminLoginDialog
-from nasclustergui.subsystems.etcd.keys.dialogs import MergeDialog
-from nasclustergui.subsystems.etcd.keys.drafts import EditConflict
-from nasclustergui.subsystems.etcd.keys.values import merge
 from nasclustergui.subsystems.gluster.quota.dialogs import QuotaSettingDialog
 from nasclustergui.subsystems.gluster.quota.model import SETTINGS
 from nasclustergui.subsystems.monitoring.alerts.rules import RulePreview

@@ -21,11 +21,11 @@ from nasclustergui.cluster.membership import flow as node_flow
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, required_confirmation
 from nasclustergui.core.plan_json import stored_undo
+from nasclustergui.keyvalue.keys.view.panel import KeyPanel
 from nasclustergui.local import profiles
 from nasclustergui.local.audit import AuditEntry
 from nasclustergui.local.audit_reader import ChangeReader
 from nasclustergui.remote.ssh import login_shell
-from nasclustergui.subsystems.etcd.keys.view.panel import KeyPanel
 from nasclustergui.subsystems.gluster.mounting.dialogs import MountDialog
 from nasclustergui.subsystems.gluster.options.view.card import OptionCard
 from nasclustergui.subsystems.gluster.volumes.dialogs import CreateVolumeDialog

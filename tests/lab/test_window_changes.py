@@ -8,12 +8,12 @@ import pytest
 
 from nasclustergui.core.errors import OutcomeUnknown, PlanOutdated
 from nasclustergui.core.job import JobState
+from nasclustergui.keyvalue.changes.view.widgets import DiffView
 from nasclustergui.local.paths import audit_file
 from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.remote.etcd.types import Delete, Put
 from nasclustergui.subsystems.etcd.changes.view.history import select_only
 from nasclustergui.subsystems.etcd.changes.view.navigation import ChangeViews
-from nasclustergui.subsystems.etcd.changes.view.widgets import DiffView
 from nasclustergui.ui.jobs.runner import is_finished
 from nasclustergui.ui.theme import manager as theme
 from tests.lab.app import App, pause

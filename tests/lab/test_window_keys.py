@@ -12,6 +12,10 @@ from PySide6.QtCore import Qt
 from PySide6.QtTest import QTest
 
 from nasclustergui.core.command import Secret
+from nasclustergui.keyvalue.keys.dialogs import KeyNameDialog, MergeDialog, exact_text
+from nasclustergui.keyvalue.keys.values import MergeSide, ValueFormat
+from nasclustergui.keyvalue.keys.view.items import ItemKind, ItemMark, TreeItem
+from nasclustergui.keyvalue.keys.view.section import KeysSection
 from nasclustergui.local.audit_reader import verify_log
 from nasclustergui.local.credentials import Credentials
 from nasclustergui.local.paths import audit_file
@@ -19,10 +23,6 @@ from nasclustergui.local.profiles import load_profile
 from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.remote.etcd.rpc import messages
 from nasclustergui.remote.etcd.types import Delete, Put
-from nasclustergui.subsystems.etcd.keys.dialogs import KeyNameDialog, MergeDialog, exact_text
-from nasclustergui.subsystems.etcd.keys.values import MergeSide, ValueFormat
-from nasclustergui.subsystems.etcd.keys.view.items import ItemKind, ItemMark, TreeItem
-from nasclustergui.subsystems.etcd.keys.view.section import KeysSection
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 from nasclustergui.ui.theme import manager as theme
 from tests.lab.app import App, pause

@@ -19,8 +19,8 @@ from pathlib import Path
 
 import pytest
 
+from nasclustergui.keyvalue.changes.feed import HEARTBEAT_SUFFIX, ChangeKind, KeyChange
 from nasclustergui.remote.etcd.client import EtcdClient
-from nasclustergui.subsystems.etcd.changes.feed import HEARTBEAT_SUFFIX, ChangeKind, KeyChange
 from nasclustergui.subsystems.etcd.changes.view.navigation import ChangeViews
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 from tests.lab.app import App, pause

@@ -10,24 +10,19 @@ from unittest.mock import patch
 from nasclustergui.core.cluster_lock import LockHolder
 from nasclustergui.core.command import Secret
 from nasclustergui.core.job import Job
+from nasclustergui.keyvalue.keys import plans as keys
+from nasclustergui.keyvalue.prefixes.archive import KeyArchive
+from nasclustergui.keyvalue.prefixes.model import ImportPreview, KeyDifference
 from nasclustergui.remote.etcd.leases import LeaseInfo
 from nasclustergui.remote.etcd.types import KeyValue
 from nasclustergui.remote.etcd.users import Permission
 from nasclustergui.subsystems.etcd.access import plans as access
 from nasclustergui.subsystems.etcd.access.model import AccessState, EtcdRole, EtcdUser
 from nasclustergui.subsystems.etcd.changes import plans as changes
-from nasclustergui.subsystems.etcd.changes.archive import KeyArchive
-from nasclustergui.subsystems.etcd.changes.model import (
-    ImportPreview,
-    KeyDifference,
-    KeyHistory,
-    KeyVersion,
-    PrefixComparison,
-)
+from nasclustergui.subsystems.etcd.changes.model import KeyHistory, KeyVersion, PrefixComparison
 from nasclustergui.subsystems.etcd.cluster_lock.model import plan_break_lock
 from nasclustergui.subsystems.etcd.coordination import plans as coordination
 from nasclustergui.subsystems.etcd.coordination.model import Contender, ContenderQueue
-from nasclustergui.subsystems.etcd.keys import plans as keys
 from nasclustergui.subsystems.etcd.members import plans as members
 from nasclustergui.subsystems.etcd.members import recovery
 from nasclustergui.subsystems.etcd.model import MemberAlarm

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Sequence
-from types import SimpleNamespace
 from typing import Any
 
 from nasclustergui.core.errors import StoreError
@@ -25,6 +24,7 @@ from nasclustergui.remote.etcd.types import (
     to_bytes,
 )
 from nasclustergui.remote.etcd.watch import KeyHistory
+from nasclustergui.subsystems.etcd.keyspace import EtcdKeySpace
 
 _VALUES: dict[CompareTarget, Callable[[KeyValue], int | bytes]] = {
     CompareTarget.MOD_REVISION: lambda kv: kv.mod_revision,
@@ -67,7 +67,7 @@ class HistoryStore:
 
     @property
     def store(self) -> Any:
-        return SimpleNamespace(client=self)
+        return EtcdKeySpace(self)
 
     @property
     def revision(self) -> int:

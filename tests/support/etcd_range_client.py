@@ -86,10 +86,3 @@ class RangeClient:
                 lease=kv.lease,
             )
         return reply
-
-
-class ClientOnlyStore:
-    """A minimal Store that has only a client."""
-
-    def __init__(self, client: RangeClient) -> None:
-        self.client = client

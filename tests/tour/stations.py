@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import math
 
+from nasclustergui.keyvalue.keys.view.section import KeysSection
 from nasclustergui.machines.model import NodeState
 from nasclustergui.subsystems.balancer.subsystem import BALANCER
 from nasclustergui.subsystems.docker.subsystem import DOCKER
-from nasclustergui.subsystems.etcd.keys.view.section import KeysSection
 from nasclustergui.subsystems.gluster.actions import VolumeAction
 from nasclustergui.subsystems.gluster.model import TaskState, Volume, VolumeType
 from tests.lab.files import POINT, Mount

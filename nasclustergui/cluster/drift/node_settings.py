@@ -148,14 +148,14 @@ def _timezone_drift(machines: Mapping[str, NodeSettings], key: KeyValue | None) 
 
 def _adopt_planner(name: str, key: KeyValue | None, value: str) -> DriftPlanner:
     """Return a function that plans to write `value` to the etcd key `name`, whose current entry is `key`."""
-    from nasclustergui.subsystems.etcd.keys.plans import plan_save
+    from nasclustergui.keyvalue.keys.plans import plan_save
 
     return partial(plan_save, name.encode(), key, value.encode())
 
 
 def plan_set_timezone(node: str, zone: str, before: str, cluster: str) -> Plan:
     """Plan a time zone change. Raises InvalidInput if the zone name is not valid."""
-    from nasclustergui.subsystems.etcd.keys.schema import require_valid_value
+    from nasclustergui.keyvalue.keys.schema import require_valid_value
 
     require_valid_value(TIMEZONE_KEY.encode(), zone.encode())
     title = _("Set the time zone of {node} to {zone}")
@@ -242,7 +242,7 @@ def _workgroup_drift(machines: Mapping[str, NodeSettings], key: KeyValue | None)
 
 def plan_set_workgroup(node: str, name: str, cluster: str) -> Plan:
     """Plan a workgroup change. Raises InvalidInput if the name is not valid."""
-    from nasclustergui.subsystems.etcd.keys.schema import require_valid_value
+    from nasclustergui.keyvalue.keys.schema import require_valid_value
 
     require_valid_value(WORKGROUP_KEY.encode(), name.encode())
     title = _("Set the workgroup of {node} to {name}").format(node=node, name=name)

@@ -3,21 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
-from functools import partial
 from typing import TYPE_CHECKING
 
 from nasclustergui.core.i18n import _
-from nasclustergui.core.job import Job
 from nasclustergui.core.search import SearchItem, SearchKind, SearchSource
-from nasclustergui.remote.etcd.types import decoded, printable
-from nasclustergui.subsystems.etcd.keys.read import read_pages, read_readable_ranges
+from nasclustergui.keyvalue.keys.search import key_source
+from nasclustergui.keyvalue.location import IN_ETCD
 from nasclustergui.subsystems.etcd.model import EtcdState, unknown_leader_reason
 from nasclustergui.subsystems.etcd.sections import tab_titles
 
 if TYPE_CHECKING:
     from nasclustergui.subsystems.etcd.service import EtcdService
-
-_KEYS_PER_PAGE = 2000  # decoding a larger reply would hold the interpreter lock long enough to stall the window
 
 
 def search_items(state: EtcdState) -> Iterator[SearchItem]:
@@ -58,15 +54,4 @@ def search_items(state: EtcdState) -> Iterator[SearchItem]:
 
 def search_sources(state: EtcdState, manager: EtcdService) -> Iterator[SearchSource]:
     """Yield the source of the key names, which are not part of the state and must be loaded separately."""
-    yield SearchSource(_("etcd keys"), partial(_load_keys, manager))
-
-
-def _load_keys(service: EtcdService, job: Job) -> Iterator[SearchItem]:
-    """Yield the names of all keys that the user may read. No values are read."""
-    store = service.store()
-    category = _("Key")
-    for span in read_readable_ranges(store, job).ranges:
-        for page in read_pages(store, span, values=False, job=job, max_page_size=_KEYS_PER_PAGE):
-            for kv in page.items:
-                command = f"etcd.open:{decoded(kv.key)}"
-                yield SearchItem(printable(kv.key), command, SearchKind.SETTING, "key-round", category=category)
+    yield key_source(IN_ETCD, manager.store, open_action="etcd.open")

@@ -276,9 +276,9 @@ def read_tabs_for_recording(store: Store, job: Job) -> None:
     """Read the data that only individual tabs load, so that a recording contains it. Raises Cancelled."""
     from nasclustergui.subsystems.etcd.access import read as access
     from nasclustergui.subsystems.etcd.coordination import read as coordination
-    from nasclustergui.subsystems.etcd.keys.read import read_readable_ranges
+    from nasclustergui.subsystems.etcd.keyspace import EtcdKeySpace
 
-    for read in (coordination.read_coordination, access.read_access, read_readable_ranges):
+    for read in (coordination.read_coordination, access.read_access, EtcdKeySpace.readable_ranges):
         with suppress(NasError):
             read(store, job)
 

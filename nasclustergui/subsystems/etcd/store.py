@@ -15,16 +15,16 @@ from nasclustergui.remote.etcd.users import SecondaryLogin
 from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystems.etcd.commands.postconditions import postconditions_of
 from nasclustergui.subsystems.etcd.coordination.holdings import Holdings
+from nasclustergui.subsystems.etcd.keyspace import EtcdKeySpace
 from nasclustergui.subsystems.etcd.model import EtcdState
 
 POLL_INTERVAL = 0.5  # seconds
 
 
 @dataclass(frozen=True)
-class Store:
+class Store(EtcdKeySpace):
     """Access to one cluster's etcd. Every method may block, so use it in worker threads only."""
 
-    client: EtcdClient
     nodes: Nodes  # SSH access to the profile's nodes
     read: Callable[[Job], EtcdState]  # reads the current state
     holdings: Holdings = field(default_factory=Holdings)  # leases and locks that end with the application

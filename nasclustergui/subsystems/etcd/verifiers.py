@@ -10,15 +10,16 @@ from pathlib import Path
 
 from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import StoreError
-from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
+from nasclustergui.keyvalue.prefixes.driver import verify_deleted
+from nasclustergui.keyvalue.prefixes.plans import KEYS_DELETED
 from nasclustergui.keyvalue.transactions import overwritten_text, verify_txn
 from nasclustergui.remote.etcd import users
 from nasclustergui.remote.etcd.txn import KEYS_WRITTEN
-from nasclustergui.remote.etcd.types import MemberInfo, printable, to_bytes
+from nasclustergui.remote.etcd.types import MemberInfo, to_bytes
 from nasclustergui.subsystems.etcd.access.commands import parse_permission
-from nasclustergui.subsystems.etcd.changes.archive import load_archive
 from nasclustergui.subsystems.etcd.commands.members import parse_member_id
 from nasclustergui.subsystems.etcd.coordination.commands import parse_lease_id
 from nasclustergui.subsystems.etcd.coordination.read import read_lease
@@ -39,16 +40,6 @@ def _key_updated(store: Store, step: Step, job: Job) -> str:
     key, value = step.command.argv[4:6]
     current = store.client.get(key, job=job)
     return "" if current is None or current.value == to_bytes(value) else overwritten_text(store.client, [key])
-
-
-def _keys_deleted(store: Store, step: Step, job: Job) -> str:
-    """Check the backed-up keys only. Keys created after the backup are kept and listed in the job's output."""
-    argv = step.command.argv
-    archive = load_archive(Path(argv[argv.index("--backed-up") + 1]))
-    backed_up = {(kv.key, kv.create_revision) for kv in archive.all_keys}
-    current = store.client.get_prefix(archive.prefix, job=job).items
-    remaining = [kv.key for kv in current if (kv.key, kv.create_revision) in backed_up]
-    return _("Still present: {keys}.").format(keys=summarize_names(map(printable, remaining))) if remaining else ""
 
 
 # ---- Members and maintenance
@@ -180,7 +171,7 @@ def _expect(predicate: Predicate, expected: bool) -> Verifier:
 VERIFIERS: dict[str, Verifier] = {
     KEYS_WRITTEN: _keys_written,
     "key.updated": _key_updated,
-    "keys.deleted": _keys_deleted,
+    KEYS_DELETED: verify_deleted,
     "member.added": _expect(_is_member, expected=True),
     "member.removed": _expect(_is_member, expected=False),
     "member.votes": _expect(_is_voting_member, expected=True),

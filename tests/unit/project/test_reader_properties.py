@@ -26,10 +26,10 @@ from nasclustergui.console.exit_codes import Exit
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.json_limits import MAX_DEPTH, LimitExceeded, check_json_limits
 from nasclustergui.core.yaml_lines import YamlLines
+from nasclustergui.keyvalue.keys.values import json_error, yaml_error
 from nasclustergui.local.toml_files import format_toml, parse_toml
 from nasclustergui.recording.file import InvalidRecording, RecordedAnswer, RecordingFile, StreamEntry
 from nasclustergui.recording.find import demo_files
-from nasclustergui.subsystems.etcd.keys.values import json_error, yaml_error
 
 TEXTS = st.text("ab \"'\\[]{},.:#&*=\nü", max_size=12)
 TREES = st.recursive(TEXTS, lambda inner: st.lists(inner, max_size=4) | st.dictionaries(TEXTS, inner, max_size=4))

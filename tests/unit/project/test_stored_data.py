@@ -23,6 +23,7 @@ from nasclustergui.core.plan_json import from_json, plan_data
 from nasclustergui.core.settings import Settings
 from nasclustergui.core.stored import stored_fields
 from nasclustergui.keyvalue.nodes.drain import parse_drains
+from nasclustergui.keyvalue.prefixes.archive import load_archive
 from nasclustergui.local.audit_reader import ChangeReader, latest_entries, verify_log
 from nasclustergui.local.settings_store import load_settings
 from nasclustergui.recording.answers import read_error, write_error
@@ -33,7 +34,6 @@ from nasclustergui.subsystems.balancer.model import BalancerState
 from nasclustergui.subsystems.ceph.model import CephState
 from nasclustergui.subsystems.docker.model import DockerState
 from nasclustergui.subsystems.drbd.model import DrbdState
-from nasclustergui.subsystems.etcd.changes.archive import load_archive
 from nasclustergui.subsystems.etcd.model import EtcdState
 from nasclustergui.subsystems.gluster import drivers
 from nasclustergui.subsystems.gluster.model import GlusterState

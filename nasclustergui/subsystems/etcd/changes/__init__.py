@@ -1,1 +1,1 @@
-"""Changes to keys: the live feed, key history, and comparing, exporting, importing and deleting prefixes."""
+"""The history of keys: old versions, comparisons of two revisions, and restoring values."""

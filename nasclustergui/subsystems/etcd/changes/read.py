@@ -4,16 +4,14 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 
-from nasclustergui.core.clock import wall_time
-from nasclustergui.core.errors import InvalidInput, PlanOutdated, StoreError
+from nasclustergui.core.errors import InvalidInput, StoreError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
+from nasclustergui.keyvalue.prefixes.model import diff_keys
 from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.remote.etcd.types import EventKind, KeyValue, WatchEvent, to_bytes
-from nasclustergui.subsystems.etcd.changes.archive import KeyArchive, build_archive
-from nasclustergui.subsystems.etcd.changes.model import KeyHistory, KeyVersion, PrefixComparison, diff_keys
-from nasclustergui.subsystems.etcd.changes.plans import MAX_EXAMPLES, PrefixStats
-from nasclustergui.subsystems.etcd.coordination.model import node_names_of
+from nasclustergui.subsystems.etcd.changes.model import KeyHistory, KeyVersion, PrefixComparison
+from nasclustergui.subsystems.etcd.keyspace import was_compacted
 from nasclustergui.subsystems.etcd.store import Store
 
 DEFAULT_VERSION_LIMIT = 200  # each version costs one request (about 2 ms)
@@ -74,10 +72,6 @@ def _read_backwards(client: EtcdClient, current: KeyValue, limit: int, job: Job)
     return versions, False
 
 
-def was_compacted(error: StoreError) -> bool:
-    return "compacted" in error.details
-
-
 def _versions(stored_versions: list[KeyValue]) -> tuple[KeyVersion, ...]:
     return tuple(
         KeyVersion(revision=kv.mod_revision, value=kv.value, number=kv.version, generation=1, lease=kv.lease)
@@ -135,45 +129,3 @@ def read_comparison(store: Store, prefix: str | bytes, first: int, last: int, jo
         differences=changed,
         unchanged_count=unchanged,
     )
-
-
-def read_prefix_stats(store: Store, prefix: str | bytes, job: Job) -> PrefixStats:
-    """Read the statistics of the keys under a prefix. Raises StoreError or Cancelled."""
-    listing = store.client.get_prefix(prefix, job=job)
-    return prefix_stats(to_bytes(prefix), listing.items, listing.revision)
-
-
-def prefix_stats(prefix: bytes, items: tuple[KeyValue, ...], revision: int) -> PrefixStats:
-    """Compute the statistics that are shown before a prefix is deleted."""
-    inside = prefix if not prefix or prefix.endswith(b"/") else prefix + b"/"
-    # A key that matches the prefix but is outside its folder, such as "/smbd" for the prefix "/smb"
-    sibling_key = next((kv.name for kv in items if kv.key != prefix and not kv.key.startswith(inside)), "")
-    leased = [kv for kv in items if kv.lease]
-    total_bytes = sum(len(kv.key) + len(kv.value) for kv in items)
-    examples = tuple(kv.name for kv in items[:MAX_EXAMPLES])
-    nodes = tuple(node_names_of(kv.key for kv in leased))
-    return PrefixStats(
-        prefix=prefix,
-        revision=revision,
-        key_count=len(items),
-        leased_count=len(leased),
-        total_bytes=total_bytes,
-        example_keys=examples,
-        nodes=nodes,
-        sibling_key=sibling_key,
-    )
-
-
-def export_prefix(store: Store, prefix: bytes, cluster: str, revision: int, job: Job) -> KeyArchive:
-    """Read all keys under a prefix at a revision (0: current). Raises PlanOutdated if the revision was compacted."""
-    try:
-        listing = store.client.get_prefix(prefix, revision=revision, job=job)
-    except StoreError as error:
-        if revision and was_compacted(error):
-            text = _(
-                "etcd's history has been compacted in the meantime, and revision {n} is no longer available."
-            ).format(n=revision)
-            hint = _("Nothing was changed. Count the keys and plan the change again.")
-            raise PlanOutdated(text, hint=hint, details=error.details) from error
-        raise
-    return build_archive(listing.items, prefix, cluster, revision=revision or listing.revision, exported_at=wall_time())

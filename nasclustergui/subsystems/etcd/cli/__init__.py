@@ -12,6 +12,7 @@ import argparse
 from nasclustergui.console.commands import CommandGroup, add_common_options
 from nasclustergui.console.parser import COMMAND_METAVAR
 from nasclustergui.core.i18n import _
+from nasclustergui.keyvalue import arguments
 
 DEFAULT_KEPT_REVISIONS = 1000  # revisions that a compaction keeps by default
 
@@ -51,33 +52,26 @@ def _add_common_options(parser: argparse.ArgumentParser, change: bool) -> None:
 
 def _add_key_commands(commands: CommandGroup) -> None:
     key = {"key": _("full key name")}
-    commands.add_command("get", _("print the raw value of a key"), "keys.cli:get", key)
-    listing = commands.add_command("list", _("list the keys with a prefix"), "keys.cli:list_keys")
-    listing.add_argument("prefix", metavar="PREFIX", nargs="?", default="", help=_("default: all readable keys"))
-    listing.add_argument("--values", action="store_true", help=_("include the values"))
-    listing.add_argument("--limit", type=int, default=0, metavar="N", help=_("list at most N keys"))
+    commands.add_command("get", _("print the raw value of a key"), "cli.keys:get", key)
+    listing = commands.add_command("list", _("list the keys with a prefix"), "cli.keys:list_keys")
+    arguments.add_list_arguments(listing)
     put = commands.add_command(
-        "put", _("write a key, unless it is changed concurrently"), "keys.cli:put", key, change=True
+        "put", _("write a key, unless it is changed concurrently"), "cli.keys:put", key, change=True
     )
-    put.add_argument("value", metavar="VALUE", nargs="?", help=_("the value; “-” reads it from standard input"))
-    put.add_argument("--file", metavar="FILE", default="", help=_("read the value from FILE"))
+    arguments.add_put_arguments(put)
     commands.add_command(
-        "del", _("delete a key, unless it is changed concurrently"), "keys.cli:delete", key, change=True
+        "del", _("delete a key, unless it is changed concurrently"), "cli.keys:delete", key, change=True
     )
-    find = commands.add_command("find", _("search all keys for a text"), "keys.cli:find")
-    find.add_argument("text", metavar="TEXT", help=_("part of a key name"))
-    find.add_argument("--values", action="store_true", help=_("search the values too"))
+    find = commands.add_command("find", _("search all keys for a text"), "cli.keys:find")
+    arguments.add_find_arguments(find)
 
 
 def _add_change_commands(commands: CommandGroup) -> None:
     """Add the commands for the history of keys and for whole prefixes."""
     key = {"key": _("full key name")}
     prefix = {"prefix": _("key prefix")}
-    watch = commands.add_command("watch", _("show changes under a prefix as they happen"), "changes.cli:watch")
-    watch.add_argument("prefix", nargs="?", default="/cluster/", metavar="PREFIX", help=_("key prefix"))
-    watch.add_argument("--count", type=int, default=0, metavar="N", help=_("exit after N changes"))
-    watch.add_argument("--seconds", type=float, default=0.0, metavar="N", help=_("exit after N seconds"))
-    watch.add_argument("--heartbeats", action="store_true", help=_("include node heartbeats"))
+    watch = commands.add_command("watch", _("show changes under a prefix as they happen"), "cli.keys:watch")
+    arguments.add_watch_arguments(watch)
     watch.add_argument("--from-revision", type=int, default=0, metavar="N", help=_("start at revision N"))
     history = commands.add_command(
         "history", _("list the versions of a key, including deletions"), "changes.cli:history", key
@@ -95,23 +89,15 @@ def _add_change_commands(commands: CommandGroup) -> None:
     restore.add_argument("--revision", type=int, required=True, metavar="N", help=_("use the state at revision N"))
     file = {"file": _("output file: .json, or .yaml for text values")}
     export = commands.add_command(
-        "export", _("export all keys under a prefix to a file"), "changes.cli:export", prefix | file
+        "export", _("export all keys under a prefix to a file"), "cli.keys:export", prefix | file
     )
     export.add_argument("--revision", type=int, default=0, metavar="N", help=_("use the state at revision N"))
-    import_ = commands.add_command("import", _("import keys from a file"), "changes.cli:import_file", change=True)
-    import_.add_argument("file", metavar="FILE", help=_("a file written by export"))
-    import_.add_argument("--delete-extra", action="store_true", help=_("delete keys that are not in the file"))
+    import_ = commands.add_command("import", _("import keys from a file"), "cli.keys:import_file", change=True)
+    arguments.add_import_arguments(import_)
     import_.add_argument("--equal", dest="delete_extra", action="store_true", help=argparse.SUPPRESS)  # earlier name
     text = _("back up and delete all keys under a prefix")
-    delete = commands.add_command("del-prefix", text, "changes.cli:delete", prefix, change=True)
-    for parser in (import_, delete):
-        parser.add_argument("--backup", default="", metavar="FILE", help=_("write the backup to FILE"))
-    delete.add_argument(
-        "--backed-up",
-        default="",
-        metavar="FILE",
-        help=_("delete the keys in this existing backup instead of making a new one"),
-    )
+    delete = commands.add_command("del-prefix", text, "cli.keys:delete_prefix", prefix, change=True)
+    arguments.add_delete_prefix_arguments(delete)
 
 
 def _add_member_commands(commands: CommandGroup) -> None:

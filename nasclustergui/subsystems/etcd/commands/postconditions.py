@@ -19,7 +19,6 @@ _MEMBER_VOTES = ("member.votes", N_("The member is a voting member"))
 # Subcommand → (verifier name, description).
 _EXPECTED: Mapping[tuple[str, ...], tuple[str, str]] = {
     ("put", "--ignore-lease"): ("key.updated", N_("The key has the new value, if it exists")),
-    ("etcd", "del-prefix"): ("keys.deleted", N_("The backed-up keys are deleted from etcd")),
     ("member", "add"): ("member.added", N_("The member is in etcd's member list")),
     ("member", "remove"): _MEMBER_REMOVED,
     ("-c", REMOVE_BY_URL_SCRIPT): _MEMBER_REMOVED,

@@ -10,7 +10,7 @@ from datetime import datetime
 from nasclustergui.core.errors import NasError
 from nasclustergui.keyvalue.grouping import group_entries
 from nasclustergui.remote.etcd.leases import LeaseInfo
-from nasclustergui.remote.etcd.types import KeyValue, printable
+from nasclustergui.remote.etcd.types import KeyValue
 
 NODES_PREFIX = b"/cluster/nodes/"
 SERVICES_PREFIX = b"/cluster/services/"
@@ -91,13 +91,6 @@ def queue_name(key: bytes, lease: int) -> bytes:
     """Return the name of the lock or election that the key belongs to, or b"" if it is not such a key."""
     name, slash, suffix = key.rpartition(b"/")
     return name if slash and suffix.lstrip(b"0") == f"{lease:x}".encode() else b""
-
-
-def node_names_of(keys: Iterable[bytes]) -> list[str]:
-    """Return the sorted names of the nodes that the keys belong to."""
-    return sorted(
-        {printable(key.removeprefix(NODES_PREFIX)).partition("/")[0] for key in keys if key.startswith(NODES_PREFIX)}
-    )
 
 
 def parse_services(items: Iterable[KeyValue]) -> tuple[ServiceRegistration, ...]:

@@ -11,11 +11,12 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.resource_paths import resource_path
+from nasclustergui.keyvalue.keys.schema import node_names_of
 from nasclustergui.remote.etcd.leases import LeaseInfo
 from nasclustergui.remote.etcd.txn import txn
 from nasclustergui.remote.etcd.types import Compare, CompareTarget, Delete, printable
 from nasclustergui.subsystems.etcd.coordination import commands
-from nasclustergui.subsystems.etcd.coordination.model import Contender, ContenderQueue, node_names_of
+from nasclustergui.subsystems.etcd.coordination.model import Contender, ContenderQueue
 from nasclustergui.subsystems.etcd.store import etcd_plan, etcd_step
 
 _MAX_LISTED_KEYS = 8

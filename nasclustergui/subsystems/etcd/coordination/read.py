@@ -25,7 +25,6 @@ from nasclustergui.subsystems.etcd.coordination.model import (
     parse_services,
     queue_name,
 )
-from nasclustergui.subsystems.etcd.keys.read import read_readable_ranges
 from nasclustergui.subsystems.etcd.store import Store
 
 MAX_LEASES = 500
@@ -151,7 +150,7 @@ def read_leased_keys(store: Store, job: Job) -> Mapping[int, tuple[bytes, ...]]:
     """Return the keys by lease, among those that this user may read. Raises StoreError."""
     by_lease: defaultdict[int, list[bytes]] = defaultdict(list)
     budget = _MAX_SCANNED_KEYS
-    for span in read_readable_ranges(store, job).ranges:
+    for span in store.readable_ranges(job).ranges:
         page = read_page(store.client, span.start, span.end, limit=budget, keys_only=True, job=job)
         for kv in page.items:
             if kv.lease:

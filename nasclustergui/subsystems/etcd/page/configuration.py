@@ -12,6 +12,7 @@ from nasclustergui.core.cluster_lock import LockStatus
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import short_time
+from nasclustergui.keyvalue.section import KeySection
 from nasclustergui.subsystems.etcd.model import EtcdState, hidden_info_text
 from nasclustergui.subsystems.etcd.page.section import EtcdReader, EtcdSection, EtcdView
 from nasclustergui.subsystems.etcd.sections import tab_titles
@@ -22,9 +23,8 @@ from nasclustergui.ui.pages.tabs import Tab
 if TYPE_CHECKING:
     from nasclustergui.subsystems.etcd.changes.view.navigation import ChangeViews
 
-# The sections are imported on first use. Those that are not listed here belong to `ChangeViews`.
+# The sections are imported on first use. Those not listed here are the keys, or belong to `ChangeViews`.
 _SECTION_CLASSES = {
-    "keys": "KeysSection",
     "members": "MembersSection",
     "coordination": "CoordinationSection",
     "access": "AccessSection",
@@ -52,9 +52,13 @@ class ConfigurationPage(ServicePage):
 
         return ChangeViews(self.reader, self.tabs.show_tab, self)
 
-    def _create_section(self, tab_id: str) -> EtcdSection:
-        section: EtcdSection
-        if tab_id in _SECTION_CLASSES:
+    def _create_section(self, tab_id: str) -> KeySection:
+        section: KeySection
+        if tab_id == "keys":
+            from nasclustergui.keyvalue.keys.view.section import KeysSection
+
+            section = KeysSection(self.reader)
+        elif tab_id in _SECTION_CLASSES:
             module = import_module(f"nasclustergui.subsystems.etcd.{tab_id}.view.section")
             section = getattr(module, _SECTION_CLASSES[tab_id])(self.reader)
         else:
@@ -62,24 +66,26 @@ class ConfigurationPage(ServicePage):
         section.plan_proposed.connect(self.plan_proposed)
         section.notice.connect(self.notice)
         section.command.connect(self.command)
-        section.set_view(self._view)
+        if isinstance(section, EtcdSection):
+            section.set_view(self._view)
         return section
 
-    def section(self, tab_id: str) -> EtcdSection:
+    def section(self, tab_id: str) -> KeySection:
         """Return the section of this tab, creating it if necessary. Raises KeyError."""
-        return cast(EtcdSection, self.tabs.content(tab_id))
+        return cast(KeySection, self.tabs.content(tab_id))
 
-    def current(self) -> EtcdSection:
+    def current(self) -> KeySection:
         return self.section(self.tabs.current_id)
 
-    def _created_sections(self) -> list[EtcdSection]:
+    def _created_sections(self) -> list[KeySection]:
         return [self.section(tab_id) for tab_id in self.tabs.created]
 
     def set_state(self, state: EtcdState | None, error: NasError | None = None) -> None:
         """Show the last state that was read. `error` is why it could not be refreshed since."""
         self._view = EtcdView(state, error)
         for section in self._created_sections():
-            section.set_view(self._view)
+            if isinstance(section, EtcdSection):
+                section.set_view(self._view)
         if state is not None and error is not None:
             text = ngettext("{n} member, as of {time}", "{n} members, as of {time}", len(state.members))
             self.set_subtitle(text.format(n=len(state.members), time=short_time(state.read_at)))

@@ -11,14 +11,15 @@ from pytestqt.qtbot import QtBot
 
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import Profile
-from nasclustergui.subsystems.etcd.keys.view import loader
-from nasclustergui.subsystems.etcd.keys.view.section import KeysSection
+from nasclustergui.keyvalue.keys.view.section import KeysSection
+from nasclustergui.subsystems.etcd import keyspace
+from nasclustergui.subsystems.etcd.keyspace import EtcdKeySpace
 from nasclustergui.subsystems.etcd.model import EtcdState, Member
 from nasclustergui.subsystems.etcd.page import ConfigurationPage, EtcdReader
 from nasclustergui.subsystems.etcd.search import search_items, search_sources
 from nasclustergui.subsystems.etcd.service import EtcdService
-from tests.gui.subsystems.etcd.keys.test_view import FakeWatch, SynchronousReader
-from tests.support.etcd_range_client import ClientOnlyStore, RangeClient
+from tests.gui.keyvalue.keys.test_view import FakeWatch, SynchronousReader
+from tests.support.etcd_range_client import RangeClient
 
 STATE = EtcdState((Member(1, "node1", "node1", healthy=True, leader=True),))
 KEY = b"/cluster/services/web/version"
@@ -26,7 +27,7 @@ KEY = b"/cluster/services/web/version"
 
 @pytest.fixture
 def page(qtbot: QtBot, monkeypatch: pytest.MonkeyPatch) -> ConfigurationPage:
-    monkeypatch.setattr(loader, "watch_range", FakeWatch)
+    monkeypatch.setattr(keyspace, "watch_range", FakeWatch)
     page = ConfigurationPage(SynchronousReader(RangeClient({KEY: b"2.4"})))
     qtbot.addWidget(page)
     page.set_state(STATE)
@@ -62,7 +63,7 @@ def test_every_search_item_is_handled_without_tabs_inside_tabs(qtbot: QtBot) -> 
 
 def test_search_lists_all_keys_by_name() -> None:
     keys = {b"/flat/%05d" % number: b"value" for number in range(4500)}
-    store = ClientOnlyStore(RangeClient(keys))
+    store = EtcdKeySpace(RangeClient(keys))
     (source,) = search_sources(STATE, cast(EtcdService, SimpleNamespace(store=lambda: store)))
     items = list(source.load(Job("search", quiet=True)))
     assert [item.title.encode() for item in items] == list(keys)

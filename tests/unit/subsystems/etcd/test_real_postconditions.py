@@ -11,6 +11,7 @@ from nasclustergui.core.command import Secret
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import EtcdProfile
 from nasclustergui.execution.verification import verify
+from nasclustergui.keyvalue.keys import plans as keys
 from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.remote.etcd.metrics import active_peers
 from nasclustergui.remote.etcd.users import Permission
@@ -18,7 +19,6 @@ from nasclustergui.subsystems.etcd.access import plans as access
 from nasclustergui.subsystems.etcd.access.read import read_access
 from nasclustergui.subsystems.etcd.cluster_lock.model import LOCK_KEY, plan_break_lock
 from nasclustergui.subsystems.etcd.coordination import plans as coordination
-from nasclustergui.subsystems.etcd.keys import plans as keys
 from nasclustergui.subsystems.etcd.manager import EtcdManager
 from nasclustergui.subsystems.etcd.members import plans as members
 from tests.support.etcd_cluster import NO_NODES, EtcdCluster, Pki, require_etcd, wait_for

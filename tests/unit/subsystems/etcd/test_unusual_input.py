@@ -11,20 +11,20 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.plan import Plan, Step
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.script import to_script
-from nasclustergui.remote.etcd import txn as keys
-from nasclustergui.remote.etcd.errors import CallContext, RpcFailed, to_store_error
-from nasclustergui.remote.etcd.types import KeyValue, printable
-from nasclustergui.subsystems.etcd.changes import archive as files
-from nasclustergui.subsystems.etcd.changes.archive import KeyArchive, parse_archive
-from nasclustergui.subsystems.etcd.changes.diff import summarize_value
-from nasclustergui.subsystems.etcd.keys.plans import excerpt, plan_save
-from nasclustergui.subsystems.etcd.keys.values import (
+from nasclustergui.keyvalue.changes.diff import summarize_value
+from nasclustergui.keyvalue.keys.plans import excerpt, plan_save
+from nasclustergui.keyvalue.keys.values import (
     MAX_LINE_LENGTH,
     ValueFormat,
     detect_format,
     to_editable_text,
     to_value,
 )
+from nasclustergui.keyvalue.prefixes import archive as files
+from nasclustergui.keyvalue.prefixes.archive import KeyArchive, parse_archive
+from nasclustergui.remote.etcd import txn as keys
+from nasclustergui.remote.etcd.errors import CallContext, RpcFailed, to_store_error
+from nasclustergui.remote.etcd.types import KeyValue, printable
 from nasclustergui.subsystems.etcd.members.plans import compact_step
 from nasclustergui.subsystems.etcd.model import EtcdState, Member
 

@@ -9,13 +9,15 @@ from PySide6.QtWidgets import QLineEdit, QWidget
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import N_, _, ngettext
 from nasclustergui.core.units import count
+from nasclustergui.keyvalue.changes.view import widgets
+from nasclustergui.keyvalue.changes.view.live import DEFAULT_PREFIX
+from nasclustergui.keyvalue.changes.view.widgets import DiffView, input_field
+from nasclustergui.keyvalue.prefixes.model import KeyDifference
 from nasclustergui.remote.etcd.types import decoded, to_bytes
-from nasclustergui.subsystems.etcd.changes.model import KeyDifference, KeyHistory, KeyVersion, PrefixComparison
+from nasclustergui.subsystems.etcd.changes.model import KeyHistory, KeyVersion, PrefixComparison
 from nasclustergui.subsystems.etcd.changes.plans import plan_restore, plan_restore_keys
 from nasclustergui.subsystems.etcd.changes.read import DEFAULT_VERSION_LIMIT, read_comparison, read_history
-from nasclustergui.subsystems.etcd.changes.view import widgets
-from nasclustergui.subsystems.etcd.changes.view.live import DEFAULT_PREFIX
-from nasclustergui.subsystems.etcd.changes.view.widgets import DiffView, input_field
+from nasclustergui.subsystems.etcd.changes.view.columns import change_kind_of, difference_columns, version_columns
 from nasclustergui.subsystems.etcd.page.section import EtcdReader, EtcdSection
 from nasclustergui.ui.pages.action_bar import ActionBar
 from nasclustergui.ui.pages.section import build_splitter, build_table, tool_button
@@ -43,7 +45,7 @@ class KeyHistoryView(EtcdSection):
             _("Older versions"), "quiet", small=True, on_click=self._load_older_versions
         )
         self.restore_button = tool_button(_("Restore this value…"), "undo-2", self.restore)
-        columns = widgets.version_columns(None)
+        columns = version_columns(None)
         self.tree = build_table(_("Key versions"), columns, flat=True, severity_first=False, multi_select=True)
         self.tree.selectionModel().selectionChanged.connect(lambda *_both: self._show_detail())
         self.diff = DiffView(with_title=True)
@@ -114,7 +116,7 @@ class KeyHistoryView(EtcdSection):
             text = _("The key never existed, or its history was compacted.")
             self.stack.show_empty("history", _("No history for {key}").format(key=history.name), text)
             return
-        columns = widgets.version_columns(history.current)
+        columns = version_columns(history.current)
         self.tree.update_rows(build_rows(columns, history.versions, lambda version: str(version.revision)))
         self.stack.show_content()
         if not self.tree.selected_rows():
@@ -139,7 +141,7 @@ class KeyHistoryView(EtcdSection):
             self.diff.title.set_text("")
             self.diff.clear()
             return
-        state = widgets.change_kind_label(widgets.change_kind_of(newer))
+        state = widgets.change_kind_label(change_kind_of(newer))
         self.diff.title.set_text(_("{change} at revision {n}").format(change=state, n=newer.revision))
         before = _("Revision {n}").format(n=older.revision) if older else _("Before")
         headings = (before, _("Revision {n}").format(n=newer.revision))
@@ -214,7 +216,7 @@ class CompareView(EtcdSection):
         self.status_label = ElidedLabel("", "caption", "text2")
         self.restore_button = tool_button(_("Restore selected keys…"), "undo-2", self.restore)
         self.history_button = tool_button(_("History…"), "history", self._on_history)
-        columns = widgets.difference_columns()
+        columns = difference_columns()
         self.tree = build_table(_("Differences"), columns, flat=True, severity_first=False, multi_select=True)
         self.tree.selectionModel().selectionChanged.connect(lambda *_both: self._show_detail())
         self.tree.row_activated.connect(lambda _key: self._on_history())
@@ -277,7 +279,7 @@ class CompareView(EtcdSection):
             self.stack.show_empty("check", _("No differences"), comparison_summary(comparison))
             return
         listed = comparison.differences[:MAX_LISTED]
-        self.tree.update_rows(build_rows(widgets.difference_columns(), listed, lambda difference: difference.name))
+        self.tree.update_rows(build_rows(difference_columns(), listed, lambda difference: difference.name))
         self.stack.show_content()
         if not self.tree.selected_rows() and self.tree.rows.shown_count():
             select_only(self.tree, self.tree.rows.key(self.tree.rows.index(0, 0)))

@@ -7,11 +7,12 @@ from collections.abc import Callable
 from PySide6.QtCore import QObject
 from PySide6.QtWidgets import QWidget
 
+from nasclustergui.keyvalue.changes.view.live import LiveFeedView
+from nasclustergui.keyvalue.prefixes.view import PrefixView
+from nasclustergui.keyvalue.section import KeySection
 from nasclustergui.remote.etcd.types import to_bytes
 from nasclustergui.subsystems.etcd.changes.view.history import CompareView, KeyHistoryView
-from nasclustergui.subsystems.etcd.changes.view.live import LiveFeedView
-from nasclustergui.subsystems.etcd.changes.view.prefixes import PrefixView
-from nasclustergui.subsystems.etcd.page.section import EtcdReader, EtcdSection
+from nasclustergui.subsystems.etcd.page.section import EtcdReader
 
 _PREFIX_ACTIONS = ("export", "import", "delete")
 
@@ -30,7 +31,7 @@ class ChangeViews(QObject):
         self.history = KeyHistoryView(reader, page)
         self.compare = CompareView(reader, page)
         self.prefixes = PrefixView(reader, page)
-        self.by_tab: dict[str, EtcdSection] = {
+        self.by_tab: dict[str, KeySection] = {
             "changes": self.live,
             "history": self.history,
             "compare": self.compare,

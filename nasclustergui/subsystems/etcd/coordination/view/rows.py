@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import DASH, count, duration
+from nasclustergui.keyvalue.keys.schema import node_names_of
 from nasclustergui.remote.etcd.leases import LeaseInfo
 from nasclustergui.remote.etcd.types import printable
 from nasclustergui.subsystems.etcd.cluster_lock.model import LOCK_KEY
@@ -151,7 +152,7 @@ def _key_row(lease: LeaseInfo, key: bytes) -> Row:
 
 
 def lease_purpose(lease: LeaseInfo) -> str:
-    if nodes := model.node_names_of(lease.keys):
+    if nodes := node_names_of(lease.keys):
         return _("Heartbeat of {node}").format(node=", ".join(nodes))
     if LOCK_KEY.encode() in lease.keys:
         return _("Cluster lock")

@@ -12,12 +12,12 @@ from nasclustergui.core.errors import StoreError
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.core.profile import Profile
+from nasclustergui.keyvalue.changes.view.live import LiveFeedView
+from nasclustergui.keyvalue.changes.view.widgets import DiffView
+from nasclustergui.keyvalue.prefixes.archive import save_archive
+from nasclustergui.keyvalue.prefixes.read import export_prefix
 from nasclustergui.remote.etcd.types import Put, WatchKind, WatchState
-from nasclustergui.subsystems.etcd.changes.archive import save_archive
-from nasclustergui.subsystems.etcd.changes.read import export_prefix
 from nasclustergui.subsystems.etcd.changes.view.history import select_only
-from nasclustergui.subsystems.etcd.changes.view.live import LiveFeedView
-from nasclustergui.subsystems.etcd.changes.view.widgets import DiffView
 from nasclustergui.subsystems.etcd.page import ConfigurationPage
 from nasclustergui.subsystems.etcd.page.section import EtcdReader
 from nasclustergui.ui.jobs.runner import Jobs

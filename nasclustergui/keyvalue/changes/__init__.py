@@ -1,0 +1,1 @@
+"""The live feed of changes to keys, and the diff of two values."""

@@ -1,0 +1,43 @@
+"""What the commands on keys need, whichever store they work on."""
+
+from __future__ import annotations
+
+from argparse import Namespace
+from collections.abc import Callable
+from dataclasses import dataclass
+from typing import TypeVar
+
+from nasclustergui.console.exit_codes import Exit
+from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.plan_command import run_plan_command
+from nasclustergui.core.job import Job
+from nasclustergui.core.plan import Plan
+from nasclustergui.keyvalue.keyspace import KeySpace
+from nasclustergui.keyvalue.location import StoreLocation
+from nasclustergui.session.session import Session
+
+T = TypeVar("T")
+
+
+@dataclass(frozen=True)
+class KeyCommand:
+    """One invocation of a command such as `etcd get` or `consul kv get`."""
+
+    session: Session
+    options: Namespace
+    store: StoreLocation
+    keyspace: Callable[[], KeySpace]
+
+    @property
+    def cluster(self) -> str:
+        return self.session.profile.name
+
+    def read(self, title: str, query: Callable[..., T], *args: object) -> T:
+        """Call `query(keyspace, *args, job)` in a job and return its result."""
+        return run_job(Job(title, quiet=True), lambda job: query(self.keyspace(), *args, job))
+
+    def run(self, plan: Plan) -> Exit:
+        return run_plan_command(self.session, plan, self.options)
+
+
+KeyHandler = Callable[[KeyCommand, Namespace], Exit]

@@ -1,0 +1,173 @@
+"""Handlers that get, list, put, delete and find keys."""
+
+from __future__ import annotations
+
+import base64
+import sys
+from argparse import Namespace
+from pathlib import Path
+from typing import Any
+
+from nasclustergui.console.exit_codes import Exit
+from nasclustergui.console.table import pick_fields, print_table
+from nasclustergui.console.terminal import print_json, print_line, print_note, write_bytes
+from nasclustergui.core.errors import InvalidInput, StoreError
+from nasclustergui.core.i18n import _
+from nasclustergui.core.job import Job
+from nasclustergui.core.units import count, size
+from nasclustergui.keyvalue.command import KeyCommand
+from nasclustergui.keyvalue.keys import plans, read, schema
+from nasclustergui.keyvalue.keys.values import MAX_VALUE_BYTES
+from nasclustergui.keyvalue.keyspace import KeySpace, ReadableRanges
+from nasclustergui.keyvalue.location import StoreLocation
+from nasclustergui.remote.keyvalue.types import KeyValue, printable, to_bytes
+
+
+def get(command: KeyCommand, options: Namespace) -> Exit:
+    """Print the raw value without a trailing newline or, with --json, the key with its metadata."""
+    details = command.read("read", read.read_key, command.store.full_key(options.key))
+    if details.kv is None:
+        raise read.no_such_key(details.key)
+    if options.json:
+        lease = {} if command.store.is_consul else {"lease_seconds_left": details.remaining_ttl}
+        print_json(key_data(details.kv, command.store, with_value=True) | lease)
+        return Exit.OK
+    write_bytes(details.kv.value)
+    return Exit.OK
+
+
+def list_keys(command: KeyCommand, options: Namespace) -> Exit:
+    if options.limit < 0:
+        raise InvalidInput(_("The limit must not be negative."), field="limit")
+    items, has_more, readable = command.read(
+        "read", _list_prefix, command.store.full_key(options.prefix), options.values, options.limit
+    )
+    restriction = _report_restriction(readable, is_empty=not items)
+    if options.json:
+        print_json(
+            {"keys": [key_data(kv, command.store, options.values) for kv in items], "more": has_more, **restriction}
+        )
+        return Exit.OK
+    if options.values:
+        header = (_("Key"), _("Size"), _("Value"))
+        print_table([header, *((printable(kv.key), size(len(kv.value)), plans.excerpt(kv.value)) for kv in items)])
+    else:
+        for kv in items:
+            print_line(printable(kv.key))
+    if has_more:
+        print_note(_("More keys exist beyond the limit of {n}.").format(n=count(options.limit)))
+    return Exit.OK
+
+
+def put(command: KeyCommand, options: Namespace) -> Exit:
+    key = command.store.full_key(options.key)
+    value = _value_from_options(options)
+    schema.require_valid_value(key, value)
+    details = command.read("read", read.read_key, key)
+    return command.run(
+        plans.plan_save(
+            key,
+            before=details.kv,
+            value=value,
+            cluster=command.cluster,
+            lease_left=details.remaining_ttl,
+            store=command.store,
+            flags=getattr(options, "flags", None),
+        )
+    )
+
+
+def delete(command: KeyCommand, options: Namespace) -> Exit:
+    details = command.read("read", read.read_key, command.store.full_key(options.key))
+    if details.kv is None:
+        raise read.no_such_key(details.key)
+    return command.run(plans.plan_delete(details.kv, command.cluster, store=command.store))
+
+
+def find(command: KeyCommand, options: Namespace) -> Exit:
+    """Search the keys. Like grep, exit with status 1 if nothing was found."""
+    result, readable = command.read(_("Search"), _search, options.text, options.values)
+    restriction = _report_restriction(readable, is_empty=not result.hits)
+    if options.json:
+        hits = [key_data(hit.kv, command.store, with_value=False) | {"excerpt": hit.excerpt} for hit in result.hits]
+        print_json(
+            {
+                "hits": hits,
+                "looked_at": result.scanned,
+                "keys": result.total,
+                "limit": result.limit or None,
+                **restriction,
+            }
+        )
+    else:
+        for hit in result.hits:
+            print_line(printable(hit.kv.key) + (f"  {hit.excerpt}" if hit.excerpt else ""))
+        if result.limit == "bytes":
+            text = _("Stopped after {size} of values: {searched} of {total} keys were searched.")
+            print_note(
+                text.format(size=size(read.MAX_SEARCH_BYTES), searched=count(result.scanned), total=count(result.total))
+            )
+        elif result.limit:
+            print_note(_("Stopped after {n} matches.").format(n=count(len(result.hits))))
+    return Exit.OK if result.hits else Exit.FAILED
+
+
+def key_data(kv: KeyValue, store: StoreLocation, with_value: bool) -> dict[str, Any]:
+    """Return a key as JSON data. Non-UTF-8 content is base64, as indicated by `encoding` and `key_encoding`."""
+    key, key_encoding = _encode_for_json(kv.key)
+    data = {"key": key, "key_encoding": key_encoding, **pick_fields(kv, "create_revision mod_revision")}
+    if store.is_consul:
+        data |= {"flags": kv.flags, "session": plans.session_id(kv) if kv.lease else None}
+    else:
+        data |= {"version": kv.version, "lease": f"{kv.lease:x}" if kv.lease else None}
+    if with_value:
+        value, encoding = _encode_for_json(kv.value)
+        data |= {"value": value, "encoding": encoding, "size": len(kv.value)}
+    return data
+
+
+def _encode_for_json(content: bytes) -> tuple[str, str]:
+    try:
+        return content.decode("utf-8"), "utf-8"
+    except UnicodeDecodeError:
+        return base64.b64encode(content).decode("ascii"), "base64"
+
+
+def _value_from_options(options: Namespace) -> bytes:
+    """Return the value from the argument, --file or standard input. Raises InvalidInput unless exactly one is
+    given.
+    """
+    if (options.value is None) == (not options.file):
+        raise InvalidInput(_("Give a value, a file with --file, or “-” for standard input."), field="value")
+    if options.file:
+        return read.read_value_file(Path(options.file))
+    if options.value == "-":
+        return sys.stdin.buffer.read(MAX_VALUE_BYTES + 1)
+    return to_bytes(options.value)
+
+
+def _list_prefix(
+    store: KeySpace, prefix: bytes, values: bool, limit: int, job: Job
+) -> tuple[list[KeyValue], bool, ReadableRanges]:
+    readable = store.readable_ranges(job, prefix)
+    items, has_more = read.list_keys(store, readable.ranges, job, values=values, limit=limit)
+    return items, has_more, readable
+
+
+def _report_restriction(readable: ReadableRanges, *, is_empty: bool) -> dict[str, bool]:
+    """Say so if keys may be hidden, and return the JSON field for it. An empty result is then an error."""
+    if not readable.may_hide_keys:
+        return {}
+    if is_empty:
+        raise StoreError(_("No readable key was found."), hint=readable.restriction_text(), permission_denied=True)
+    print_note(readable.restriction_text())
+    return {"incomplete": True}
+
+
+def _search(store: KeySpace, text: str, values: bool, job: Job) -> tuple[read.SearchProgress, ReadableRanges]:
+    def report(progress: read.SearchProgress) -> None:
+        text = _("{searched} of {total} keys").format(searched=count(progress.scanned), total=count(progress.total))
+        job.report(text, progress.scanned / progress.total if progress.total else None)
+
+    readable = store.readable_ranges(job)
+    return read.search_keys(store, text, readable.ranges, job, in_values=values, on_progress=report), readable

@@ -1,0 +1,74 @@
+"""The base class of the tabs that work on a store's keys, and their background reader."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from functools import partial
+from typing import Any, TypeVar
+
+from PySide6.QtWidgets import QWidget
+
+from nasclustergui.core.job import Job
+from nasclustergui.core.profile import Profile
+from nasclustergui.keyvalue.keyspace import KeySpace
+from nasclustergui.keyvalue.location import StoreLocation
+from nasclustergui.ui.jobs.background_reader import BackgroundReader
+from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.pages.section import Section
+
+T = TypeVar("T")
+KeySpaceT = TypeVar("KeySpaceT", bound=KeySpace)
+
+
+class KeyReader(BackgroundReader[KeySpaceT]):
+    """Runs queries on one store. `page_id` is the page that handles the commands of its tabs."""
+
+    def __init__(
+        self,
+        profile: Profile,
+        jobs: Jobs | None,
+        keyspace: Callable[[], KeySpaceT] | None,
+        *,
+        location: StoreLocation,
+        page_id: str,
+    ) -> None:
+        super().__init__(jobs, keyspace)
+        self.cluster = profile.name
+        self.profile = profile
+        self.location = location
+        self.page_id = page_id
+
+
+AnyKeyReader = KeyReader[Any]
+
+
+class KeySection(Section):
+    """A tab of the etcd or Consul page. `query_job` is the running job of `run_query`, if any."""
+
+    reader: AnyKeyReader
+
+    def __init__(self, reader: AnyKeyReader, parent: QWidget | None = None) -> None:
+        super().__init__(reader, parent)
+        self.location = reader.location
+        self.query_job: Job | None = None
+        self._query_number = 0  # identifies the latest query
+
+    def run_query(
+        self, work: Callable[[Any, Job], T], done: Callable[[T], object], failed: Callable[..., object]
+    ) -> None:
+        """Run a query requested by the user, cancelling the previous one."""
+        self.cancel_query()
+        query_number = self._query_number
+
+        def on_finished(callback: Callable[..., object], result: object) -> None:
+            if query_number == self._query_number:  # ignore a query that finished just as it was cancelled
+                self.query_job = None
+                callback(result)
+
+        self.query_job = self.reader.read(self, work, partial(on_finished, done), partial(on_finished, failed))
+
+    def cancel_query(self) -> None:
+        self._query_number += 1
+        if self.query_job is not None:
+            self.query_job.cancel()
+            self.query_job = None
