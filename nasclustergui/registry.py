@@ -163,6 +163,16 @@ def entries() -> tuple[Entry, ...]:
             keywords="configuration keys",
         ),
         Entry(
+            id="consul",
+            icon="waypoints",
+            title="Consul",
+            package=f"{package}.consul",
+            commands=_("manage Consul: members, services, checks, keys, snapshots …"),
+            profile=True,
+            group=Group.CONFIGURATION,
+            keywords="service discovery catalog health checks datacenters",
+        ),
+        Entry(
             id="drift",
             icon="git-compare",
             title=_("Drift"),

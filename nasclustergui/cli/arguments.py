@@ -226,7 +226,7 @@ def _add_audit_commands(parser: argparse.ArgumentParser) -> None:
 
 
 def _add_profile_commands(parser: argparse.ArgumentParser) -> None:
-    metavar = "check|list|discover|route|trust|endpoint|role|node|merge|balancer|ceph|drbd|k3s|share"
+    metavar = "check|list|discover|route|trust|endpoint|role|node|merge|balancer|ceph|consul|drbd|k3s|share"
     subcommands = parser.add_subparsers(dest="operation", required=True, metavar=metavar)
     _add_profile_discover_arguments(
         subcommands.add_parser("discover", help=_("discover a cluster's nodes and services from one address"))
@@ -247,7 +247,7 @@ def _add_profile_commands(parser: argparse.ArgumentParser) -> None:
     add_positionals(node, ("remove", _("the action")), ("NODE", _("the node's name in the profile")))
     balancer = subcommands.add_parser("balancer", help=_("list a node as an HAProxy node in the profile"))
     add_positionals(balancer, ("add", _("the action")), ("NODE", _("the node's name in the profile")))
-    for service, name in {"ceph": "Ceph", "drbd": "DRBD", "k3s": "K3s", "share": "SMB/NFS"}.items():
+    for service, name in {"ceph": "Ceph", "consul": "Consul", "drbd": "DRBD", "k3s": "K3s", "share": "SMB/NFS"}.items():
         section = subcommands.add_parser(
             service, help=_("list a node for {service} in the profile").format(service=name)
         )

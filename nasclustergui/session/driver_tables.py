@@ -2,10 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from functools import cached_property
 from importlib import import_module
 from typing import Any
+
+from nasclustergui.core.command import Result
 
 
 class DriverTables:
@@ -21,6 +23,11 @@ class DriverTables:
     def __init__(self, package: str, *modules: str) -> None:
         self._package = package
         self._modules = modules
+
+    def runner_for(self, argv: tuple[str, ...]) -> Callable[..., Result] | None:
+        """Return the function in `runs` for the longest prefix of these arguments, if there is one."""
+        prefixes = [prefix for prefix in self.runs if argv[: len(prefix)] == prefix]
+        return self.runs[max(prefixes, key=len)] if prefixes else None
 
     def _merge(self, table: str) -> Mapping[Any, Any]:
         drivers = (import_module(f"{self._package}.{name}") for name in self._modules)

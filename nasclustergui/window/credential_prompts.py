@@ -219,7 +219,7 @@ def _dialog_texts(kind: PromptKind) -> tuple[str, str, str]:
 def _privacy_note(kind: PromptKind) -> str:
     if kind in _PASSPHRASE_KINDS:
         return _("It stays on this workstation and is never logged")
-    if kind in (PromptKind.SERVER_SECRET, PromptKind.ETCD_PASSWORD, PromptKind.CONSUL_TOKEN):
+    if kind in (PromptKind.SERVER_SECRET, PromptKind.ETCD_PASSWORD):
         return _("It is encrypted only with HTTPS, and never logged")
     return _("It is sent encrypted and never logged")
 

@@ -154,11 +154,9 @@ class K3sManager(Manager[K3sState]):
 
     def run(self, node: str, command: Command, job: Job) -> Result:
         """Run the command with the driver for its first arguments, or else over SSH."""
-        prefixes = [prefix for prefix in DRIVERS.runs if command.argv[: len(prefix)] == prefix]
-        if not prefixes:
+        if (run := DRIVERS.runner_for(command.argv)) is None:
             return run_checked(self.cluster.nodes[node], command, job)
-        result: Result = DRIVERS.runs[max(prefixes, key=len)](self, node, command, job)
-        return result
+        return run(self, node, command, job)
 
     def follow(self, step: Step, job: Job) -> None:
         if step.follow:

@@ -1,0 +1,1 @@
+"""Consul: services and their health checks, agents, servers, sessions and datacenters."""

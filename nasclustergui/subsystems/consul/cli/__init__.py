@@ -1,0 +1,36 @@
+"""The parser of the `consul` commands."""
+
+from __future__ import annotations
+
+import argparse
+
+from nasclustergui.console.commands import CommandGroup, add_common_options
+from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.consul.cli.options import add_datacenter_option
+
+
+def add(parser: argparse.ArgumentParser) -> None:
+    subparsers = parser.add_subparsers(dest="kind", required=True, metavar="COMMAND")
+    commands = CommandGroup(subparsers, "nasclustergui.subsystems.consul", add_common_options)
+    _add_queries(commands)
+
+
+def _add_queries(commands: CommandGroup) -> None:
+    def add_list(name: str, text: str) -> argparse.ArgumentParser:
+        parser = commands.add_command(name, text, f"cli.queries:list_{name}")
+        add_datacenter_option(parser)
+        return parser
+
+    add_list("members", _("list the agents and the other nodes of the catalog"))
+    add_list("servers", _("list the servers, with leader, voters and failure tolerance"))
+    services = add_list("services", _("list the instances of the services"))
+    checks = add_list("checks", _("list the health checks with their latest output"))
+    for parser in (services, checks):
+        parser.add_argument("service", nargs="?", metavar="SERVICE", default="", help=_("show only this service"))
+        parser.add_argument("--failing", action="store_true", help=_("show only what is not passing"))
+    add_list("sessions", _("list the sessions and the keys that they lock"))
+    commands.add_command("datacenters", _("list the datacenters"), "cli.queries:list_datacenters")
+    login = commands.add_command("login", _("check an ACL token and store it in the keyring"), "cli.login:log_in")
+    login.add_argument(
+        "--token-file", metavar="FILE", default="", help=_("read the token from this file, or - for standard input")
+    )

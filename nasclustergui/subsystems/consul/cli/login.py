@@ -1,0 +1,50 @@
+"""The `consul login` command."""
+
+from __future__ import annotations
+
+from argparse import Namespace
+from functools import partial
+
+from nasclustergui.console.exit_codes import Exit
+from nasclustergui.console.job_runner import run_query
+from nasclustergui.console.terminal import ask_secret, print_json, print_line, print_note, read_password_file
+from nasclustergui.core.errors import InvalidInput, NasError
+from nasclustergui.core.i18n import _
+from nasclustergui.core.prompts import LoginPrompt, PromptAnswer
+from nasclustergui.local.secret_store import SecretStore, StoredCredentials
+from nasclustergui.remote.consul.token import TOKEN_VARIABLE
+from nasclustergui.session.session import Session
+from nasclustergui.subsystems.consul.model import AclResource
+from nasclustergui.subsystems.consul.subsystem import CONSUL
+from nasclustergui.subsystems.consul.wording import missing_rights_text
+
+
+def log_in(session: Session, options: Namespace) -> Exit:
+    """Read a token from the terminal or a file, and store it if Consul knows it."""
+    manager = session.of(CONSUL)
+    store = SecretStore()
+    _require_keyring(store)
+    credentials = StoredCredentials(store, partial(_ask_for_token, options.token_file))
+    access = run_query(session, _("Log in to Consul"), partial(manager.log_in, credentials))
+    _require_keyring(store)
+    if missing_rights := missing_rights_text(access, AclResource):
+        print_note(missing_rights)
+    if options.json:
+        print_json({"restricted": access.restricted})
+    else:
+        print_line(_("The token is stored in the keyring."))
+    return Exit.OK
+
+
+def _ask_for_token(file: str, prompt: LoginPrompt) -> PromptAnswer:
+    if file:
+        return PromptAnswer(read_password_file(file), remember=True)
+    if (answer := ask_secret(prompt)) is None:
+        raise InvalidInput(_("No token was entered."), hint=_("Without a terminal, use --token-file."))
+    return PromptAnswer(answer.secret, remember=True)
+
+
+def _require_keyring(store: SecretStore) -> None:
+    if store.keyring_error:
+        hint = _("Enter it when prompted, or set the environment variable {name}.").format(name=TOKEN_VARIABLE)
+        raise NasError(_("The token cannot be stored without a keyring."), hint=hint, details=store.keyring_error)

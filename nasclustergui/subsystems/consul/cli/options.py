@@ -1,0 +1,12 @@
+"""Options that several `consul` commands share."""
+
+from __future__ import annotations
+
+import argparse
+
+from nasclustergui.core.i18n import _
+
+
+def add_datacenter_option(parser: argparse.ArgumentParser) -> None:
+    help_text = _("use this datacenter instead of the agents' own")
+    parser.add_argument("--datacenter", metavar="NAME", type=str.lower, default="", help=help_text)

@@ -1,0 +1,9 @@
+"""The modules that check, run, follow and verify the steps of Consul plans."""
+
+from __future__ import annotations
+
+from nasclustergui.session.driver_tables import DriverTables
+
+DRIVERS = DriverTables(
+    "nasclustergui.subsystems.consul",
+)

@@ -1,0 +1,133 @@
+"""Read Consul through the agents of the profile, and run the steps of its plans."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from functools import partial
+
+from nasclustergui.core.command import Command, Result
+from nasclustergui.core.errors import Cancelled, NotRecorded
+from nasclustergui.core.job import Job
+from nasclustergui.core.parallel import gather, gather_or_raise
+from nasclustergui.core.plan import Step
+from nasclustergui.core.postcondition import Postcondition
+from nasclustergui.core.recipe import Reader
+from nasclustergui.local.credentials import Credentials
+from nasclustergui.recording.states import recorded
+from nasclustergui.remote.consul.client import ConsulClient
+from nasclustergui.remote.consul.connect import cluster_client
+from nasclustergui.remote.node import run_checked
+from nasclustergui.subsystem import Cluster, Manager
+from nasclustergui.subsystems.consul.drivers import DRIVERS
+from nasclustergui.subsystems.consul.model import AclResource, ConsulCheck, ConsulSession, ConsulState, TokenAccess
+from nasclustergui.subsystems.consul.node_matching import with_profile_nodes
+from nasclustergui.subsystems.consul.read import DatacenterReader, read_access, read_agent_checks, read_locks
+
+_ADDRESSES = Command(("hostname", "-I"), timeout=3.0, root=False, recorded=False, only_reads=True)
+
+
+class ConsulManager(Manager[ConsulState]):
+    def __init__(self, cluster: Cluster, client: ConsulClient | None = None) -> None:
+        self.cluster = cluster
+        self._client = client or cluster_client(lambda: cluster.profile, cluster.nodes)
+        self._readers: dict[str, DatacenterReader] = {}
+        self._node_addresses: dict[str, list[str]] = {}
+
+    @property
+    def client(self) -> ConsulClient:
+        """The client for the profile's agents. Raises NotRecorded in a recording."""
+        if self.cluster.playback is not None:
+            raise NotRecorded("Consul")
+        return self._client
+
+    # ---- Reading
+
+    @recorded
+    def read(self, job: Job) -> ConsulState:
+        return self.read_datacenter("", job)
+
+    def read_datacenter(self, name: str, job: Job) -> ConsulState:
+        """Read any datacenter, or the profile's own for "". The result is not recorded."""
+        state = self._readers.setdefault(name, DatacenterReader(self.client, name)).read(job)
+        if state.is_remote:
+            return state
+        hosts = {node.address for node in state.nodes}
+        online = self.cluster.nodes.online_names()
+        unasked = [
+            node.name
+            for node in self.cluster.profile.nodes
+            if node.host not in hosts and node.name in online and node.name not in self._node_addresses
+        ]
+        gather({node: partial(self._read_addresses, node) for node in unasked}, job)
+        return with_profile_nodes(state, self.cluster.profile, self._node_addresses)
+
+    def _read_addresses(self, node: str, job: Job) -> None:
+        self._node_addresses[node] = self.cluster.nodes[node].run(_ADDRESSES, job).stdout.split()
+
+    def with_latest_output(self, state: ConsulState, checks: Sequence[ConsulCheck], job: Job) -> list[ConsulCheck]:
+        """Ask each check's own agent, because the catalog gets new output only with a new status or after 5 minutes."""
+        if self.cluster.playback is not None:
+            return list(checks)
+        nodes = {check.node for check in checks}
+        tasks = {
+            node.name: partial(read_agent_checks, self.client.on(node.profile_node))
+            for node in state.nodes
+            if node.name in nodes and node.profile_node and node.is_alive
+        }
+        outputs = {
+            (check.node, check.id, check.status): check.output
+            for latest in gather_or_raise(tasks, job).values()
+            for check in latest
+        }
+        return [
+            replace(check, output=outputs.get((check.node, check.id, check.status), check.output)) for check in checks
+        ]
+
+    def sessions_with_locks(self, state: ConsulState, job: Job) -> Sequence[ConsulSession]:
+        if not state.sessions or self.cluster.playback is not None:
+            return state.sessions
+        locks = read_locks(self.client, job, state.datacenter if state.is_remote else "")
+        no_locks = () if state.access.sees_all(AclResource.KEY) else None
+        return [replace(session, locks=tuple(locks.get(session.id, ())) or no_locks) for session in state.sessions]
+
+    def log_in(self, credentials: Credentials | None, job: Job) -> TokenAccess:
+        """Ask for a token and use it from now on. One that Consul does not know leaves the old one in place."""
+        client = self.client
+        token = (credentials or Credentials()).replace_consul_token(
+            self.cluster.profile.name, verify=lambda token: read_access(client.with_token(token), job)
+        )
+        if token is None:
+            raise Cancelled
+        client.tokens.fixed = token
+        self.expire()
+        return read_access(client, job)
+
+    def expire(self) -> None:
+        self._readers.clear()
+
+    def allow_retry(self) -> None:
+        self.expire()
+
+    # ---- Plan steps
+
+    def plan_input_readers(self) -> Mapping[type, Reader]:
+        return {ConsulState: lambda _old, replanner: replanner.read_once(ConsulState, self.read_once)}
+
+    def check(self, step: Step, job: Job) -> None:
+        if step.check:
+            DRIVERS.checks[step.check](self, step, job)
+
+    def run(self, node: str, command: Command, job: Job) -> Result:
+        """Run the command with the driver for its first arguments, or else over SSH."""
+        if (run := DRIVERS.runner_for(command.argv)) is None:
+            return run_checked(self.cluster.nodes[node], command, job)
+        return run(self, node, command, job)
+
+    def follow(self, step: Step, job: Job) -> None:
+        if step.follow:
+            DRIVERS.follows[step.follow](self, step, job)
+
+    def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
+        difference: str = DRIVERS.verifiers[condition.verifier](self, condition, job)
+        return difference

@@ -1,0 +1,183 @@
+"""The tabs of the Consul page that list services, nodes, servers and sessions."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import replace
+from typing import Any
+
+from nasclustergui.core.errors import NasError
+from nasclustergui.core.i18n import _
+from nasclustergui.core.job import Job
+from nasclustergui.core.profile import Profile
+from nasclustergui.core.unchanged import LastResult
+from nasclustergui.subsystems.consul import tables, wording
+from nasclustergui.subsystems.consul.manager import ConsulManager
+from nasclustergui.subsystems.consul.model import ConsulInstance, ConsulNode, ConsulService, ConsulSession, ConsulState
+from nasclustergui.subsystems.consul.page import actions
+from nasclustergui.subsystems.consul.page.check_details import CheckDetails
+from nasclustergui.subsystems.consul.tables import REQUIRED_RIGHTS, ConsulTab
+from nasclustergui.ui.jobs.background_reader import BackgroundReader
+from nasclustergui.ui.pages.section import build_table
+from nasclustergui.ui.tables.action_table import ActionTable, RowAction
+from nasclustergui.ui.tables.cell import Row
+from nasclustergui.ui.tables.columns import Column, build_rows
+from nasclustergui.ui.widgets.parts import Button
+
+MAX_INSTANCES_OPENED = 30  # With more, only the failing services start expanded.
+LOCKS_INTERVAL_MS = 60_000  # Finding the locks transfers all keys.
+
+
+class ConsulTable(ActionTable):
+    """The base class of the tabs. A row's key is its item's name, or the ID of a session."""
+
+    tab: ConsulTab
+    checks_menu_actions_lazily = True
+
+    def __init__(
+        self,
+        reader: BackgroundReader[ConsulManager],
+        profile: Profile,
+        columns: Sequence[Column[Any]],
+        row_actions: Sequence[RowAction],
+    ) -> None:
+        self.columns = columns
+        super().__init__(
+            reader=reader,
+            profile=profile,
+            loading_text=_("Loading Consul data…"),
+            tree=build_table(tables.tab_titles()[self.tab], columns, flat=self.tab is not ConsulTab.SERVICES),
+            rows=self.build_rows,
+            actions=row_actions,
+        )
+
+    def build_rows(self, state: ConsulState, stale: bool) -> list[Row]:
+        raise NotImplementedError
+
+    def clear(self) -> None:
+        """Forget the rows, which belong to another datacenter."""
+        self.tree.update_rows([])
+        self.stack.reset_to_loading()
+
+    def disabled_reason(self, make: Any, *args: object) -> str:
+        if self.state is not None and self.state.is_remote:
+            return remote_datacenter_text()
+        return super().disabled_reason(make, *args)
+
+    def status_text(self) -> str:
+        return self._missing_rights_text() or super().status_text()
+
+    def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
+        if reason := self._missing_rights_text():
+            return "lock", _("Not permitted to see the entries"), reason, ()
+        return "waypoints", _("No entries"), "" if self.state.has_leader else _("Consul has no leader."), ()
+
+    def _missing_rights_text(self) -> str:
+        return wording.missing_rights_text(self.state.access, REQUIRED_RIGHTS[self.tab]) if self.state else ""
+
+
+class TableWithChecks(ConsulTable):
+    """A tab that shows the checks of its selected row."""
+
+    def add_check_details(self) -> None:
+        self.details_pane = self.checks = CheckDetails(self.reader)
+        self.checks.hide()
+        self._is_stale = False
+        self.tree.row_changed.connect(self._show_checks)
+
+    def show_state(self, state: ConsulState | None, error: NasError | None = None) -> None:
+        self._is_stale = error is not None
+        super().show_state(state, error)
+        self._show_checks()
+
+    def _show_checks(self) -> None:
+        row = self.tree.current_row()
+        self.checks.setVisible(row is not None and not self._is_stale)
+        match row.data if row is not None else None:
+            case ConsulService() as service:
+                self.checks.show_checks(self.state, self.state.checks_affecting(service.instances))
+            case ConsulInstance() as instance:
+                self.checks.show_checks(self.state, self.state.checks_affecting([instance]))
+            case ConsulNode() as node:
+                self.checks.show_checks(self.state, [check for check in self.state.checks if check.node == node.name])
+
+
+class ServicesTable(TableWithChecks):
+    tab = ConsulTab.SERVICES
+
+    def __init__(self, reader: BackgroundReader[ConsulManager], profile: Profile) -> None:
+        super().__init__(reader, profile, tables.service_columns(), actions.service_actions())
+        self._last_rows = LastResult[list[Row]]()
+        self.add_check_details()
+
+    def build_rows(self, state: ConsulState, stale: bool) -> list[Row]:
+        return self._last_rows.get((state.instances, stale), lambda: self._service_rows(state, stale))
+
+    def _service_rows(self, state: ConsulState, stale: bool) -> list[Row]:
+        services: list[ConsulService | ConsulInstance] = list(state.services.values())
+        rows = build_rows(
+            self.columns,
+            services,
+            key=lambda item: item.name if isinstance(item, ConsulService) else f"{item.name}/{item.node}/{item.id}",
+            stale=stale,
+            children=lambda item: item.instances if isinstance(item, ConsulService) else (),
+        )
+        if len(state.instances) <= MAX_INSTANCES_OPENED:
+            return rows
+        return [row._replace(open=state.services[row.key].status.is_failing) for row in rows]
+
+    def row_arguments(self, key: str) -> Sequence[str]:
+        instance = self.selected_item(ConsulInstance)
+        return (key,) if instance is None else (instance.node, instance.id)
+
+
+class NodesTable(TableWithChecks):
+    tab = ConsulTab.NODES
+
+    def __init__(self, reader: BackgroundReader[ConsulManager], profile: Profile) -> None:
+        super().__init__(reader, profile, tables.node_columns(), actions.node_actions())
+        self.add_check_details()
+
+    def build_rows(self, state: ConsulState, stale: bool) -> list[Row]:
+        return build_rows(self.columns, state.nodes, key=lambda node: node.name, stale=stale)
+
+
+class ServersTable(ConsulTable):
+    tab = ConsulTab.SERVERS
+
+    def __init__(self, reader: BackgroundReader[ConsulManager], profile: Profile) -> None:
+        super().__init__(reader, profile, tables.server_columns(), actions.server_actions())
+
+    def build_rows(self, state: ConsulState, stale: bool) -> list[Row]:
+        return build_rows(self.columns, state.servers, key=lambda server: server.name, stale=stale)
+
+
+class SessionsTable(ConsulTable):
+    tab = ConsulTab.SESSIONS
+
+    def __init__(self, reader: BackgroundReader[ConsulManager], profile: Profile) -> None:
+        super().__init__(reader, profile, tables.session_columns(), actions.session_actions())
+        self._reading: tuple[ConsulState | None, NasError | None] = (None, None)
+        self._locks = self.add_query(self._read_locks, self._show_locks, interval_ms=LOCKS_INTERVAL_MS)
+
+    def show_state(self, state: ConsulState | None, error: NasError | None = None) -> None:
+        previous_sessions = self.state.sessions if self.state is not None else ()
+        self._reading = (state, error)
+        super().show_state(state, error)
+        if state is not None and state.sessions != previous_sessions:
+            self._locks.refresh()
+
+    def build_rows(self, state: ConsulState, stale: bool) -> list[Row]:
+        locks = {} if self._locks.error else {session.id: session.locks for session in self._locks.value or ()}
+        sessions = [replace(session, locks=locks.get(session.id)) for session in state.sessions]
+        return build_rows(self.columns, sessions, key=lambda session: session.id, stale=stale or not state.has_leader)
+
+    def _read_locks(self, manager: ConsulManager, job: Job) -> Sequence[ConsulSession]:
+        return manager.sessions_with_locks(self.state, job) if self.state is not None else ()
+
+    def _show_locks(self) -> None:
+        self.show_state(*self._reading)
+
+
+def remote_datacenter_text() -> str:
+    return _("This can only be changed in the cluster's own datacenter.")

@@ -1,0 +1,194 @@
+"""Query a datacenter. The catalog is transferred only when its index has changed."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable, Mapping, Sequence
+from contextlib import suppress
+from dataclasses import replace
+from http import HTTPStatus
+from typing import NamedTuple
+
+from nasclustergui.core.clock import wall_time
+from nasclustergui.core.errors import NotFound
+from nasclustergui.core.i18n import _
+from nasclustergui.core.job import Job
+from nasclustergui.remote.consul.client import PROBE_TIMEOUT, ConsulClient, QueryParameters, combined_error
+from nasclustergui.remote.consul.errors import AgentUnavailable, ConsulError, NoLeader
+from nasclustergui.subsystems.consul import parse
+from nasclustergui.subsystems.consul.model import AclResource, ConsulCheck, ConsulState, MemberStatus, TokenAccess
+from nasclustergui.subsystems.consul.parse import Catalog, JsonObject
+
+# Consul's own web UI uses these two. The documented API needs a request per service, and cannot list a token's rights.
+CATALOG_PATH = "/v1/internal/ui/nodes"
+AUTHORIZE_PATH = "/v1/internal/acl/authorize"
+MAX_CATALOG_AGE = 300.0  # Editing a policy changes what is visible, but not the index.
+
+
+class _CachedCatalog(NamedTuple):
+    version: object
+    fetched_at: float
+    catalog: Catalog
+    is_filtered: bool
+
+
+class DatacenterReader:
+    """Reads the agents' own datacenter, or another one through them. It knows nothing of the profile's nodes."""
+
+    def __init__(self, client: ConsulClient, datacenter: str = "", clock: Callable[[], float] = time.monotonic) -> None:
+        self._client = client
+        self._datacenter = datacenter
+        self._clock = clock
+        self._cached: _CachedCatalog | None = None
+
+    def read(self, job: Job) -> ConsulState:
+        """Raises NasError or Cancelled. A datacenter without a leader still has a state."""
+        with parse.parsing():
+            try:
+                return self._read(job)
+            except (NoLeader, AgentUnavailable) as error:
+                if not isinstance(error, NoLeader) and len(self._client.agent_names()) == 1:
+                    raise
+            return self._read(job)  # The agent or the leader was lost halfway.
+
+    def _read(self, job: Job) -> ConsulState:
+        agent_name, leader = select_agent(self._client, job)
+        agent = self._client.on(agent_name)
+        members = agent.get("/v1/agent/members", job) or []
+        wan_members = agent.get("/v1/agent/members", job, {"wan": 1}) or []
+        names = agent.get("/v1/catalog/datacenters", job)  # Nearest first.
+        local_name = next((member["Tags"]["dc"] for member in members), None) or names[0]
+        remote_name = "" if self._datacenter == local_name else self._datacenter
+        if remote_name:
+            _require_datacenter(remote_name, names)
+            members = parse.members_of_datacenter(wan_members, remote_name)
+            leader = agent.get("/v1/status/leader", job, {"dc": remote_name})
+        query = {"dc": remote_name, "stale": not leader}
+        access = read_access(agent, job, remote_name)
+        cached = self._read_catalog(agent, job, query, access)
+        if cached.is_filtered and access.sees_all(AclResource.NODE, AclResource.SERVICE):
+            access = replace(access, restricted=(AclResource.NODE, AclResource.SERVICE, *access.restricted))
+        is_operator = access.sees_all(AclResource.OPERATOR)
+        servers = parse.parse_servers(
+            members=members,
+            raft_peers=_read_raft_peers(agent, job, query, is_operator=is_operator),
+            autopilot=_read_autopilot(agent, job, query) if leader and is_operator else (),
+            leader=leader,
+        )
+        if members and access.sees_all(AclResource.NODE):  # A restarted agent has never heard of a dead peer.
+            servers = [
+                replace(server, status=MemberStatus.FAILED) if server.status is MemberStatus.UNKNOWN else server
+                for server in servers
+            ]
+        return ConsulState(
+            datacenter=remote_name or local_name,
+            queried_agent=agent_name,
+            is_remote=bool(remote_name),
+            has_leader=bool(leader),
+            bootstrap_expect=parse.parse_bootstrap_expect(members),
+            access=access,
+            datacenters=tuple(parse.parse_datacenter(name, wan_members) for name in sorted({local_name, *names})),
+            servers=tuple(servers),
+            nodes=parse.merge_nodes(members, cached.catalog),
+            instances=cached.catalog.instances,
+            sessions=tuple(map(parse.parse_session, agent.get("/v1/session/list", job, query) or ())),
+            read_at=wall_time(),
+        )
+
+    def _read_catalog(
+        self, agent: ConsulClient, job: Job, query: QueryParameters, access: TokenAccess
+    ) -> _CachedCatalog:
+        is_current = not query["stale"]
+        cached = self._cached
+        if cached is not None and self._clock() - cached.fetched_at < MAX_CATALOG_AGE:
+            # No node matches, so only the index is transferred.
+            index = agent.request("GET", CATALOG_PATH, job, query={**query, "filter": 'Node == ""'}).index
+            if index and cached.version == (index, is_current, access):
+                return cached
+        response = agent.request("GET", CATALOG_PATH, job, query=query)
+        self._cached = _CachedCatalog(
+            version=(response.index, is_current, access),
+            fetched_at=self._clock(),
+            catalog=parse.parse_catalog(response.json(), is_current=is_current),
+            is_filtered=response.filtered_by_acls,
+        )
+        return self._cached
+
+
+def select_agent(client: ConsulClient, job: Job) -> tuple[str, str]:
+    """Return the first agent that knows a leader, with the leader's address, or else the first that responds."""
+    errors: list[ConsulError] = []
+    leaderless = []
+    for name in client.agent_names():
+        try:
+            leader = client.on(name).leader(job)
+        except AgentUnavailable as error:
+            errors.append(error)
+            continue
+        if leader:
+            client.current_agent = name
+            return name, leader
+        leaderless.append(name)
+    if not leaderless:
+        raise combined_error(errors)
+    client.current_agent = leaderless[0]
+    return leaderless[0], ""
+
+
+def read_access(client: ConsulClient, job: Job, datacenter: str = "") -> TokenAccess:
+    """Ask what the token may read. Only a rule for all names covers the empty name. An unknown token raises."""
+    response = client.request(
+        "POST",
+        AUTHORIZE_PATH,
+        job,
+        query={"dc": datacenter},
+        body=[{"Resource": resource, "Access": "read"} for resource in AclResource],
+        accept=(HTTPStatus.UNAUTHORIZED, HTTPStatus.NOT_FOUND),
+        idempotent=True,
+    )
+    if response.status == HTTPStatus.UNAUTHORIZED:
+        return TokenAccess()
+    with parse.parsing():
+        answers = response.json() if response.status == HTTPStatus.OK else ()
+        allowed = {answer["Resource"] for answer in answers if answer["Allow"]}
+    restricted = tuple(resource for resource in AclResource if resource not in allowed)
+    return TokenAccess(acls_enabled=True, has_token=bool(client.token(job)), restricted=restricted)
+
+
+def read_locks(client: ConsulClient, job: Job, datacenter: str = "") -> Mapping[str, Sequence[str]]:
+    """Return the locked keys by session ID. Consul cannot select them, so this transfers all keys."""
+    query = {"dc": datacenter, "recurse": True, "stale": not client.leader(job)}
+    response = client.request("GET", "/v1/kv/", job, query=query, accept=(HTTPStatus.NOT_FOUND,))
+    locks: dict[str, list[str]] = {}
+    with parse.parsing():
+        for entry in response.json() if response.status == HTTPStatus.OK else ():
+            if session_id := entry.get("Session"):
+                locks.setdefault(session_id, []).append(entry["Key"])
+    return locks
+
+
+def read_agent_checks(agent: ConsulClient, job: Job) -> list[ConsulCheck]:
+    """Return an agent's own checks, whose output is newer than the catalog's. There are none if it does not respond."""
+    with suppress(ConsulError), parse.parsing():
+        entries = agent.request("GET", "/v1/agent/checks", job, seconds=PROBE_TIMEOUT).json()
+        return [parse.parse_check(entry) for entry in entries.values()]
+    return []
+
+
+def _require_datacenter(name: str, known: Sequence[str]) -> None:
+    if name not in known:
+        hint = _("Known datacenters: {names}.").format(names=", ".join(known))
+        raise NotFound(_("There is no datacenter “{name}”.").format(name=name), hint=hint)
+
+
+def _read_raft_peers(agent: ConsulClient, job: Job, query: QueryParameters, *, is_operator: bool) -> list[JsonObject]:
+    if is_operator:
+        return list(agent.get("/v1/operator/raft/configuration", job, query)["Servers"] or ())
+    return [{"Address": address, "Voter": True} for address in agent.get("/v1/status/peers", job, query) or ()]
+
+
+def _read_autopilot(agent: ConsulClient, job: Job, query: QueryParameters) -> list[JsonObject]:
+    """The status is 429 if a server is unhealthy."""
+    path = "/v1/operator/autopilot/health"
+    response = agent.request("GET", path, job, query=query, accept=(HTTPStatus.TOO_MANY_REQUESTS,))
+    return list(response.json()["Servers"] or ())

@@ -1,0 +1,122 @@
+"""Status badges and sentences that the page, the command line and the overall status share."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.text import printable_lines
+from nasclustergui.core.units import count
+from nasclustergui.subsystems.consul.model import (
+    AclResource,
+    CheckStatus,
+    ConsulCheck,
+    ConsulNode,
+    ConsulServer,
+    ConsulState,
+    MemberStatus,
+    TokenAccess,
+    combined_status,
+)
+from nasclustergui.ui.theme.states import DisplayState
+
+Badge = tuple[DisplayState, str]
+
+
+def check_badge(status: CheckStatus) -> Badge:
+    return {
+        CheckStatus.PASSING: (DisplayState.OK, _("Passing")),
+        CheckStatus.UNKNOWN: (DisplayState.UNKNOWN, _("Unknown")),
+        CheckStatus.WARNING: (DisplayState.WARNING, _("Warning")),
+        CheckStatus.CRITICAL: (DisplayState.CRITICAL, _("Critical")),
+        CheckStatus.MAINTENANCE: (DisplayState.MAINTENANCE, _("Maintenance")),
+    }[status]
+
+
+def member_badge(status: MemberStatus) -> Badge:
+    return {
+        MemberStatus.ALIVE: (DisplayState.OK, _("Alive")),
+        MemberStatus.LEAVING: (DisplayState.DRAINING, _("Leaving")),
+        MemberStatus.LEFT: (DisplayState.STOPPED, _("Has left")),
+        MemberStatus.FAILED: (DisplayState.CRITICAL, _("Failed")),
+        MemberStatus.UNKNOWN: (DisplayState.UNKNOWN, _("Unknown")),
+    }[status]
+
+
+def node_badge(node: ConsulNode) -> Badge:
+    status = combined_status(node.checks)
+    is_plainly_alive = node.is_alive and status in (CheckStatus.PASSING, CheckStatus.UNKNOWN)
+    return member_badge(node.status) if node.is_down or is_plainly_alive or not node.checks else check_badge(status)
+
+
+def server_badge(server: ConsulServer) -> Badge:
+    if server.status is MemberStatus.LEFT:
+        return DisplayState.CRITICAL, _("Missing")
+    if server.status is not MemberStatus.ALIVE:
+        return member_badge(server.status)
+    if not server.is_voter:
+        return DisplayState.WAITING, _("Not voting")
+    return member_badge(server.status) if server.is_healthy_voter else (DisplayState.WARNING, _("Unhealthy"))
+
+
+def server_explanation(server: ConsulServer) -> str:
+    if server.is_healthy_voter or server.status is MemberStatus.UNKNOWN:
+        return ""
+    if server.status is MemberStatus.LEFT:
+        return _("It has left, or autopilot removed it after it failed.")
+    if server.status is not MemberStatus.ALIVE:
+        return _("The other agents cannot reach it.")
+    if not server.is_voter:
+        return _("Autopilot makes it a voter once it has been stable for a while.")
+    return _("It has no contact with the leader, or its log is too far behind.")
+
+
+def server_role(server: ConsulServer) -> str:
+    if server.is_voter:
+        return _("Leader") if server.is_leader else _("Voter")
+    return _("Non-voter") if server.in_raft else _("Not a Raft peer")
+
+
+def agent_role(node: ConsulNode) -> str:
+    return _("Server") if node.is_server else _("Client")
+
+
+def health_summary(state: ConsulState) -> str:
+    if not state.has_leader:
+        return _("Consul has no leader")
+    if not state.knows_servers:
+        return _("Consul has a leader")
+    text = _("{healthy} of {total} Consul servers healthy")
+    return text.format(healthy=len(state.healthy_voters()), total=state.expected_servers)
+
+
+def tolerance_text(state: ConsulState) -> str:
+    tolerance = state.failure_tolerance
+    return _("Failure tolerance: {n}").format(n=_("unknown") if tolerance is None else tolerance)
+
+
+def service_count_text(state: ConsulState) -> str:
+    if not state.access.sees_all(AclResource.NODE, AclResource.SERVICE):
+        return _("limited view")
+    total = len(state.services)
+    return ngettext("{n} service", "{n} services", total).format(n=count(total))
+
+
+def missing_rights_text(access: TokenAccess, resources: Iterable[AclResource]) -> str:
+    """Say why a list of these resources may be incomplete, or return "" if it is complete."""
+    missing = [f"{resource}:read" for resource in resources if resource in access.restricted]
+    if not missing:
+        return ""
+    if not access.has_token:
+        return _("No ACL token was given, so Consul may be hiding entries.")
+    text = _("The ACL token lacks unrestricted {permissions}, so Consul may be hiding entries.")
+    return text.format(permissions=", ".join(missing))
+
+
+def no_leader_text() -> str:
+    return _("Nothing can be written, and the services and checks shown may be out of date.")
+
+
+def check_output(check: ConsulCheck) -> str:
+    """Return the output, or for maintenance mode the reason."""
+    return printable_lines(check.output or check.notes)
