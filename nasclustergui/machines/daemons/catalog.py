@@ -26,6 +26,7 @@ class ClusterService:
 
 GLUSTERFS = ClusterService("gluster", "GlusterFS", ("glusterd", "glusterfsd"))
 CEPH = ClusterService("ceph", "Ceph", ("ceph-mon", "ceph-mgr", "ceph-osd", "ceph-mds", "crimson-osd", "radosgw"))
+CONSUL = ClusterService("consul", "Consul", ("consul",))
 ETCD = ClusterService("etcd", "etcd", ("etcd",))
 # Each resource that is up has a kernel thread "drbd_w_RESOURCE"; "drbd0_worker" before DRBD 8.4.
 DRBD = ClusterService("drbd", "DRBD", ("drbd_w_*", "drbd0_worker", "drbd-reactor"))
@@ -47,7 +48,7 @@ CATALOG = (
     CEPH,
     DRBD,
     KUBERNETES,
-    ClusterService("consul", "Consul", ("consul",)),
+    CONSUL,
     ClusterService("nomad", "Nomad", ("nomad",)),
     ClusterService("ctdb", "CTDB", ("ctdbd",)),
     ClusterService("pacemaker", "Pacemaker", ("pacemakerd",)),

@@ -10,7 +10,7 @@ from functools import partial
 from typing import TYPE_CHECKING
 
 from nasclustergui.core.command import Command
-from nasclustergui.core.errors import NotFound, ServiceDown
+from nasclustergui.core.errors import NodeError, NotFound, ServiceDown
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import ConsulProfile, Profile
@@ -37,8 +37,17 @@ def cluster_client(current_profile: Callable[[], Profile], nodes: SshNodes) -> C
         profile = current_profile()
         return None if profile.consul.anonymous else nodes.server_credentials.ask(PromptKind.CONSUL_TOKEN, profile.name)
 
+    def candidates() -> list[str]:
+        online = nodes.online_names()
+        return sorted(current_profile().consul.nodes, key=lambda name: name not in online)
+
     agents = _SshAgents(lambda: current_profile().consul, nodes)
-    return ConsulClient(agents.candidates, agents.find, TokenSource(environment_token(), ask_for_token))
+    return ConsulClient(candidates, agents.find, TokenSource(environment_token(), ask_for_token))
+
+
+def anonymous_client(node: Node, settings: ConsulProfile) -> ConsulClient:
+    """Return a client without a token for a node that need not be in a profile."""
+    return ConsulClient(lambda: (node.name,), _SshAgents(lambda: settings, {node.name: node}).find, TokenSource())
 
 
 def loopback_client(ports: Mapping[str, int], token: str = "") -> ConsulClient:
@@ -48,14 +57,10 @@ def loopback_client(ports: Mapping[str, int], token: str = "") -> ConsulClient:
 
 
 class _SshAgents:
-    def __init__(self, current_settings: Callable[[], ConsulProfile], nodes: Nodes) -> None:
+    def __init__(self, current_settings: Callable[[], ConsulProfile], nodes: Nodes | Mapping[str, Node]) -> None:
         self._current_settings = current_settings
         self._nodes = nodes
         self._tls_contexts: dict[tuple[str, ConsulProfile], ssl.SSLContext] = {}
-
-    def candidates(self) -> list[str]:
-        online = self._nodes.online_names()
-        return sorted(self._current_settings().nodes, key=lambda name: name not in online)
 
     def find(self, name: str) -> Agent:
         if name not in self._nodes:
@@ -79,10 +84,20 @@ class _SshAgents:
         if context is None:
             deadline = current_deadline.get()
             started_at = time.monotonic()
-            context = _read_tls_context(node, settings, deadline.job)
+            context = self._find_tls_files(node, settings, deadline.job)
             deadline.extend(time.monotonic() - started_at)  # sudo may have asked for a password.
             self._tls_contexts[node.name, settings] = context
         return context
+
+    def _find_tls_files(self, node: Node, settings: ConsulProfile, job: Job | None) -> ssl.SSLContext:
+        """Fall back on the files of another node: `consul tls cert create` numbers them, so that their names differ."""
+        try:
+            return _read_tls_context(node, settings, job)
+        except ServiceDown:
+            for name in settings.nodes:
+                with suppress(ServiceDown, NodeError):
+                    return _read_tls_context(self._nodes[name], settings, job)
+            raise
 
 
 def open_agent_tunnel(node: Node, port: int) -> Tunnel:

@@ -7,9 +7,9 @@ from dataclasses import replace
 from functools import partial
 
 from nasclustergui.core.command import Command, Result
-from nasclustergui.core.errors import Cancelled, NotRecorded
+from nasclustergui.core.errors import Cancelled, NasError, NotRecorded
 from nasclustergui.core.job import Job
-from nasclustergui.core.parallel import gather, gather_or_raise
+from nasclustergui.core.parallel import gather
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import Reader
@@ -77,7 +77,8 @@ class ConsulManager(Manager[ConsulState]):
         }
         outputs = {
             (check.node, check.id, check.status): check.output
-            for latest in gather_or_raise(tasks, job).values()
+            for latest in gather(tasks, job).values()
+            if not isinstance(latest, NasError)
             for check in latest
         }
         return [

@@ -174,8 +174,12 @@ class ConsulServer:
         return self.profile_node or self.name
 
     @property
+    def is_alive(self) -> bool:
+        return self.status is MemberStatus.ALIVE
+
+    @property
     def is_healthy_voter(self) -> bool:
-        return self.is_voter and self.status is MemberStatus.ALIVE and self.autopilot_healthy is not False
+        return self.is_voter and self.is_alive and self.autopilot_healthy is not False
 
 
 @dataclass(frozen=True)
@@ -248,6 +252,10 @@ class ConsulState:
     @cached_property
     def nodes_by_name(self) -> Mapping[str, ConsulNode]:
         return {node.name: node for node in self.nodes}
+
+    @property
+    def sees_all_nodes(self) -> bool:
+        return self.access.sees_all(AclResource.NODE)
 
     def node_on(self, profile_node: str) -> ConsulNode | None:
         return next((node for node in self.nodes if profile_node and node.profile_node == profile_node), None)

@@ -6,7 +6,7 @@ from collections.abc import Collection, Mapping
 from dataclasses import replace
 
 from nasclustergui.core.profile import Profile
-from nasclustergui.subsystems.consul.model import AclResource, ConsulState, MemberStatus
+from nasclustergui.subsystems.consul.model import ConsulState, MemberStatus
 from nasclustergui.subsystems.consul.parse import host_of
 
 
@@ -25,7 +25,7 @@ def with_profile_nodes(state: ConsulState, profile: Profile, addresses: Mapping[
         state,
         nodes=tuple(replace(node, profile_node=matches.get(node.name, "")) for node in state.nodes),
         servers=tuple(servers),
-        absent_agents=absent if state.access.sees_all(AclResource.NODE) else (),
+        absent_agents=absent if state.sees_all_nodes else (),
     )
 
 

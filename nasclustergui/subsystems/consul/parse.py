@@ -124,6 +124,7 @@ def members_of_datacenter(wan_members: Sequence[JsonObject], datacenter: str) ->
 
 def parse_datacenter(name: str, wan_members: Sequence[JsonObject]) -> Datacenter:
     servers = [parse_member(member) for member in members_of_datacenter(wan_members, name)]
+    servers = [server for server in servers if server.status is not MemberStatus.LEFT]
     return Datacenter(name, servers=len(servers), alive_servers=sum(server.is_alive for server in servers))
 
 

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Mapping, Sequence
-from contextlib import suppress
 from dataclasses import replace
 from http import HTTPStatus
 from typing import NamedTuple
@@ -168,11 +167,10 @@ def read_locks(client: ConsulClient, job: Job, datacenter: str = "") -> Mapping[
 
 
 def read_agent_checks(agent: ConsulClient, job: Job) -> list[ConsulCheck]:
-    """Return an agent's own checks, whose output is newer than the catalog's. There are none if it does not respond."""
-    with suppress(ConsulError), parse.parsing():
+    """Return an agent's own checks, whose output is newer than the catalog's."""
+    with parse.parsing():
         entries = agent.request("GET", "/v1/agent/checks", job, seconds=PROBE_TIMEOUT).json()
         return [parse.parse_check(entry) for entry in entries.values()]
-    return []
 
 
 def _require_datacenter(name: str, known: Sequence[str]) -> None:

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
-from nasclustergui.subsystem import Cluster, Subsystem
+from nasclustergui.subsystem import Cluster, Subsystem, lazy_hook
 
 if TYPE_CHECKING:
     from nasclustergui.subsystems.consul.manager import ConsulManager
@@ -17,6 +17,20 @@ if TYPE_CHECKING:
 class ConsulSubsystem(Subsystem["ConsulState", "ConsulManager"]):
     id = "consul"
     name = "Consul"
+    problems = lazy_hook("health")
+    events = lazy_hook("events")
+    impact = lazy_hook("impact")
+    critical_node_sets = lazy_hook("impact")
+    check_reboot = lazy_hook("reboot")
+    pending_recovery = lazy_hook("reboot")
+    topology_rows = lazy_hook("topology")
+    node_components = lazy_hook("node_status")
+    online_nodes = lazy_hook("node_status")
+    is_serving = lazy_hook("node_status")
+    outage_text = lazy_hook("node_status")
+    health_summary = lazy_hook("wording")
+    search_items = lazy_hook("search")
+    print_status = lazy_hook("status_text")
 
     def connect(self, cluster: Cluster) -> ConsulManager:
         from nasclustergui.subsystems.consul.manager import ConsulManager
@@ -28,6 +42,13 @@ class ConsulSubsystem(Subsystem["ConsulState", "ConsulManager"]):
             return None
         hint = _("List the nodes that run a Consul server in the cluster settings.")
         return InvalidInput(_("The cluster profile lists no Consul agents."), hint=hint)
+
+    def status_json(self, state: ConsulState | None) -> dict[str, Any]:
+        if state is None:  # Also asked in a cluster without Consul.
+            return {"consul": None}
+        from nasclustergui.subsystems.consul.status_text import state_json
+
+        return {"consul": state_json(state)}
 
     def version(self, state: ConsulState) -> str:
         versions = sorted({node.version for node in state.nodes if node.is_alive and node.version})

@@ -120,3 +120,7 @@ def no_leader_text() -> str:
 def check_output(check: ConsulCheck) -> str:
     """Return the output, or for maintenance mode the reason."""
     return printable_lines(check.output or check.notes)
+
+
+def rights_advice() -> str:
+    return _("Enter a token with node:read, service:read and operator:read.")

@@ -1,0 +1,226 @@
+"""The problems of a Consul datacenter, for the overall status."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator, Sequence
+from dataclasses import replace
+
+from nasclustergui.core.events import Action, Problem, Severity, Urgency
+from nasclustergui.core.i18n import _, join_sentences, summarize_names
+from nasclustergui.core.state_cache import cached_while_unchanged
+from nasclustergui.subsystems.consul import wording
+from nasclustergui.subsystems.consul.model import (
+    SERF_CHECK,
+    AclResource,
+    ConsulCheck,
+    ConsulNode,
+    ConsulService,
+    ConsulState,
+    MemberStatus,
+    maintenance_check,
+)
+
+MAX_SERVICE_PROBLEMS = 10  # More failing services are reported as one problem.
+MAX_OUTPUT_LENGTH = 200
+
+
+def problems(state: ConsulState, _unreachable: Collection[str]) -> tuple[Problem, ...]:
+    return _datacenter_problems(state)
+
+
+@cached_while_unchanged
+def _datacenter_problems(state: ConsulState) -> Iterator[Problem]:
+    if not state.has_leader:
+        yield _no_leader_problem(state)
+    yield from _access_problems(state)
+    yield from _server_problems(state)
+    yield from _agent_problems(state)
+    for node in state.nodes:
+        yield from _node_check_problems(node)
+    if state.has_leader:
+        yield from _service_problems(state)
+    yield from _remote_datacenter_problems(state)
+
+
+def _no_leader_problem(state: ConsulState) -> Problem:
+    down = tuple(voter.display_name for voter in state.voters if not voter.is_healthy_voter)
+    has_lost_quorum = state.knows_servers and len(state.healthy_voters()) < state.majority
+    return Problem(
+        key="consul/leader",
+        severity=Severity.CRITICAL,
+        title=_("Consul has lost quorum") if has_lost_quorum else _("Consul has no leader"),
+        text=wording.no_leader_text(),
+        todo=(_("Start the missing servers. Use the recovery only if they are lost for good."),),
+        action=_show_servers(),
+        subject=state.datacenter,
+        urgency=Urgency.SERVICE_OUTAGE,
+        caused_by_nodes=down if has_lost_quorum else (),
+    )
+
+
+def _access_problems(state: ConsulState) -> Iterator[Problem]:
+    """Missing rights are as severe as the worst fault that they could hide."""
+    catalog = (AclResource.NODE, AclResource.SERVICE)
+    if text := wording.missing_rights_text(state.access, (*catalog, AclResource.OPERATOR)):
+        yield Problem(
+            key="consul/token",
+            severity=Severity.WARN if state.access.sees_all(*catalog) else Severity.CRITICAL,
+            title=_("Consul cannot be checked completely"),
+            text=text,
+            todo=(wording.rights_advice(),),
+            action=Action("consul.login", subject="", label=_("Enter token…")),
+            subject=state.datacenter,
+        )
+
+
+def _server_problems(state: ConsulState) -> Iterator[Problem]:
+    is_at_risk = state.has_leader and state.failure_tolerance == 0
+    risk = _("No other server may fail until it is back.") if is_at_risk else ""
+    for server in state.servers:
+        if not (explanation := wording.server_explanation(server)):
+            continue
+        name = server.display_name
+        _display_state, status = wording.server_badge(server)
+        todo = [_agent_advice()]
+        if server.status is MemberStatus.LEFT:
+            todo.append(_("Autopilot's min_quorum setting keeps a failed server in the Raft configuration."))
+        yield Problem(
+            key=f"consul/server/{name}",
+            severity=Severity.WARN,
+            title=_("Consul server {node}: {status}").format(node=name, status=status),
+            text=join_sentences(explanation, risk),
+            todo=tuple(todo),
+            action=_show_servers(),
+            subject=name,
+            urgency=Urgency.CAUSES_OTHER_PROBLEMS,
+            explained_by=server.profile_node,
+            nodes=(name,),
+        )
+    if len(state.servers) < state.expected_servers:
+        title = _("Consul has only {count} of {expected} servers")
+        yield Problem(
+            key="consul/servers",
+            severity=Severity.WARN,
+            title=title.format(count=len(state.servers), expected=state.expected_servers),
+            text=join_sentences(wording.tolerance_text(state)),
+            todo=(_("Add a server, or lower bootstrap_expect if this is intended."),),
+            action=_show_servers(),
+            subject=state.datacenter,
+        )
+
+
+def _agent_problems(state: ConsulState) -> Iterator[Problem]:
+    """A client that is stopped leaves with all its services, so that nothing else would report it."""
+    stopped = [
+        node.display_name
+        for node in state.nodes
+        if node.is_down and not node.is_server and (node.profile_node or node.status is MemberStatus.FAILED)
+    ]
+    for name in (*stopped, *state.absent_agents):
+        yield Problem(
+            key=f"consul/node/{name}",
+            severity=Severity.WARN,
+            title=_("The Consul agent on {node} is not connected").format(node=name),
+            text=_("The services on that node cannot be discovered."),
+            todo=(_agent_advice(),),
+            action=Action("consul.show", "nodes", _("Show nodes")),
+            subject=name,
+            urgency=Urgency.CAUSES_OTHER_PROBLEMS,
+            explained_by=name,
+            nodes=(name,),
+        )
+
+
+def _node_check_problems(node: ConsulNode) -> Iterator[Problem]:
+    name = node.display_name
+    action = Action("consul.show", f"nodes/{node.name}", _("Show node"))
+    if maintenance := maintenance_check(node.checks):
+        yield Problem(
+            key=f"consul/check/{name}",
+            severity=Severity.INFO,
+            title=_("{node} is in Consul's maintenance mode").format(node=name),
+            text=join_sentences(_("The services on that node cannot be discovered."), maintenance.notes),
+            todo=(_("End the maintenance mode when the work is done."),),
+            action=action,
+            subject=name,
+            nodes=(name,),
+        )
+    elif failing := [check for check in node.checks if check.status.is_failing and check.id != SERF_CHECK]:
+        yield Problem(
+            key=f"consul/check/{name}",
+            severity=Severity.WARN,
+            title=_("A Consul health check of {node} is failing").format(node=name),
+            text=_first_failure(failing),
+            todo=(_output_advice(),),
+            action=action,
+            subject=name,
+            explained_by=node.profile_node,
+            nodes=(name,),
+        )
+
+
+def _service_problems(state: ConsulState) -> Iterator[Problem]:
+    found = [_service_problem(state, service) for service in state.user_services if service.status.is_failing]
+    if len(found) <= MAX_SERVICE_PROBLEMS:
+        yield from found
+        return
+    found.sort(key=lambda problem: problem.severity, reverse=True)
+    yield replace(
+        found[0],
+        key="consul/services",
+        title=_("{count} Consul services have failing instances").format(count=len(found)),
+        text=summarize_names(problem.subject for problem in found),
+        subject=state.datacenter,
+        nodes=(),
+        caused_by_nodes=(),
+    )
+
+
+def _service_problem(state: ConsulState, service: ConsulService) -> Problem:
+    failing = [instance for instance in service.instances if instance.status.is_failing]
+    nodes = tuple(sorted({state.display_name(instance.node) for instance in failing}))
+    is_outage = not service.available
+    title = _("Service {name} has no healthy instance") if is_outage else _("Service {name} is failing on {nodes}")
+    return Problem(
+        key=f"consul/service/{service.name}",
+        severity=Severity.CRITICAL if is_outage else Severity.WARN,
+        title=title.format(name=service.name, nodes=summarize_names(nodes)),
+        text=_first_failure(state.checks_affecting(failing)),
+        todo=(_output_advice(),),
+        action=Action("consul.show", f"services/{service.name}", _("Show service")),
+        subject=service.name,
+        urgency=Urgency.SERVICE_OUTAGE if is_outage else Urgency.NORMAL,
+        nodes=() if is_outage else nodes,
+        caused_by_nodes=nodes,
+    )
+
+
+def _remote_datacenter_problems(state: ConsulState) -> Iterator[Problem]:
+    for datacenter in state.datacenters:
+        if datacenter.name != state.datacenter and datacenter.servers and not datacenter.alive_servers:
+            yield Problem(
+                key=f"consul/datacenter/{datacenter.name}",
+                severity=Severity.WARN,
+                title=_("Consul datacenter {name} is unreachable").format(name=datacenter.name),
+                text=_("Its services and keys cannot be queried from this cluster."),
+                todo=(_("Check its servers, and the connection to their ports 8300 and 8302."),),
+                action=Action("consul.datacenter", datacenter.name, _("Show details")),
+                subject=datacenter.name,
+            )
+
+
+def _first_failure(checks: Sequence[ConsulCheck]) -> str:
+    texts = (f"{check.name}: {wording.check_output(check)}" for check in checks if check.status.is_failing)
+    return next(texts, "").partition("\n")[0][:MAX_OUTPUT_LENGTH].removesuffix(": ")
+
+
+def _show_servers() -> Action:
+    return Action("consul.show", "servers", _("Show servers"))
+
+
+def _agent_advice() -> str:
+    return _("Check “systemctl status {unit}” on the node.").format(unit="consul")
+
+
+def _output_advice() -> str:
+    return _("Read the output of the failing checks on the Consul page.")

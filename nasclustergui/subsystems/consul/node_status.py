@@ -1,0 +1,59 @@
+"""What Consul contributes to the status of the profile's nodes."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Iterator
+
+from nasclustergui.core.i18n import _
+from nasclustergui.core.profile import Profile
+from nasclustergui.machines.model import NodeState
+from nasclustergui.subsystem import NodeComponent
+from nasclustergui.subsystems.consul import wording
+from nasclustergui.subsystems.consul.model import ConsulState
+
+FAILURE_DETECTION_SECONDS = 30.0  # For so long, the gossip pool may call a dead node alive.
+
+
+def node_components(state: ConsulState, _profile: Profile) -> Iterator[NodeComponent]:
+    servers = {server.name: server for server in state.servers}
+    with_services = {instance.node for instance in state.instances}
+    for node in state.nodes:
+        if not node.profile_node:
+            continue
+        server = servers.get(node.name)
+        is_faulty_server = server is not None and not server.is_healthy_voter
+        display_state, status = (
+            wording.server_badge(server) if server and is_faulty_server else wording.node_badge(node)
+        )
+        component = NodeComponent(
+            node=node.profile_node,
+            name="Consul",
+            icon="waypoints",
+            key="consul",
+            row=(display_state, status, wording.server_role(server) if server else wording.agent_role(node)),
+            vital=node.is_server or node.name in with_services,
+            unresponsive=node.is_down,
+        )
+        if node.is_down or is_faulty_server:
+            component = component._replace(state="warn", status_text=f"Consul: {status}")
+        if server is not None and server.in_raft:
+            blocker = _("{node} is a Consul server: remove it there first.").format(node=node.profile_node)
+            component = component._replace(removal_blocker=blocker)
+        yield component
+
+
+def online_nodes(state: ConsulState) -> frozenset[str]:
+    return frozenset(node.profile_node for node in state.nodes if node.profile_node and node.is_alive)
+
+
+def is_serving(state: ConsulState, node: NodeState) -> bool:
+    is_past_detection = state.read_at > (node.seen_at or 0.0) + FAILURE_DETECTION_SECONDS
+    return is_past_detection and node.name in online_nodes(state)
+
+
+def outage_text(state: ConsulState | None, node: NodeState, unreachable: Collection[str]) -> str:
+    if state is None or not state.has_leader or all(server.profile_node != node.name for server in state.servers):
+        return ""
+    if len(state.healthy_voters(unreachable)) != state.majority:
+        return ""
+    return _("Consul loses quorum if another server fails.")
