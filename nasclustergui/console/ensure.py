@@ -19,7 +19,20 @@ from nasclustergui.core.outcome import StepOutcome, StepState
 from nasclustergui.core.plan import Plan
 
 # Commands whose goal is that the named object no longer exists.
-_REMOVAL_COMMANDS = frozenset({"del", "delete", "detach", "remove", "remove-server", "revoke", "undo-join"})
+_REMOVAL_COMMANDS = frozenset(
+    {
+        "del",
+        "delete",
+        "deregister",
+        "destroy-session",
+        "detach",
+        "force-leave",
+        "remove",
+        "remove-server",
+        "revoke",
+        "undo-join",
+    }
+)
 
 
 def is_already_ensured(options: Namespace, error: NasError) -> bool:

@@ -67,6 +67,7 @@ from tests.recorded.joining import inspection, verdict
 from tests.support import balancer_scenes, docker_states, monitoring_states
 from tests.support.ceph_dialogs import ceph_dialogs
 from tests.support.cluster_scenes import PROFILE
+from tests.support.consul_dialogs import consul_dialogs
 from tests.support.disk_surveys import disk_output, survey_of
 from tests.support.drbd_dialogs import drbd_operation_dialogs
 from tests.support.grafana_states import grafana_facts
@@ -130,6 +131,7 @@ def unreachable_dialogs(opener: ClusterOpener, folder: Path) -> Iterator[QDialog
     yield from docker_dialogs(window, opener.jobs)
     yield from drbd_operation_dialogs(window)
     yield from ceph_dialogs(window)
+    yield from consul_dialogs(window)
     yield from k3s_dialogs(window)
     yield from monitoring_dialogs(window, opener.jobs)
     assert opener.workspace is not None

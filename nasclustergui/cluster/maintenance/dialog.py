@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from PySide6.QtCore import QSize
-from PySide6.QtWidgets import QCheckBox, QGridLayout, QLineEdit, QWidget
+from PySide6.QtWidgets import QCheckBox, QLineEdit, QWidget
 
 from nasclustergui.cluster.maintenance.model import MaintenanceFacts, MaintenanceWork
 from nasclustergui.cluster.maintenance.plans import plan_maintenance
@@ -15,11 +15,8 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.etcd.node_roles.model import PreflightFinding
 from nasclustergui.ui.theme import manager as theme
+from nasclustergui.ui.widgets.check_box_grid import check_box_grid
 from nasclustergui.ui.widgets.parts import Field, box, label, row
-from nasclustergui.ui.widgets.scrolling import FormScrollArea
-
-GRID_COLUMNS = 5
-MAX_VISIBLE_NODES = 20
 
 
 class MaintenanceDialog(NodeCheckDialog):
@@ -53,18 +50,7 @@ class MaintenanceDialog(NodeCheckDialog):
             _("Command"), self.command, _("Optional. Runs as root on each node before the upgrade and reboot.")
         )
         work = box(row(self.upgrade_box, self.reboot_box, self.pause_box, None))
-        self.lay_out_and_check(label(_("Nodes"), "heading"), self._grid(), work, command)
-
-    def _grid(self) -> QWidget:
-        grid = QGridLayout()
-        grid.setContentsMargins(0, 0, 0, 0)
-        for index, item in enumerate(self.nodes.values()):
-            grid.addWidget(item, index // GRID_COLUMNS, index % GRID_COLUMNS)
-        if len(self.nodes) <= MAX_VISIBLE_NODES:
-            return box(grid)
-        area = FormScrollArea(box(grid))
-        area.setFixedHeight(theme.px(120))
-        return area
+        self.lay_out_and_check(label(_("Nodes"), "heading"), check_box_grid(self.nodes.values()), work, command)
 
     def set_facts(self, facts: MaintenanceFacts) -> None:
         self.facts = facts

@@ -13,13 +13,14 @@ from typing import Any, TypeVar
 
 from nasclustergui.core.errors import StoreError
 from nasclustergui.core.job import Job
+from nasclustergui.local.new_files import check_new_path
 from nasclustergui.remote.etcd import messages as wire
 from nasclustergui.remote.etcd.connection import MemberConnection, Watchdog, reading_call, with_login_retry
 from nasclustergui.remote.etcd.endpoint import parse_endpoint
 from nasclustergui.remote.etcd.errors import CallContext, RpcFailed, to_store_error
 from nasclustergui.remote.etcd.rpc import messages, with_flag
 from nasclustergui.remote.etcd.session import DEFAULT_TIMEOUT, CallKind, EtcdSession, diagnose_tls
-from nasclustergui.remote.etcd.snapshot import ProgressCallback, SnapshotInfo, check_snapshot_path, write_snapshot
+from nasclustergui.remote.etcd.snapshot import ProgressCallback, SnapshotInfo, write_snapshot
 from nasclustergui.remote.etcd.types import Alarm, MemberInfo
 
 T = TypeVar("T")
@@ -94,7 +95,7 @@ class EtcdAdmin(EtcdSession):
 
         Fails if no data arrives for 30 s. Raises StoreError, InvalidInput (the file exists), NasError or Cancelled.
         """
-        check_snapshot_path(path)
+        check_new_path(path)
         return self._call_member(
             endpoint, lambda link: write_snapshot(path, _snapshot_chunks(link, job), on_progress), write=False
         )

@@ -6,22 +6,22 @@ first page has bbolt's magic number 0xED0CDAED at offset 16 (bbolt/db.go, meta).
 
 from __future__ import annotations
 
-import contextlib
 import hashlib
 import json
 import os
 import shutil
 import subprocess
-import tempfile
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 from pathlib import Path
+from typing import BinaryIO
 
-from nasclustergui.core.errors import InvalidInput, NasError
+from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.os_errors import os_error_text
 from nasclustergui.core.units import size
 from nasclustergui.local.files import open_regular
+from nasclustergui.local.new_files import write_verified
 
 _BOLT_MAGIC_NUMBER = b"\xed\xda\x0c\xed"
 _MAGIC_OFFSET = 16
@@ -45,47 +45,20 @@ class SnapshotInfo:
     key_count: int | None = None
 
 
-def check_snapshot_path(path: Path) -> None:
-    """Raise InvalidInput unless `path` is a valid place for a new file. Existing files are never overwritten."""
-    if not path.is_absolute():
-        raise InvalidInput(_("Specify an absolute path for the file."), field="path")
-    if path.exists() or path.is_symlink():
-        text = _("{path} already exists and will not be overwritten.").format(path=path)
-        raise InvalidInput(text, field="path", hint=_("Use a different name."))
-    if not path.parent.is_dir():
-        raise InvalidInput(_("The directory {path} does not exist.").format(path=path.parent), field="path")
-
-
 def write_snapshot(path: Path, blobs: Iterable[tuple[bytes, int]], on_progress: ProgressCallback) -> SnapshotInfo:
     """Write chunks of (data, remaining bytes) to `path`, which appears only when it is complete and verified.
 
     `on_progress` receives the written and the remaining bytes. Raises InvalidInput, NasError or the errors of `blobs`,
     after deleting the partial file.
     """
-    check_snapshot_path(path)
-    try:
-        handle, name = tempfile.mkstemp(dir=path.parent, prefix=f".{path.name}.", suffix=".part")
-    except OSError as error:
-        raise _write_error(path, error) from error
-    try:
-        with os.fdopen(handle, "wb") as file:
-            written = 0
-            for blob, remaining in blobs:
-                file.write(blob)
-                written += len(blob)
-                on_progress(written, remaining)
-            file.flush()
-            os.fsync(file.fileno())
-        info = _verify_file(Path(name))
-        os.link(name, path)  # Unlike a rename, this never replaces a file that has appeared in the meantime.
-        return SnapshotInfo(path, info.size, info.sha256)
-    except FileExistsError as error:
-        raise InvalidInput(_("{path} already exists and will not be overwritten.").format(path=path)) from error
-    except OSError as error:
-        raise _write_error(path, error) from error
-    finally:
-        with contextlib.suppress(OSError):
-            os.unlink(name)
+
+    def write(file: BinaryIO) -> None:
+        for blob, remaining in blobs:
+            file.write(blob)
+            on_progress(file.tell(), remaining)
+
+    info = write_verified(path, write, _verify_file)
+    return SnapshotInfo(path, info.size, info.sha256)
 
 
 def verify_snapshot(path: Path) -> SnapshotInfo:
@@ -146,8 +119,3 @@ def _check_with_tool(info: SnapshotInfo) -> SnapshotInfo:
 def _damaged_error(reason: str, total: int) -> NasError:
     text = _("The snapshot is damaged: {reason} ({size}).").format(reason=reason, size=size(total))
     return NasError(text, hint=_("Save a new snapshot from a different member."))
-
-
-def _write_error(path: Path, error: OSError) -> NasError:
-    text = _("{path} cannot be written: {reason}").format(path=path, reason=os_error_text(error))
-    return NasError(text, hint=_("Check the free space and the permissions of the directory."))

@@ -6,4 +6,11 @@ from nasclustergui.session.driver_tables import DriverTables
 
 DRIVERS = DriverTables(
     "nasclustergui.subsystems.consul",
+    "driver",
+    "maintenance.driver",
+    "members.driver",
+    "recovery.driver",
+    "services.driver",
+    "sessions.driver",
+    "snapshots.driver",
 )

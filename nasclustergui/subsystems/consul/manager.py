@@ -12,7 +12,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.recipe import Reader
+from nasclustergui.core.recipe import Reader, Replanner
 from nasclustergui.local.credentials import Credentials
 from nasclustergui.recording.states import recorded
 from nasclustergui.remote.consul.client import ConsulClient
@@ -23,11 +23,15 @@ from nasclustergui.subsystems.consul.drivers import DRIVERS
 from nasclustergui.subsystems.consul.model import AclResource, ConsulCheck, ConsulSession, ConsulState, TokenAccess
 from nasclustergui.subsystems.consul.node_matching import with_profile_nodes
 from nasclustergui.subsystems.consul.read import DatacenterReader, read_access, read_agent_checks, read_locks
+from nasclustergui.subsystems.consul.recovery.model import QuorumSurvey
+from nasclustergui.subsystems.consul.recovery.read import survey_quorum
 
 _ADDRESSES = Command(("hostname", "-I"), timeout=3.0, root=False, recorded=False, only_reads=True)
 
 
 class ConsulManager(Manager[ConsulState]):
+    runs_locally = True
+
     def __init__(self, cluster: Cluster, client: ConsulClient | None = None) -> None:
         self.cluster = cluster
         self._client = client or cluster_client(lambda: cluster.profile, cluster.nodes)
@@ -92,6 +96,9 @@ class ConsulManager(Manager[ConsulState]):
         no_locks = () if state.access.sees_all(AclResource.KEY) else None
         return [replace(session, locks=tuple(locks.get(session.id, ())) or no_locks) for session in state.sessions]
 
+    def survey_quorum(self, job: Job) -> QuorumSurvey:
+        return survey_quorum(self.cluster, self.client, job)
+
     def log_in(self, credentials: Credentials | None, job: Job) -> TokenAccess:
         """Ask for a token and use it from now on. One that Consul does not know leaves the old one in place."""
         client = self.client
@@ -113,7 +120,12 @@ class ConsulManager(Manager[ConsulState]):
     # ---- Plan steps
 
     def plan_input_readers(self) -> Mapping[type, Reader]:
-        return {ConsulState: lambda _old, replanner: replanner.read_once(ConsulState, self.read_once)}
+        return {ConsulState: self._read_again, QuorumSurvey: lambda _old, replanner: self.survey_quorum(replanner.job)}
+
+    def _read_again(self, old: ConsulState, replanner: Replanner) -> ConsulState:
+        if old.is_remote:
+            return self.read_datacenter(old.datacenter, replanner.job)
+        return replanner.read_once(ConsulState, self.read_once)
 
     def check(self, step: Step, job: Job) -> None:
         if step.check:

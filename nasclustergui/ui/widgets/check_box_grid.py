@@ -10,8 +10,8 @@ from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.parts import box
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
-COLUMNS = 4
-MAX_VISIBLE = 12
+COLUMNS = 5
+MAX_VISIBLE = 20
 
 
 def check_box_grid(check_boxes: Collection[QCheckBox]) -> QWidget:

@@ -93,7 +93,8 @@ class SuggestionsField(LinesField):
 class PathField(Field):
     """A file path with a browse button. `title` is the title of the file dialog."""
 
-    def __init__(self, name: str, title: str, hint: str = "") -> None:
+    def __init__(self, name: str, title: str, hint: str = "", *, new_file: bool = False) -> None:
+        self._new_file = new_file
         self.edit = QLineEdit()
         super().__init__(name, self.edit, hint)
         self._title = title
@@ -101,7 +102,11 @@ class PathField(Field):
         self.column.insertLayout(1, row((self.edit, 1), self.browse_button, gap=4))
 
     def _on_browse(self) -> None:
-        name, _filter = QFileDialog.getOpenFileName(self, self._title, self.edit.text())
+        if self._new_file:
+            options = QFileDialog.Option.DontConfirmOverwrite
+            name, _filter = QFileDialog.getSaveFileName(self, self._title, self.edit.text(), options=options)
+        else:
+            name, _filter = QFileDialog.getOpenFileName(self, self._title, self.edit.text())
         if name:
             self.edit.setText(name)
             self.edit.setFocus()

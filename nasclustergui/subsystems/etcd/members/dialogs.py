@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-import time
 from functools import partial
 from pathlib import Path
 
-from PySide6.QtCore import QSize, QStandardPaths
+from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QCheckBox, QComboBox, QFileDialog, QLineEdit, QSpinBox, QWidget
 
 from nasclustergui.core.errors import InvalidInput
@@ -14,6 +13,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import count
+from nasclustergui.local.new_files import timestamped_path
 from nasclustergui.remote.etcd.endpoint import parse_endpoint
 from nasclustergui.subsystems.etcd.members import plans
 from nasclustergui.subsystems.etcd.model import EtcdState
@@ -107,7 +107,7 @@ class SnapshotDialog(PlanForm):
         self.member = QComboBox()
         for member in self._members:
             self.member.addItem(_("{member} (leader)").format(member=member.label) if member.leader else member.label)
-        self.path = QLineEdit(default_snapshot_path(profile.name))
+        self.path = QLineEdit(timestamped_path(f"etcd-{profile.name}", ".db"))
         text = _("The default is a follower, to keep the load off the leader.")
         source = self.field("member", _("Member"), self.member, text)
         target = self.field("path", _("File"), self.path, _("An existing file is never overwritten."))
@@ -127,10 +127,3 @@ class SnapshotDialog(PlanForm):
         if not Path(path).is_absolute():
             raise InvalidInput(_("Specify an absolute path for the file."), field="path")
         return plans.plan_snapshot(self._state, self._cluster_name, self._members[self.member.currentIndex()], path)
-
-
-def default_snapshot_path(cluster: str) -> str:
-    """Return a snapshot path in the home directory, with the cluster name and the time."""
-    folder = QStandardPaths.writableLocation(QStandardPaths.StandardLocation.HomeLocation)
-    safe = "".join(c if c.isalnum() or c in "-_." else "-" for c in cluster)
-    return f"{folder}/etcd-{safe}-{time.strftime('%Y%m%d-%H%M%S')}.db"

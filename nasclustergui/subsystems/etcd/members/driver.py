@@ -13,7 +13,8 @@ from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.core.units import count, size
-from nasclustergui.remote.etcd.snapshot import check_snapshot_path, verify_snapshot
+from nasclustergui.local.new_files import check_new_path
+from nasclustergui.remote.etcd.snapshot import verify_snapshot
 from nasclustergui.remote.etcd.types import MemberInfo
 from nasclustergui.subsystems.etcd.commands import format_id
 from nasclustergui.subsystems.etcd.commands.members import (
@@ -335,7 +336,7 @@ def check_others_healthy(store: Store, step: Step, job: Job) -> str:
 def check_file_free(_store: Store, step: Step, _job: Job) -> str:
     """Check that `args["path"]` is writable and does not exist yet."""
     try:
-        check_snapshot_path(Path(step.args["path"]))
+        check_new_path(Path(step.args["path"]))
     except InvalidInput as error:
         return str(error)
     return ""

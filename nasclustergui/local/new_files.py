@@ -1,0 +1,64 @@
+"""Files such as snapshots, which appear only once they are complete and never replace another."""
+
+from __future__ import annotations
+
+import os
+import tempfile
+import time
+from collections.abc import Callable
+from contextlib import suppress
+from pathlib import Path
+from typing import BinaryIO, TypeVar
+
+from nasclustergui.core.errors import InvalidInput, NasError
+from nasclustergui.core.i18n import _
+from nasclustergui.core.os_errors import os_error_text
+
+T = TypeVar("T")
+
+
+def timestamped_path(stem: str, suffix: str) -> str:
+    """Propose a file in the home directory."""
+    safe_stem = "".join(character if character.isalnum() or character in "-_." else "-" for character in stem)
+    return str(Path.home() / f"{safe_stem}-{time.strftime('%Y%m%d-%H%M%S')}{suffix}")
+
+
+def check_new_path(path: Path) -> None:
+    """Raise InvalidInput unless `path` is a valid place for a new file."""
+    if not path.is_absolute():
+        raise InvalidInput(_("Specify an absolute path for the file."), field="path")
+    if os.path.lexists(path):
+        raise _exists_error(path)
+    if not os.path.isdir(path.parent):
+        raise InvalidInput(_("The directory {path} does not exist.").format(path=path.parent), field="path")
+
+
+def write_verified(path: Path, write: Callable[[BinaryIO], object], verify: Callable[[Path], T]) -> T:
+    """Write a temporary file with mode 600, verify it and give it its name. Returns the result of `verify`.
+
+    Raises InvalidInput, NasError or the errors of the two functions, after deleting the partial file.
+    """
+    check_new_path(path)
+    name = ""
+    try:
+        handle, name = tempfile.mkstemp(dir=path.parent, prefix=f".{path.name}.", suffix=".part")
+        with os.fdopen(handle, "wb") as file:
+            write(file)
+            file.flush()
+            os.fsync(file.fileno())
+        result = verify(Path(name))
+        os.link(name, path)  # Unlike a rename, this never replaces a file that has appeared in the meantime.
+        return result
+    except FileExistsError as error:
+        raise _exists_error(path) from error
+    except OSError as error:
+        text = _("{path} cannot be written: {reason}").format(path=path, reason=os_error_text(error))
+        raise NasError(text, hint=_("Check the free space and the permissions of the directory.")) from error
+    finally:
+        with suppress(OSError):
+            os.unlink(name)
+
+
+def _exists_error(path: Path) -> InvalidInput:
+    text = _("{path} already exists and will not be overwritten.").format(path=path)
+    return InvalidInput(text, field="path", hint=_("Use a different name."))

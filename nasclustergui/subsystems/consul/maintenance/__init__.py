@@ -1,0 +1,1 @@
+"""Maintenance mode of nodes and service instances."""

@@ -1,0 +1,1 @@
+"""Remove dead agents."""

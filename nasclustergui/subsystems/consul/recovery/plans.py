@@ -1,0 +1,171 @@
+"""Plans that bring back a leader: start the stopped servers or, as the last resort, rebuild Raft with peers.json."""
+
+from __future__ import annotations
+
+import json
+import time
+from collections.abc import Iterator, Sequence
+
+from nasclustergui.core.command import Command
+from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.plan import SHOW_STDIN, Consequence, Plan, Recipe, Risk, Step, in_parallel
+from nasclustergui.core.postcondition import Postcondition
+from nasclustergui.core.recipe import plan_time, replannable
+from nasclustergui.machines.files import file_has_content, files_are_deleted
+from nasclustergui.machines.postconditions import unit_is_stopped
+from nasclustergui.machines.scripts import shell
+from nasclustergui.subsystems.consul.commands import DRIVER
+from nasclustergui.subsystems.consul.recovery.model import DEFAULT_UNIT, AgentHost, QuorumSurvey
+
+ICON = "life-buoy"
+TOUCHES = ("consul",)
+ELECTION_TIMEOUT = 120.0
+# Neither leaves a part behind if the disk is full.
+_COPY_DIRECTORY = '[ ! -e "$2" ] && { cp -a -- "$1" "$2" || { rm -rf -- "$2"; exit 1; }; }'
+_WRITE_FILE = 'cat >"$1" && chown -- "$2" "$1" || { rm -f -- "$1"; exit 1; }'
+
+
+@replannable
+def plan_start_servers(survey: QuorumSurvey, cluster: str) -> Plan:
+    _require_no_leader(survey)
+    if not survey.stopped:
+        hint = _("Bring the missing servers back. Rebuild the quorum only if they are permanently lost.")
+        raise InvalidInput(_("No reachable node has a stopped Consul server."), hint=hint)
+    consequences = [
+        Consequence(Severity.OK, _("No data is lost"), _("The servers start with the data that they have."))
+    ]
+    if 2 * (len(survey.survivors) + len(survey.stopped)) <= len(survey.peers):
+        consequences.insert(0, Consequence(Severity.WARN, _("Even with them, a majority of the servers is missing")))
+    return Plan(
+        title=_("Start the stopped Consul servers"),
+        cluster=cluster,
+        steps=tuple(map(_start_step, survey.stopped)),
+        consequences=tuple(consequences),
+        undo=_("Stop them again."),
+        touches=TOUCHES,
+        icon=ICON,
+    ).verified_by(_has_leader(survey.stopped))
+
+
+@replannable
+def plan_rebuild_quorum(survey: QuorumSurvey, cluster: str) -> Plan:
+    """Plan to make the running servers the only ones. Their start is a follow-up plan, as it cannot be rolled back."""
+    survivors = _require_rebuildable(survey)
+    suffix = time.strftime(".before-%Y%m%d-%H%M%S", time.localtime(plan_time()))
+    peers = [{"id": host.node_id, "address": host.raft_address, "non_voter": False} for host in survivors]
+    steps = (
+        *in_parallel(_("Stop the Consul servers"), map(_stop_step, survivors)),
+        *(_backup_step(host, suffix) for host in survivors),
+        *(_peers_file_step(host, json.dumps(peers, indent=2) + "\n") for host in survivors),
+    )
+    return Plan(
+        title=_("Rebuild Consul's quorum from {nodes}").format(nodes=summarize_names(host.node for host in survivors)),
+        cluster=cluster,
+        steps=steps,
+        consequences=tuple(_rebuild_consequences(survey)),
+        undo=_("Stop the servers, replace each raft directory with its copy, and start them."),
+        cancel_effect=_("Until peers.json has been written everywhere, the servers are started again unchanged."),
+        touches=TOUCHES,
+        icon=ICON,
+        rollback=True,
+        follow_up=Recipe(_plan_start_rebuilt, (survivors, cluster), {}, plan_time()),
+    )
+
+
+def _plan_start_rebuilt(survivors: Sequence[AgentHost], cluster: str) -> Plan:
+    steps = tuple(map(_start_step, survivors))
+    plan = Plan(_("Start the stopped Consul servers"), cluster, steps, touches=TOUCHES, icon=ICON)
+    return plan.verified_by(_has_leader(survivors))
+
+
+def _require_no_leader(survey: QuorumSurvey) -> None:
+    if survey.leader:
+        raise AlreadyInEffect(
+            _("Consul has a leader, {node}, and needs no recovery.").format(node=survey.name_of(survey.leader))
+        )
+
+
+def _require_rebuildable(survey: QuorumSurvey) -> tuple[AgentHost, ...]:
+    _require_no_leader(survey)
+    for host in survey.hosts:
+        if host.raft_directory and host.api_error:
+            text = _("The server on {node} is running, but does not respond.").format(node=host.node)
+            raise InvalidInput(text, hint=_("Restart or stop it first."), details=host.api_error)
+    if not survey.survivors:
+        hint = _("Start one that still has its data, or set up new servers and restore a snapshot.")
+        raise InvalidInput(_("No Consul server with data is running on a reachable node."), hint=hint)
+    if survey.has_running_majority:
+        hint = _("Wait for the election, or check the network and the certificates between them.")
+        raise InvalidInput(_("A majority of the servers is running, so rebuilding would not help."), hint=hint)
+    for host in survey.survivors:
+        if not (host.unit and host.node_id and host.owner):
+            text = _("The server on {node} has no systemd unit of its own, or no node-id file.").format(node=host.node)
+            raise InvalidInput(text, hint=_("Write peers.json by hand, as the manual describes."))
+    return survey.survivors
+
+
+def _rebuild_consequences(survey: QuorumSurvey) -> Iterator[Consequence]:
+    missing = ", ".join(map(survey.name_of, survey.missing_peers))
+    text = _(
+        "If they run elsewhere or return with their data, they can form a second cluster. "
+        "Keep them off, and empty their data directories before they rejoin."
+    )
+    yield Consequence(Severity.CRITICAL, _("These servers are given up: {nodes}").format(nodes=missing), text)
+    text = _("Writes that the remaining servers have received but never confirmed take effect.")
+    yield Consequence(Severity.CRITICAL, _("Changes that only the lost servers had are gone"), text)
+    if survey.stopped:
+        title = _("Consul is only stopped on {nodes}").format(
+            nodes=summarize_names(host.node for host in survey.stopped)
+        )
+        yield Consequence(Severity.WARN, title, _("Try to start it first, which loses nothing."))
+    voters = len(survey.survivors)
+    title = _("Voting servers afterwards: {voters}. Failure tolerance: {tolerance}")
+    yield Consequence(Severity.WARN, title.format(voters=voters, tolerance=(voters - 1) // 2))
+
+
+def _start_command(host: AgentHost) -> Command:
+    """A unit of the type "notify" would block until the agent has joined another one."""
+    return Command(("systemctl", "start", "--no-block", "--", host.unit or DEFAULT_UNIT))
+
+
+def _start_step(host: AgentHost) -> Step:
+    return Step(_("Start Consul on {node}").format(node=host.node), host.node, _start_command(host), DRIVER)
+
+
+def _stop_step(host: AgentHost) -> Step:
+    responds = Postcondition(_("The Consul agent responds"), "recovery.responds", {"node": host.node}, timeout=60.0)
+    return Step(
+        title=_("Stop Consul on {node}").format(node=host.node),
+        node=host.node,
+        command=Command(("systemctl", "stop", "--", host.unit), timeout=180.0),
+        driver=DRIVER,
+        risk=Risk.CAUTION,
+        undo=_start_command(host),
+        undo_text=_("Undo: start it"),
+    ).verified_by(unit_is_stopped(host.unit), undo=[responds])
+
+
+def _backup_step(host: AgentHost, suffix: str) -> Step:
+    command = shell(_COPY_DIRECTORY, host.raft_directory, host.raft_directory + suffix, timeout=1800.0)
+    return Step(_("Copy the raft directory"), host.node, command, DRIVER, undo_text=_("Nothing to undo"))
+
+
+def _peers_file_step(host: AgentHost, text: str) -> Step:
+    path = f"{host.raft_directory}/peers.json"
+    return Step(
+        title=_("Write peers.json"),
+        node=host.node,
+        command=shell(_WRITE_FILE, path, host.owner, stdin=text.encode()),
+        driver=DRIVER,
+        risk=Risk.DESTRUCTIVE,
+        undo=Command(("rm", "-f", "--", path)),
+        undo_text=_("Takes effect at the next start"),
+        args=SHOW_STDIN,
+    ).verified_by(file_has_content(path, text), undo=[files_are_deleted(path)])
+
+
+def _has_leader(hosts: Sequence[AgentHost]) -> Postcondition:
+    args = {"nodes": json.dumps([host.node for host in hosts])}
+    return Postcondition(_("The started agents agree on a leader"), "recovery.leader", args, timeout=ELECTION_TIMEOUT)

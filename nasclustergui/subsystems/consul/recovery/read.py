@@ -1,0 +1,59 @@
+"""Survey the nodes for Consul's servers."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from functools import partial
+
+from nasclustergui.core.errors import NasError
+from nasclustergui.core.job import Job
+from nasclustergui.core.parallel import gather
+from nasclustergui.core.resources import resource_text
+from nasclustergui.core.secret import Secret
+from nasclustergui.machines.scripts import require_tagged_lines, shell
+from nasclustergui.remote.consul.client import ConsulClient
+from nasclustergui.remote.consul.errors import ConsulError
+from nasclustergui.remote.node import Node
+from nasclustergui.subsystem import Cluster
+from nasclustergui.subsystems.consul.recovery.model import DEFAULT_UNIT, AgentHost, QuorumSurvey
+
+
+def survey_quorum(cluster: Cluster, client: ConsulClient, job: Job) -> QuorumSurvey:
+    nodes = cluster.profile.nodes
+    results = gather({node.name: partial(_read_host, cluster.nodes[node.name], client) for node in nodes}, job)
+    return QuorumSurvey(
+        hosts=tuple(result for result in results.values() if isinstance(result, AgentHost)),
+        errors={name: str(result) for name, result in results.items() if isinstance(result, NasError)},
+        node_names={node.host: node.name for node in nodes},
+    )
+
+
+def read_peers(agent: ConsulClient, job: Job) -> tuple[str, ...]:
+    """Return a server's own Raft configuration. No token is sent, since it may not be resolvable without a leader."""
+    return tuple(agent.with_token(Secret("")).get("/v1/status/peers", job, {"stale": True}) or ())
+
+
+def _read_host(node: Node, client: ConsulClient, job: Job) -> AgentHost | None:
+    command = shell(resource_text("consul", "survey.sh"), DEFAULT_UNIT).as_read_only()
+    tags = require_tagged_lines(node.name, node.run(command, job))
+    if "installed" not in tags and "running" not in tags:
+        return None
+    values = {tag: lines[0] for tag, lines in tags.items()}
+    host = AgentHost(
+        node=node.name,
+        addresses=(node.host, *values["addresses"].split()),
+        is_running="running" in tags,
+        raft_directory=values.get("raft", ""),
+        unit=values.get("unit", "")
+        if len(tags.get("raft", ())) == 1
+        else "",  # With two servers, the API's is unknown.
+        owner=values.get("owner", ""),
+        node_id=values.get("id", ""),
+    )
+    if not host.is_running:
+        return host
+    agent = client.on(node.name)
+    try:
+        return replace(host, leader=agent.leader(job), peers=read_peers(agent, job) if host.raft_directory else ())
+    except ConsulError as error:
+        return replace(host, api_error=str(error))

@@ -1,0 +1,1 @@
+"""Register and deregister services."""
