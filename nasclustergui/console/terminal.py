@@ -147,6 +147,17 @@ def ask_secret(question: LoginPrompt) -> PromptAnswer | None:
     return PromptAnswer(Secret(typed)) if typed else None
 
 
+def ask_new_password(prompt: LoginPrompt, refusal: str) -> Secret:
+    """Prompt twice. Raises InvalidInput if the entries differ, or with the text `refusal` if there is none."""
+    if (first := ask_secret(prompt)) is None:
+        hint = _("Use --password-file with a file that only you can read, or - for standard input.")
+        raise InvalidInput(refusal, field="password-file", hint=hint)
+    repeated = ask_secret(LoginPrompt(prompt.kind, _("Repeat password"), prompt.subject))
+    if repeated is None or repeated.secret != first.secret:
+        raise InvalidInput(_("The passwords do not match."), field="password-file")
+    return first.secret
+
+
 def read_password_file(file: str) -> Secret:
     """Read a password from the first line of a file, or of standard input for "-".
 

@@ -1,8 +1,11 @@
-"""Print what a node knows about Samba and CTDB, as JSON. The argument is "status", "config" or "sessions".
+"""Print what a node knows about Samba and CTDB, as JSON.
+
+Usage: snapshot.py status|config|sessions SECONDS
 
 Samba's tools block while CTDB recovers, so each has a time limit. Nothing here touches a volume, which may hang.
 """
 
+import glob
 import json
 import os
 import shutil
@@ -59,6 +62,7 @@ def status():
         "daemons": daemons,
         "mounts": [line for line in read_lines("/proc/mounts") if " fuse.glusterfs " in line],
         "fstab": [line for line in read_lines("/etc/fstab") if line.split()[2:3] == ["glusterfs"]],
+        "mount_units": glob.glob("/etc/systemd/system/multi-user.target.wants/nascluster-mount@*.service"),
     }
     if "ctdbd" in daemons:
         data["ctdb"] = run_all(
@@ -75,8 +79,16 @@ def without_passwords(path):
     return [[entry[0], entry[2], entry[3]] for entry in entries if len(entry) > 3 and entry[2].isdigit()]
 
 
+def volumes():
+    """Read glusterd's files, because its command line would take the pool's lock."""
+    return {
+        path.split("/")[-2]: [line for line in read_lines(path) if line.startswith(("status=", "features.uss="))]
+        for path in sorted(glob.glob("/var/lib/glusterd/vols/*/info"))
+    }
+
+
 def config():
-    data = {"users": without_passwords("/etc/passwd"), "groups": without_passwords("/etc/group")}
+    data = {"users": without_passwords("/etc/passwd"), "groups": without_passwords("/etc/group"), "volumes": volumes()}
     if shutil.which("smbd"):
         data["samba"] = run_all(
             version="smbd --version", effective="testparm -s", registry="net conf list", accounts="pdbedit -L -v"

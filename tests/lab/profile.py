@@ -36,6 +36,8 @@ def text(spec: Spec) -> str:
     if spec.consul:
         agents = [node_name(n) for n in spec.consul_numbers if n in spec.joined_numbers]
         lines += ["", "[consul]", f"nodes = {json.dumps(agents)}"]
+    if spec.shares:
+        lines += ["", "[share]", f"nodes = {json.dumps([node_name(n) for n in spec.joined_numbers])}"]
     if spec.etcd:
         lines += ["", *_etcd(spec)]
     return "\n".join(lines) + "\n"

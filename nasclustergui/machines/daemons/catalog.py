@@ -30,6 +30,7 @@ CONSUL = ClusterService("consul", "Consul", ("consul",))
 ETCD = ClusterService("etcd", "etcd", ("etcd",))
 # Each resource that is up has a kernel thread "drbd_w_RESOURCE"; "drbd0_worker" before DRBD 8.4.
 DRBD = ClusterService("drbd", "DRBD", ("drbd_w_*", "drbd0_worker", "drbd-reactor"))
+CTDB = ClusterService("ctdb", "CTDB", ("ctdbd",))
 HAPROXY = ClusterService("haproxy", "HAProxy", ("haproxy", "hapee-lb"), stateless=True)
 KEEPALIVED = ClusterService("keepalived", "keepalived", ("keepalived",))
 DOCKER = ClusterService("docker", "Docker", ("dockerd",))
@@ -50,7 +51,7 @@ CATALOG = (
     KUBERNETES,
     CONSUL,
     ClusterService("nomad", "Nomad", ("nomad",)),
-    ClusterService("ctdb", "CTDB", ("ctdbd",)),
+    CTDB,
     ClusterService("pacemaker", "Pacemaker", ("pacemakerd",)),
     ClusterService("corosync", "Corosync", ("corosync", "corosync-qnetd")),
     ClusterService("nfs-ganesha", "NFS-Ganesha", ("ganesha.nfsd",)),

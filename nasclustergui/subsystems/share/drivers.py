@@ -4,4 +4,8 @@ from nasclustergui.session.driver_tables import DriverTables
 
 DRIVERS = DriverTables(
     "nasclustergui.subsystems.share",
+    "ctdb.driver",
+    "sessions.driver",
+    "smb.driver",
+    "users.driver",
 )

@@ -6,7 +6,7 @@ import posixpath
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
-from nasclustergui.subsystems.share.model import Ctdb, PublicAddress, ShareNode, ShareState, SmbShare
+from nasclustergui.subsystems.share.model import Ctdb, PublicAddress, ShareNode, ShareState, SmbShare, is_enabled
 from nasclustergui.subsystems.share.parse.config import NodeConfig
 from nasclustergui.subsystems.share.parse.status import NodeStatus
 
@@ -25,8 +25,9 @@ class NodeReport:
 def build_state(reports: Sequence[NodeReport], hosts: Mapping[str, str]) -> ShareState:
     """Return the state without sessions. `hosts` maps the addresses in the profile to node names."""
     names = {**hosts, **{report.private_address: report.name for report in reports if report.private_address}}
-    nodes = {report.name: _build_node(report, names) for report in reports}
-    return ShareState(tuple(nodes.values()), _merge_ctdb(reports, names), _merge_shares(reports, nodes))
+    nodes = tuple(_build_node(report, names) for report in reports)
+    state = ShareState(nodes, _merge_ctdb(reports, names))
+    return replace(state, shares=_merge_shares(reports, state))
 
 
 def _build_node(report: NodeReport, names: Mapping[str, str]) -> ShareNode:
@@ -49,6 +50,7 @@ def _build_node(report: NodeReport, names: Mapping[str, str]) -> ShareNode:
         users=config.users,
         groups=config.groups,
         accounts=config.accounts,
+        volumes=config.volumes,
     )
 
 
@@ -79,7 +81,7 @@ def _merge_ctdb(reports: Sequence[NodeReport], names: Mapping[str, str]) -> Ctdb
     )
 
 
-def _merge_shares(reports: Sequence[NodeReport], nodes: Mapping[str, ShareNode]) -> tuple[SmbShare, ...]:
+def _merge_shares(reports: Sequence[NodeReport], state: ShareState) -> tuple[SmbShare, ...]:
     """Merge the shares by name. The clustered registry is the same everywhere, so it is taken from one node."""
     by_freshness = sorted(
         reports, key=lambda report: (bool(report.error or report.config.error), not report.config.shares)
@@ -87,16 +89,19 @@ def _merge_shares(reports: Sequence[NodeReport], nodes: Mapping[str, ShareNode])
     clustered = [report for report in by_freshness if report.config.is_clustered]
     registry = [share for report in clustered[:1] for share in report.config.shares if share.in_registry]
     merged: dict[str, SmbShare] = {}
-    for report in reports:
+    clustered_names = {node.name for node in state.clustered_nodes}
+    for report, node in zip(reports, state.nodes, strict=True):
         shares = list(report.config.shares)
-        if report.config.is_clustered:
+        # Without any settings, the node's configuration has never been read.
+        loads_registry = not node.settings or is_enabled(node.settings.get("registry shares", ""))
+        if node.name in clustered_names and loads_registry:
             shares = [*registry, *(share for share in shares if not share.in_registry)]
         for share in shares:
             known = merged.get(share.name.lower(), share)
             if known.parameters != share.parameters:
                 known = replace(known, differing_nodes=(*known.differing_nodes, report.name))
             if not known.volume:
-                volume, directory = _location(share, nodes[report.name])
+                volume, directory = _location(share, node)
                 known = replace(known, volume=volume, directory=directory)
             merged[share.name.lower()] = replace(known, nodes=(*known.nodes, report.name))
     return tuple(merged[name] for name in sorted(merged))

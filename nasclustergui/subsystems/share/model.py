@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+import posixpath
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
-from pathlib import PurePosixPath
+from functools import cached_property
 
 from nasclustergui.core.errors import NotFound
 from nasclustergui.core.i18n import _
@@ -20,7 +21,7 @@ def is_enabled(value: str) -> bool:
 
 @dataclass(frozen=True)
 class VolumeMount:
-    """A GlusterFS volume, or its `directory`, that is mounted at `path`, or that /etc/fstab mounts there."""
+    """A GlusterFS volume, or its `directory`, that is mounted at `path`, or is configured to be."""
 
     volume: str
     path: str
@@ -28,7 +29,16 @@ class VolumeMount:
     directory: str = ""
 
     def contains(self, path: str) -> bool:
-        return PurePosixPath(path).is_relative_to(self.path)
+        return f"{path}/".startswith(f"{self.path}/")
+
+
+@dataclass(frozen=True)
+class PoolVolume:
+    """A volume of the node's GlusterFS pool. `serves_snapshots` is its option `features.uss`."""
+
+    name: str
+    is_started: bool = True
+    serves_snapshots: bool = False
 
 
 class CtdbFlag(StrEnum):
@@ -147,6 +157,7 @@ class ShareNode:
     users: tuple[LocalUser, ...] = ()
     groups: tuple[LocalGroup, ...] = ()
     accounts: tuple[SambaAccount, ...] = ()
+    volumes: tuple[PoolVolume, ...] = ()
 
     @property
     def domain(self) -> str:
@@ -156,12 +167,22 @@ class ShareNode:
             return self.settings.get("realm") or self.settings.get("workgroup", "WORKGROUP")
         return ""
 
+    @property
+    def fault_text(self) -> str:
+        """CTDB's failing check, or else why something cannot be read."""
+        checks = "; ".join(f"{check.script}: {check.output}" for check in self.failed_checks)
+        return checks or self.error or self.ctdb_error or self.config_error or self.sessions_error
+
+    @cached_property
+    def _users_by_name(self) -> dict[str, LocalUser]:
+        return {user.name: user for user in reversed(self.users)}  # The first entry counts.
+
     def mount_of(self, path: str) -> VolumeMount | None:
         mounts = (mount for mount in self.mounts if mount.contains(path))
         return max(mounts, key=lambda mount: len(mount.path), default=None)
 
     def user(self, name: str) -> LocalUser | None:
-        return next((user for user in self.users if user.name == name), None)
+        return self._users_by_name.get(name)
 
     def group(self, name: str) -> LocalGroup | None:
         return next((group for group in self.groups if group.name == name), None)
@@ -201,6 +222,15 @@ class SmbShare:
         return self.value("path")
 
     @property
+    def is_cluster_wide(self) -> bool:
+        """Whether its files are on shared storage, unlike those of a node's own share."""
+        return bool(self.volume) or (self.in_registry and len(self.nodes) > 1)
+
+    def overlaps(self, directory: str) -> bool:
+        """Return whether its directory contains, or is inside, this directory of the same volume."""
+        return posixpath.commonpath([self.directory, directory]) in (self.directory, directory)
+
+    @property
     def vfs_modules(self) -> list[str]:
         return self.value("vfs objects").replace(",", " ").split()
 
@@ -222,6 +252,10 @@ class OpenFile:
     oplock: str = ""
     locks: int = 0
     opened_at: float | None = None
+    denies_writing: bool = False
+
+    def is_in(self, share: SmbShare) -> bool:
+        return self.share_path.rstrip("/") == share.path.rstrip("/")
 
 
 @dataclass(frozen=True)
@@ -258,6 +292,23 @@ class ShareState:
     def samba_nodes(self) -> tuple[ShareNode, ...]:
         """The nodes that have Samba, or may have it because they cannot be read."""
         return tuple(node for node in self.nodes if node.samba_version or node.error)
+
+    @property
+    def clustered_nodes(self) -> tuple[ShareNode, ...]:
+        return tuple(node for node in self.nodes if node.is_clustered or (node.error and self.member(node.name)))
+
+    @property
+    def domain(self) -> str:
+        return next((node.domain for node in self.nodes if node.domain), "")
+
+    @property
+    def volumes(self) -> dict[str, PoolVolume]:
+        """The volumes of the pool, and any others that are mounted."""
+        nodes = [node for node in self.nodes if not node.error]
+        mounted = {
+            mount.volume: PoolVolume(mount.volume) for node in nodes for mount in node.mounts if mount.is_mounted
+        }
+        return mounted | {volume.name: volume for node in nodes for volume in node.volumes}
 
     def node(self, name: str) -> ShareNode | None:
         return next((node for node in self.nodes if node.name == name), None)

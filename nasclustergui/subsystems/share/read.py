@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import math
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from dataclasses import replace
 from functools import partial
 from typing import Any, Literal, TypeVar
@@ -20,8 +20,8 @@ from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.scripts import unexpected_output_error
 from nasclustergui.remote.node import Node, Nodes
 from nasclustergui.subsystems.share.merge import NodeReport, build_state
-from nasclustergui.subsystems.share.model import ShareState, SmbSession
-from nasclustergui.subsystems.share.parse.config import parse_config
+from nasclustergui.subsystems.share.model import Ctdb, ShareState, SmbSession
+from nasclustergui.subsystems.share.parse.config import NodeConfig, parse_config
 from nasclustergui.subsystems.share.parse.failure import failure_text
 from nasclustergui.subsystems.share.parse.sessions import parse_sessions
 from nasclustergui.subsystems.share.parse.status import NodeStatus, parse_status
@@ -44,6 +44,29 @@ def query_node(node: Node, part: Part, parse: Callable[[Any], T], job: Job, time
     except (ValueError, LookupError, TypeError, AttributeError) as error:
         hint = _("Reading the shares needs Python 3 and Samba 4.17 or later on the node.")
         raise unexpected_output_error(node.name, result, hint) from error
+
+
+def read_config(node: Node, job: Job) -> NodeConfig:
+    """Read one node's configuration and accounts. Raises NasError."""
+    config = query_node(node, "config", partial(parse_config, previous=NodeConfig()), job)
+    if config.error:
+        raise NasError(config.error)
+    return config
+
+
+def read_sessions(
+    node: Node, job: Job, ctdb: Ctdb | None = None, timeout: float = READ_TIMEOUT
+) -> tuple[SmbSession, ...]:
+    """Read the sessions that a node knows, which with CTDB are those of all nodes. Raises NasError."""
+    node_names = {member.number: member.node for member in ctdb.members} if ctdb else {}
+
+    def parse(data: Any) -> tuple[SmbSession, ...]:
+        result = Result(**data)
+        if error := failure_text(result):
+            raise NasError(error)
+        return parse_sessions(result.stdout, node_names, node.name)
+
+    return query_node(node, "sessions", parse, job, timeout)
 
 
 class SambaReader:
@@ -96,23 +119,12 @@ class SambaReader:
         if clustered:
             source = min(clustered, key=lambda node: (not node.ctdb_leader, bool(node.config_error)))
             sources.update({node.name: source.name for node in clustered})
-        read = partial(self._read_sessions, state, timeout=timeout)
-        results = gather({name: partial(read, name) for name in sources.values()}, job)
+        read = partial(read_sessions, ctdb=state.ctdb, timeout=timeout)
+        results = gather({name: partial(read, self._nodes[name]) for name in sources.values()}, job)
         errors = {name: str(result) for name, result in results.items() if isinstance(result, NasError)}
         nodes = tuple(replace(node, sessions_error=errors.get(sources.get(node.name, ""), "")) for node in state.nodes)
         sessions = (session for result in results.values() if not isinstance(result, NasError) for session in result)
         return replace(state, nodes=nodes, sessions=tuple(sessions))
-
-    def _read_sessions(self, state: ShareState, name: str, job: Job, *, timeout: float) -> Sequence[SmbSession]:
-        node_names = {member.number: member.node for member in state.ctdb.members} if state.ctdb else {}
-
-        def parse(data: Any) -> Sequence[SmbSession]:
-            result = Result(**data)
-            if error := failure_text(result):
-                raise NasError(error)
-            return parse_sessions(result.stdout, node_names, name)
-
-        return query_node(self._nodes[name], "sessions", parse, job, timeout)
 
 
 def _failed_report(previous: NodeReport, error: NasError) -> NodeReport:

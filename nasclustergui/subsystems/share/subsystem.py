@@ -2,21 +2,35 @@
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING
+from typing import TYPE_CHECKING, Any
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
-from nasclustergui.subsystem import Cluster, Subsystem
+from nasclustergui.subsystem import Cluster, Subsystem, lazy_hook
 
 if TYPE_CHECKING:
     from nasclustergui.subsystems.share.manager import ShareManager
-    from nasclustergui.subsystems.share.model import ShareState  # noqa: F401
+    from nasclustergui.subsystems.share.model import ShareState
 
 
 class ShareSubsystem(Subsystem["ShareState", "ShareManager"]):
     id = "share"
     name = "SMB/NFS"
+    problems = lazy_hook("health")
+    events = lazy_hook("events")
+    settings = lazy_hook("events")
+    impact = lazy_hook("impact")
+    critical_node_sets = lazy_hook("impact")
+    check_reboot = lazy_hook("reboot")
+    search_items = lazy_hook("search")
+    topology_rows = lazy_hook("topology")
+    node_components = lazy_hook("overview")
+    online_nodes = lazy_hook("overview")
+    overview_tiles = lazy_hook("overview")
+    health_summary = lazy_hook("overview")
+    version = lazy_hook("overview")
+    print_status = lazy_hook("status_text")
 
     def connect(self, cluster: Cluster) -> ShareManager:
         from nasclustergui.subsystems.share.manager import ShareManager
@@ -28,6 +42,13 @@ class ShareSubsystem(Subsystem["ShareState", "ShareManager"]):
             return None
         hint = _("Set up clustered SMB, or list the nodes that serve shares in the cluster settings.")
         return InvalidInput(_("The cluster profile lists no share nodes."), hint=hint)
+
+    def status_json(self, state: ShareState | None) -> dict[str, Any]:
+        if state is None:
+            return {"shares": None}
+        from nasclustergui.subsystems.share.status_text import state_json
+
+        return {"shares": state_json(state)}
 
 
 SUBSYSTEM = SHARE = ShareSubsystem()

@@ -15,9 +15,9 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.etcd.access import plans
 from nasclustergui.subsystems.etcd.access.model import ROOT, AccessState, build_permission, kind_text
 from nasclustergui.subsystems.etcd.access.plans import AuthPasswords, plan_enable_auth
-from nasclustergui.subsystems.etcd.dialogs.password_fields import NewPasswordFields, password_edit
 from nasclustergui.ui.plans.form import PlanForm
 from nasclustergui.ui.widgets.parts import box, row
+from nasclustergui.ui.widgets.password_fields import NewPasswordFields, password_edit
 
 PERMISSION_KINDS = ("readwrite", "read", "write")
 PERMISSION_SCOPES = ("prefix", "key", "range", "all")

@@ -5,7 +5,7 @@ from __future__ import annotations
 from argparse import Namespace
 from dataclasses import replace
 
-from nasclustergui.console.terminal import ask_secret, read_password_file
+from nasclustergui.console.terminal import ask_new_password, read_password_file
 from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
@@ -51,14 +51,6 @@ def read_new_password(user: str, file: str) -> Secret:
 
     Raises InvalidInput if that is impossible or the entries differ.
     """
-    if file:
-        return read_password_file(file)
-    text = _("New password for etcd user {user}").format(user=user)
-    if (first := ask_secret(LoginPrompt(PromptKind.ETCD_PASSWORD, text, user))) is None:
-        text = _("Cannot prompt for the password of the etcd user {user}.").format(user=user)
-        hint = _("Use --password-file with a file that only you can read, or - for standard input.")
-        raise InvalidInput(text, field="password-file", hint=hint)
-    repeated = ask_secret(LoginPrompt(PromptKind.ETCD_PASSWORD, _("Repeat password"), user))
-    if repeated is None or repeated.secret != first.secret:
-        raise InvalidInput(_("The passwords do not match."), field="password-file")
-    return first.secret
+    prompt = LoginPrompt(PromptKind.ETCD_PASSWORD, _("New password for etcd user {user}").format(user=user), user)
+    refusal = _("Cannot prompt for the password of the etcd user {user}.").format(user=user)
+    return read_password_file(file) if file else ask_new_password(prompt, refusal)

@@ -19,7 +19,6 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
-from nasclustergui.subsystems.etcd.dialogs.password_fields import password_edit
 from nasclustergui.subsystems.etcd.members.quorum import QuorumAssessment
 from nasclustergui.subsystems.etcd.node_roles.certificates import CertificateChoice, CertificateSource
 from nasclustergui.subsystems.etcd.node_roles.model import PreflightFinding, PromotionCandidate, PromotionStage
@@ -31,6 +30,7 @@ from nasclustergui.ui.widgets.buttons import Button
 from nasclustergui.ui.widgets.layout import box, clear_layout, col, row
 from nasclustergui.ui.widgets.list_fields import PathField
 from nasclustergui.ui.widgets.parts import ContentStack, Field, Icon, Label, Panel, button, label
+from nasclustergui.ui.widgets.password_fields import password_edit
 from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
 DEBOUNCE_MS = 500  # delay after the last keystroke, since each check queries several nodes

@@ -2,9 +2,125 @@
 
 from __future__ import annotations
 
-from nasclustergui.console.commands import CommandGroup
+from argparse import ArgumentParser, BooleanOptionalAction
+from functools import partial
+
+from nasclustergui.console.commands import CommandGroup, whole_number
 from nasclustergui.core.i18n import _
 
 
 def add_commands(commands: CommandGroup) -> None:
+    _add_share_commands(commands)
+    _add_session_commands(commands)
+    _add_node_commands(commands)
+    _add_user_commands(commands)
+    _add_group_commands(commands)
+
+
+def _add_share_commands(commands: CommandGroup) -> None:
+    share = {"name": _("the share's name")}
     commands.add_command("list", _("list the SMB shares"), "smb.cli:list_shares")
+    commands.add_command("show", _("show an SMB share and how to connect to it"), "smb.cli:show", share)
+    location = share | {"volume": _("the GlusterFS volume")}
+    create = commands.add_command("create", _("create an SMB share"), "smb.cli:create", location, change=True)
+    text = _("the directory in the volume, or / for all of it (default: the share's name)")
+    create.add_argument("--directory", metavar="PATH", help=text)
+    _add_share_settings(create)
+    text = _("change the given settings of an SMB share")
+    _add_share_settings(commands.add_command("edit", text, "smb.cli:edit", share, change=True))
+    commands.add_command("delete", _("delete an SMB share and keep its files"), "smb.cli:delete", share, change=True)
+
+
+def _add_share_settings(parser: ArgumentParser) -> None:
+    parser.add_argument("--comment", metavar="TEXT", help=_("the description that clients see"))
+    users = parser.add_mutually_exclusive_group()
+    users.add_argument(
+        "--user", dest="users", action="append", metavar="NAME", help=_("allow only this user or @group; repeatable")
+    )
+    users.add_argument("--all-users", dest="users", action="store_const", const=[], help=_("allow all SMB users"))
+    readers = parser.add_mutually_exclusive_group()
+    readers.add_argument(
+        "--reader",
+        dest="readers",
+        action="append",
+        metavar="NAME",
+        help=_("a user or @group that may only read; repeatable"),
+    )
+    readers.add_argument(
+        "--no-readers", dest="readers", action="store_const", const=[], help=_("remove all read-only users")
+    )
+    networks = parser.add_mutually_exclusive_group()
+    networks.add_argument(
+        "--network",
+        dest="networks",
+        action="append",
+        metavar="NETWORK",
+        help=_("allow only this address or network; repeatable"),
+    )
+    networks.add_argument(
+        "--all-networks", dest="networks", action="store_const", const=[], help=_("allow all networks")
+    )
+    for flag, text in {
+        "--read-only": _("refuse all changes to the files"),
+        "--guest": _("allow access without a password"),
+        "--recycle-bin": _("keep deleted files in a recycle bin"),
+        "--previous-versions": _("offer scheduled snapshots as previous versions"),
+        "--common-group": _("let users change each other's files (default for a new share)"),
+    }.items():
+        parser.add_argument(flag, action=BooleanOptionalAction, help=text)
+
+
+def _add_session_commands(commands: CommandGroup) -> None:
+    commands.add_command("sessions", _("list the SMB sessions"), "sessions.cli:list_sessions")
+    commands.add_command("files", _("list the open files and their locks"), "sessions.cli:list_files")
+    add_change = partial(commands.add_command, positionals={"id": _("its ID in the list")}, change=True)
+    add_change("close-session", _("close an SMB session"), "sessions.cli:close_session")
+    add_change("close-file", _("close a file by disconnecting its client from the share"), "sessions.cli:close_file")
+
+
+def _add_node_commands(commands: CommandGroup) -> None:
+    node = {"node": _("the node's name in the profile")}
+    commands.add_command("nodes", _("show CTDB's health and who holds each address"), "ctdb.cli:list_nodes")
+    add_change = partial(commands.add_command, change=True)
+    target = {"address": _("the floating address")} | node
+    add_change("move-address", _("move a floating address to another node"), "ctdb.cli:move_address", target)
+    add_change(
+        "enable-node", _("let a disabled or stopped CTDB node serve clients again"), "ctdb.cli:enable_node", node
+    )
+
+
+def _add_user_commands(commands: CommandGroup) -> None:
+    commands.add_nested_command(
+        "user", "list", _("list the SMB users"), "users.cli:list_users", group_text=_("manage SMB users")
+    )
+    add_change = partial(commands.add_nested_command, "user", change=True)
+    user = {"name": _("the user's name")}
+    add = add_change("add", _("add an SMB user with the same ID on all nodes"), "users.cli:add_user", user)
+    add.add_argument("--group", action="append", default=[], metavar="NAME", help=_("add it to this group; repeatable"))
+    _add_id_option(add)
+    passwd = add_change("passwd", _("change an SMB user's password"), "users.cli:change_password", user)
+    for parser in (add, passwd):
+        text = _("read the password from the first line of FILE (- for standard input); default: prompt")
+        parser.add_argument("--password-file", metavar="FILE", default="", help=text)
+    add_change("disable", _("refuse an SMB user's logins"), "users.cli:disable_user", user)
+    add_change("enable", _("allow an SMB user's logins again"), "users.cli:enable_user", user)
+    add_change("delete", _("delete an SMB user and keep the files"), "users.cli:delete_user", user)
+    add_change("sync", _("create users and groups on the nodes that lack them"), "users.cli:sync_accounts")
+
+
+def _add_group_commands(commands: CommandGroup) -> None:
+    commands.add_nested_command(
+        "group", "list", _("list the groups"), "users.cli:list_groups", group_text=_("manage groups of SMB users")
+    )
+    add_change = partial(commands.add_nested_command, "group", positionals={"name": _("the group's name")}, change=True)
+    add = add_change("add", _("add a group with the same ID on all nodes"), "users.cli:add_group")
+    _add_id_option(add)
+    edit = add_change("edit", _("add and remove members of a group"), "users.cli:edit_group")
+    for parser, flag in ((add, "--member"), (edit, "--add")):
+        parser.add_argument(flag, action="append", default=[], metavar="USER", help=_("add this member; repeatable"))
+    edit.add_argument("--remove", action="append", default=[], metavar="USER", help=_("remove this member; repeatable"))
+    add_change("delete", _("delete a group"), "users.cli:delete_group")
+
+
+def _add_id_option(parser: ArgumentParser) -> None:
+    parser.add_argument("--id", type=whole_number, metavar="N", help=_("its numeric ID (default: the next free one)"))

@@ -2,17 +2,29 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
+from functools import partial
+
+from PySide6.QtWidgets import QWidget
+
 from nasclustergui.core.errors import NasError
+from nasclustergui.core.events import Problem
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
+from nasclustergui.subsystems.share.guards import sessions_error
 from nasclustergui.subsystems.share.manager import ShareManager
 from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.overview import health_summary, version
 from nasclustergui.subsystems.share.page.tabs import share_tabs
+from nasclustergui.subsystems.share.smb.plans import require_registry
+from nasclustergui.subsystems.share.texts import session_count_text
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.pages.layout import PageLayout
 from nasclustergui.ui.pages.page import ServicePage
+from nasclustergui.ui.pages.section import Section
 from nasclustergui.ui.pages.tabs import Tab
 from nasclustergui.ui.theme.states import DisplayState
+from nasclustergui.ui.widgets.parts import ProblemBanner, button
 
 
 class SharesPage(ServicePage):
@@ -28,11 +40,35 @@ class SharesPage(ServicePage):
         self.tables = {tab.id: tab.create_table(self._reader, profile) for tab in share_tabs()}
         self.connect_sections(*self.tables.values())
         tabs = [Tab(tab.id, tab.title, self.tables[tab.id]) for tab in share_tabs()]
-        self.set_page_layout(PageLayout(_("Shares"), tabs))
+        self.banner = ProblemBanner()
+        self.banner.action_requested.connect(self.command)
+        self.setup_button = button(
+            _("Set up clustered SMB…"), icon="wrench", on_click=lambda: self.command.emit("share.setup")
+        )
+        self.create_button = button(
+            _("Create share…"), "primary", "plus", on_click=lambda: self.run_action("share.smb.create")
+        )
+        self.set_page_layout(PageLayout(_("Shares"), tabs, banners=[self.banner]))
         self.tabs = self.page_layout.tabs
         self.tabs.tab_changed.connect(self._update_view)
+        self._update_view()
+
+    def header_actions(self) -> list[QWidget]:
+        return [self.setup_button, self.create_button]
+
+    def create_new(self) -> None:
+        if not self.tables[self.tabs.current_id].press("create"):
+            self.create_button.click()
+
+    def set_problems(self, problems: Sequence[Problem]) -> None:
+        super().set_problems(problems)
+        self.banner.show_problem(
+            next((problem for problem in problems if not problem.key.startswith("share/read")), None)
+        )
 
     def set_state(self, state: ShareState | None, error: NasError | None = None) -> None:
+        if state is self._state and error is self._error:
+            return  # This is called whenever any subsystem has been read.
         self._state = state
         self._error = error
         self.update_when_shown(self._update_view)
@@ -57,4 +93,18 @@ class SharesPage(ServicePage):
         return True
 
     def _update_view(self) -> None:
-        self.tables[self.tabs.current_id].show_state(self._state, self._error)
+        state = self._state
+        self.tables[self.tabs.current_id].show_state(state, self._error)
+        if state is None or self._error:
+            reason = self._error.with_hint if self._error else _("Loading shares…")
+            self.set_subtitle("")
+        else:
+            reason = Section.planning_error(partial(require_registry, state))
+            self.set_subtitle(_subtitle(state))
+        self.create_button.set_enabled(not reason, reason)
+
+
+def _subtitle(state: ShareState) -> str:
+    sessions = "" if sessions_error(state) else session_count_text(len(state.sessions))
+    domain = _("member of the domain {domain}").format(domain=state.domain) if state.domain else ""
+    return " · ".join(filter(None, (health_summary(state), sessions, domain, version(state))))

@@ -7,8 +7,11 @@ from typing import NamedTuple
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
+from nasclustergui.subsystems.share.ctdb.view import ShareNodesTable
 from nasclustergui.subsystems.share.manager import ShareManager
+from nasclustergui.subsystems.share.sessions.view import OpenFilesTable, SessionsTable
 from nasclustergui.subsystems.share.smb.view import SharesTable
+from nasclustergui.subsystems.share.users.view import UsersTable
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
 from nasclustergui.ui.tables.action_table import ActionTable
 
@@ -22,4 +25,8 @@ class ShareTab(NamedTuple):
 def share_tabs() -> list[ShareTab]:
     return [
         ShareTab("smb", _("SMB shares"), SharesTable),
+        ShareTab("sessions", _("Sessions"), SessionsTable),
+        ShareTab("files", _("Open files"), OpenFilesTable),
+        ShareTab("users", _("Users and groups"), UsersTable),
+        ShareTab("nodes", _("Nodes"), ShareNodesTable),
     ]

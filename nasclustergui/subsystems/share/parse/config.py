@@ -8,14 +8,23 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from nasclustergui.core.command import Result
-from nasclustergui.subsystems.share.model import LocalGroup, LocalUser, SambaAccount, SmbShare, is_enabled
+from nasclustergui.subsystems.share.model import LocalGroup, LocalUser, PoolVolume, SambaAccount, SmbShare, is_enabled
 from nasclustergui.subsystems.share.parse.failure import failure_text
 
 Sections = dict[str, dict[str, str]]
 
 _ACCOUNT = re.compile(r"Unix username: *(.*)\nAccount Flags: *\[(.*)\]")
 _CLUSTERING = re.compile(r"\s*clustering\s*=\s*(\w+)", re.IGNORECASE)
-_INHERITED = ("read only", "guest ok", "valid users", "read list", "write list", "hosts allow", "vfs objects")
+_INHERITED = (
+    "read only",
+    "guest ok",
+    "valid users",
+    "read list",
+    "write list",
+    "hosts allow",
+    "vfs objects",
+    "veto files",
+)
 
 
 @dataclass(frozen=True)
@@ -24,6 +33,7 @@ class NodeConfig:
 
     users: tuple[LocalUser, ...] = ()
     groups: tuple[LocalGroup, ...] = ()
+    volumes: tuple[PoolVolume, ...] = ()
     version: str = ""
     is_clustered: bool = False
     settings: Mapping[str, str] = field(default_factory=dict)
@@ -37,11 +47,12 @@ def parse_config(data: Mapping[str, Any], previous: NodeConfig) -> NodeConfig:
     groups = tuple(
         LocalGroup(name, int(gid), tuple(filter(None, members.split(",")))) for name, gid, members in data["groups"]
     )
+    volumes = tuple(_parse_volume(name, lines) for name, lines in data["volumes"].items())
     if "samba" not in data:
-        return NodeConfig(users, groups)
+        return NodeConfig(users, groups, volumes)
     results = {name: Result(**result) for name, result in data["samba"].items()}
     version = re.search(r"\d+(\.\d+)+", results["version"].stdout)
-    config = replace(previous, users=users, groups=groups, version=version[0] if version else "?")
+    config = replace(previous, users=users, groups=groups, volumes=volumes, version=version[0] if version else "?")
     if error := failure_text(results["effective"], results["registry"], results["accounts"]):
         in_file = any(is_enabled(match[1]) for match in map(_CLUSTERING.match, data["clustering"]) if match)
         return replace(config, error=error, is_clustered=in_file or previous.is_clustered)
@@ -53,8 +64,16 @@ def parse_config(data: Mapping[str, Any], previous: NodeConfig) -> NodeConfig:
         error="",
         is_clustered=is_enabled(settings.get("clustering", "")),
         settings=settings,
-        shares=tuple(_file_shares(effective, parse_sections(results["registry"].stdout), settings)),
+        shares=tuple(_served_shares(effective, parse_sections(results["registry"].stdout), settings)),
         accounts=tuple(SambaAccount(name, is_disabled="D" in flags) for name, flags in accounts if "U" in flags),
+    )
+
+
+def _parse_volume(name: str, lines: list[str]) -> PoolVolume:
+    values = dict(line.split("=", 1) for line in lines)
+    snapshots = values.get("features.uss", "")
+    return PoolVolume(
+        name, is_started=values.get("status") == "1", serves_snapshots=snapshots == "enable" or is_enabled(snapshots)
     )
 
 
@@ -71,7 +90,7 @@ def parse_sections(text: str) -> Sections:
     return sections
 
 
-def _file_shares(effective: Sections, registry: Sections, settings: Mapping[str, str]) -> Iterator[SmbShare]:
+def _served_shares(effective: Sections, registry: Sections, settings: Mapping[str, str]) -> Iterator[SmbShare]:
     """Yield the shares that Samba serves, without printers and their drivers."""
     inherited = {name: settings[name] for name in _INHERITED if name in settings}
     if not is_enabled(settings.get("registry shares", "")):

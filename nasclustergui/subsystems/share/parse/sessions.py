@@ -58,6 +58,7 @@ def _files_by_process(data: Entry) -> dict[Process, list[OpenFile]]:
                 share_path=file["service_path"],
                 is_writing=handle["access_mask"]["WRITE_DATA"] or handle["access_mask"]["APPEND_DATA"],
                 is_exclusive=not (handle["sharemode"]["READ"] or handle["sharemode"]["WRITE"]),
+                denies_writing=not handle["sharemode"]["WRITE"],
                 oplock=handle["caching"]["text"],
                 locks=locks[file["fileid"]["inode"], _process(handle)],
                 opened_at=_timestamp(handle.get("opened_at")),

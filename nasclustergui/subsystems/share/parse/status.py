@@ -9,6 +9,7 @@ from typing import Any
 
 from nasclustergui.core.command import Result
 from nasclustergui.subsystems.share.model import Ctdb, CtdbFlag, CtdbMember, FailedCheck, PublicAddress, VolumeMount
+from nasclustergui.subsystems.share.mounts import mount_point
 from nasclustergui.subsystems.share.parse.failure import failure_text
 
 _MEMBER = re.compile(r"^pnn:(\d+) +(\S+) +(\S+)( \(THIS NODE\))?", re.MULTILINE)
@@ -34,7 +35,12 @@ class NodeStatus:
 
 
 def parse_status(data: Mapping[str, Any]) -> NodeStatus:
-    mounts = (*_parse_mounts(data["fstab"], is_mounted=False), *_parse_mounts(data["mounts"], is_mounted=True))
+    unit_volumes = (unit.partition("@")[2].removesuffix(".service") for unit in data["mount_units"])
+    mounts = (
+        *(VolumeMount(volume, mount_point(volume), is_mounted=False) for volume in unit_volumes),
+        *_parse_mounts(data["fstab"], is_mounted=False),
+        *_parse_mounts(data["mounts"], is_mounted=True),
+    )
     status = NodeStatus(tuple(data["daemons"]), tuple({mount.path: mount for mount in mounts}.values()))
     if "ctdb" not in data:
         return status

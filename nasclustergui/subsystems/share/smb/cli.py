@@ -3,18 +3,66 @@
 from __future__ import annotations
 
 from argparse import Namespace
+from dataclasses import fields
+from typing import Any
 
 from nasclustergui.console.exit_codes import Exit
-from nasclustergui.console.table import print_result
-from nasclustergui.core.codec import to_plain
+from nasclustergui.console.plan_command import run_plan_command
+from nasclustergui.console.table import print_result, print_table
+from nasclustergui.console.terminal import print_json, print_line
 from nasclustergui.core.i18n import _
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.share.cli.state import read_state
-from nasclustergui.subsystems.share.smb.columns import share_columns
+from nasclustergui.subsystems.share.cli.state import print_problems, read_configured_state, read_state
+from nasclustergui.subsystems.share.smb.columns import share_columns, share_json
+from nasclustergui.subsystems.share.smb.connect import connection_texts, server_addresses
+from nasclustergui.subsystems.share.smb.model import ShareSpec
+from nasclustergui.subsystems.share.smb.plans import plan_create_share, plan_delete_share, plan_edit_share
 from nasclustergui.ui.tables.columns import build_text_rows
 
 
 def list_shares(session: Session, options: Namespace) -> Exit:
-    shares = read_state(session).shares
-    print_result(options, to_plain(shares), build_text_rows(share_columns(), shares), empty_text=_("No SMB shares"))
+    state = read_configured_state(session)
+    data = [share_json(state, share) for share in state.shares]
+    print_result(options, data, build_text_rows(share_columns(state), state.shares), empty_text=_("No SMB shares"))
+    return print_problems(state, options)
+
+
+def show(session: Session, options: Namespace) -> Exit:
+    state = read_configured_state(session)
+    share = state.share(options.name)
+    addresses = server_addresses(state, share, session.profile)
+    texts = connection_texts(share, addresses[0])
+    if options.json:
+        connect = {system.lower(): text for system, text in texts.items()}
+        print_json(share_json(state, share) | {"addresses": addresses, "connect": connect})
+        return Exit.OK
+    print_table(build_text_rows(share_columns(state), [share]))
+    print_line()
+    for name, value in share.parameters.items():
+        print_line(f"{name} = {value}")
+    print_line()
+    for system, text in texts.items():
+        print_line(f"{system}: {text}")
     return Exit.OK
+
+
+def create(session: Session, options: Namespace) -> Exit:
+    spec = ShareSpec(options.name, **{"directory": options.name, **_given_settings(options)})
+    return run_plan_command(session, plan_create_share(read_state(session), spec, session.profile.name), options)
+
+
+def edit(session: Session, options: Namespace) -> Exit:
+    plan = plan_edit_share(read_state(session), options.name, _given_settings(options), session.profile.name)
+    return run_plan_command(session, plan, options)
+
+
+def delete(session: Session, options: Namespace) -> Exit:
+    plan = plan_delete_share(read_state(session), options.name, session.profile.name)
+    return run_plan_command(session, plan, options)
+
+
+def _given_settings(options: Namespace) -> dict[str, Any]:
+    values = {field.name: getattr(options, field.name, None) for field in fields(ShareSpec) if field.name != "name"}
+    return {
+        name: tuple(value) if isinstance(value, list) else value for name, value in values.items() if value is not None
+    }

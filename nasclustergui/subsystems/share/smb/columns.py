@@ -1,11 +1,59 @@
-"""The columns of the table of SMB shares."""
+"""SMB shares as table columns and as JSON data."""
 
 from __future__ import annotations
 
+from functools import partial
+from typing import Any
+
+from nasclustergui.core.codec import to_plain
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.share.model import SmbShare
-from nasclustergui.ui.tables.columns import STRETCH, Column
+from nasclustergui.subsystems.share.availability import serving_nodes, share_status
+from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.smb.parameters import share_spec
+from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
 
 
-def share_columns() -> list[Column[SmbShare]]:
-    return [Column(_("Name"), lambda share: share.name), Column(_("Path"), lambda share: share.path, width=STRETCH)]
+def share_columns(state: ShareState) -> list[Column[SmbShare]]:
+    return [
+        Column(_("Name"), lambda share: share.name, ColumnKind.NAME, width=170, icon="folder"),
+        Column(_("Status"), partial(share_status, state), ColumnKind.STATE, width=140),
+        Column(_("Directory"), _location_text, ColumnKind.ELIDED, width=190),
+        Column(_("Access"), _access_text, width=150),
+        Column(_("Users"), _users_text, width=STRETCH),
+        Column(_("Networks"), lambda share: share.value("hosts allow") or _("all"), width=130, hide_below=950),
+        Column(_("Sessions"), partial(_session_count, state), ColumnKind.COUNT),
+    ]
+
+
+def share_json(state: ShareState, share: SmbShare) -> dict[str, Any]:
+    return {
+        **to_plain(share_spec(share)),
+        "path": share.path,
+        "in_registry": share.in_registry,
+        "nodes": list(share.nodes),
+        "serving_nodes": serving_nodes(state, share),
+        "sessions": _session_count(state, share),
+        "parameters": dict(share.parameters),
+    }
+
+
+def _location_text(share: SmbShare) -> str | None:
+    return f"{share.volume}:/{share.directory}" if share.volume else share.path or None
+
+
+def _access_text(share: SmbShare) -> str:
+    if not share_spec(share).read_only:
+        return _("read and write")
+    return _("write list only") if share.value("write list") else _("read-only")
+
+
+def _users_text(share: SmbShare) -> str:
+    spec = share_spec(share)
+    everyone = _("all users and guests") if spec.guest else _("all users")
+    readers = (_("{name} (read-only)").format(name=name) for name in spec.readers)
+    return ", ".join([*(name for name in spec.users or [everyone] if name not in spec.readers), *readers])
+
+
+def _session_count(state: ShareState, share: SmbShare) -> int | None:
+    is_unknown = any(node.sessions_error for node in state.nodes if node.name in share.nodes)
+    return None if is_unknown else len(state.sessions_of(share))

@@ -1,23 +1,93 @@
-"""The table of SMB shares."""
+"""The table of SMB shares, and the details of the selected one."""
 
 from __future__ import annotations
 
-from nasclustergui.core.i18n import _
+from collections.abc import Sequence
+from functools import partial
+
+from nasclustergui.core.errors import NasError
+from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.profile import Profile
+from nasclustergui.core.text import printable
+from nasclustergui.subsystems.share.availability import serving_nodes
+from nasclustergui.subsystems.share.guards import configuration_error, require_admin_node
 from nasclustergui.subsystems.share.manager import ShareManager
+from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.smb.columns import share_columns
+from nasclustergui.subsystems.share.smb.dialogs import ConnectDialog, CreateShareDialog, EditShareDialog
+from nasclustergui.subsystems.share.smb.parameters import share_spec
+from nasclustergui.subsystems.share.smb.plans import plan_delete_share
+from nasclustergui.subsystems.share.table import SambaTable
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.pages.section import build_table
-from nasclustergui.ui.tables.action_table import ActionTable
-from nasclustergui.ui.tables.columns import build_rows
+from nasclustergui.ui.tables.action_table import RowAction
+from nasclustergui.ui.widgets.facts import Fact, FactCard
+from nasclustergui.ui.widgets.parts import Button, Row, button
 
 
-class SharesTable(ActionTable):
+class SharesTable(SambaTable[SmbShare]):
+    title = N_("SMB shares")
+    details_stay_below = True
+    columns = staticmethod(share_columns)
+    read_error = staticmethod(configuration_error)
+
     def __init__(self, reader: BackgroundReader[ShareManager], profile: Profile) -> None:
-        super().__init__(
-            reader=reader,
-            profile=profile,
-            loading_text=_("Loading shares…"),
-            tree=build_table(_("SMB shares"), share_columns()),
-            rows=lambda state, stale: build_rows(share_columns(), state.shares, lambda share: share.name, stale),
+        super().__init__(reader, profile)
+        self.details = FactCard(title="")
+        self.details_pane = self.details
+        self._create_button = button(_("Create share…"), "primary", "plus", on_click=partial(self.press, "create"))
+        self._setup_button = button(
+            _("Set up clustered SMB…"), "primary", "wrench", on_click=lambda: self.command.emit("share.setup")
         )
+        self._is_stale = False
+        self.tree.row_changed.connect(lambda _key: self._show_details())
+        self.action_requested.connect(self._show_how_to_connect)
+
+    def items(self, state: ShareState) -> Sequence[SmbShare]:
+        return state.shares
+
+    def item_key(self, item: SmbShare) -> str:
+        return item.name
+
+    def build_actions(self) -> list[RowAction]:
+        return [
+            RowAction("edit", _("Edit…"), "pencil", EditShareDialog, button=True),
+            RowAction("connect", _("How to connect…"), "link", button=True),
+            RowAction("create", _("Create share…"), "plus", CreateShareDialog, table_wide=True, group="create"),
+            RowAction("remove", _("Delete…"), "trash-2", plan_delete_share, kind="danger", group="delete"),
+        ]
+
+    def check(self) -> None:
+        require_admin_node(self.state)
+
+    def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
+        if not self.state.clustered_nodes:
+            return "share-2", _("No SMB shares"), _("Samba is not clustered on these nodes."), [self._setup_button]
+        text = _("A share offers a directory of a volume to Windows, macOS and Linux clients.")
+        return "share-2", _("No SMB shares"), text, [self._create_button]
+
+    def show_state(self, state: ShareState | None, error: NasError | None = None) -> None:
+        self._is_stale = error is not None
+        super().show_state(state, error)
+        self._show_details()
+
+    def _show_details(self) -> None:
+        share = self.selected_item(SmbShare)
+        self.details.setVisible(share is not None)
+        if share is not None:
+            self.details.show_facts(_share_facts(self.state, share), stale=self._is_stale)
+
+    def _show_how_to_connect(self, _action_id: str, row: Row) -> None:
+        assert isinstance(row.data, SmbShare)
+        self.show_dialog(ConnectDialog(self.state, row.data, self._profile, self.window()))
+
+
+def _share_facts(state: ShareState, share: SmbShare) -> list[Fact]:
+    spec = share_spec(share)
+    return [
+        Fact(_("Comment"), printable(spec.comment)),
+        Fact(_("Path"), printable(share.path)),
+        Fact(_("Served by"), ", ".join(serving_nodes(state, share))),
+        Fact(_("Recycle bin"), _("yes") if spec.recycle_bin else _("no")),
+        Fact(_("Previous versions"), _("yes") if spec.previous_versions else _("no")),
+        Fact(_("Defined in"), _("Samba's registry") if share.in_registry else "smb.conf"),
+    ]

@@ -18,7 +18,6 @@ from nasclustergui.subsystems.etcd.access.plans import plan_disable_auth
 from nasclustergui.subsystems.etcd.access.read import TlsState, read_access
 from nasclustergui.subsystems.etcd.access.view import rows
 from nasclustergui.subsystems.etcd.access.view.certificates import CertificatesPane
-from nasclustergui.subsystems.etcd.dialogs.password_fields import password_edit
 from nasclustergui.subsystems.etcd.page.section import EtcdReader, EtcdSection
 from nasclustergui.subsystems.etcd.page.table_pane import TablePane
 from nasclustergui.subsystems.etcd.store import Store
@@ -41,6 +40,7 @@ from nasclustergui.ui.widgets.parts import (
     label,
     row,
 )
+from nasclustergui.ui.widgets.password_fields import password_edit
 
 REFRESH_INTERVAL_MS = 10_000
 _VIEW_IDS = ("users", "roles", "certificates")

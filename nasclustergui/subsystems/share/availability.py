@@ -1,0 +1,84 @@
+"""Which nodes serve a share, and the resulting status of shares and nodes."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.share.model import CtdbFlag, ShareNode, ShareState, SmbShare, is_enabled
+from nasclustergui.ui.theme.states import DisplayState
+
+Status = tuple[DisplayState, str]
+
+
+def node_status(state: ShareState, name: str) -> Status:
+    """Return the status of a share node, or of a CTDB member that is not one."""
+    node = state.node(name)
+    member = state.member(name)
+    if node and not node.error and node.is_clustered and not node.ctdb_running:
+        return DisplayState.CRITICAL, _("CTDB stopped")
+    if member and member.flags:
+        return _flag_status(member.flags[0])
+    if node is None or node.error or node.ctdb_error or (node.is_clustered and member is None):
+        return DisplayState.UNKNOWN, _("Unknown")
+    if member and state.ctdb and state.ctdb.in_recovery:
+        return DisplayState.WAITING, _("In recovery")
+    if not node.smbd_running and (node.is_clustered or member is None):
+        return DisplayState.CRITICAL if node.is_clustered else DisplayState.STOPPED, _("Samba stopped")
+    return DisplayState.OK, _("Healthy") if member else _("Standalone")
+
+
+def _flag_status(flag: CtdbFlag) -> Status:
+    return {
+        CtdbFlag.DISCONNECTED: (DisplayState.CRITICAL, _("Disconnected")),
+        CtdbFlag.UNKNOWN: (DisplayState.UNKNOWN, _("Unknown")),
+        CtdbFlag.BANNED: (DisplayState.CRITICAL, _("Banned")),
+        CtdbFlag.STOPPED: (DisplayState.MAINTENANCE, _("Stopped")),
+        CtdbFlag.UNHEALTHY: (DisplayState.CRITICAL, _("Unhealthy")),
+        CtdbFlag.DISABLED: (DisplayState.MAINTENANCE, _("Disabled")),
+    }[flag]
+
+
+def node_names(state: ShareState) -> list[str]:
+    """Return the nodes with Samba, and any further members of CTDB."""
+    members = state.ctdb.members if state.ctdb else ()
+    return list(dict.fromkeys([*(node.name for node in state.samba_nodes), *(member.node for member in members)]))
+
+
+def healthy_nodes(state: ShareState) -> list[ShareNode]:
+    return [node for node in state.nodes if node_status(state, node.name)[0] is DisplayState.OK]
+
+
+def lacks_mount(node: ShareNode, share: SmbShare) -> bool:
+    if not share.volume or share.uses_libgfapi or node.error or node.name in share.differing_nodes:
+        return False
+    mount = node.mount_of(share.path)
+    return mount is None or not mount.is_mounted
+
+
+def is_volume_stopped(state: ShareState, share: SmbShare) -> bool:
+    volume = state.volumes.get(share.volume)
+    return volume is not None and not volume.is_started
+
+
+def is_switched_off(share: SmbShare) -> bool:
+    return not is_enabled(share.value("available", "yes"))
+
+
+def serving_nodes(state: ShareState, share: SmbShare) -> list[str]:
+    if is_volume_stopped(state, share) or is_switched_off(share):
+        return []
+    nodes = (node for node in healthy_nodes(state) if node.smbd_running and node.name in share.nodes)
+    return [node.name for node in nodes if not lacks_mount(node, share)]
+
+
+def share_status(state: ShareState, share: SmbShare, failed: Collection[str] = ()) -> Status:
+    """Return the share's status, or what it would be without the `failed` nodes."""
+    serving = [name for name in serving_nodes(state, share) if name not in failed]
+    if is_switched_off(share):
+        return DisplayState.STOPPED, _("Disabled")
+    if not serving:
+        return DisplayState.CRITICAL, _("Unavailable")
+    if len(serving) < len(share.nodes):
+        return DisplayState.WARNING, _("Degraded")
+    return DisplayState.OK, _("Available")

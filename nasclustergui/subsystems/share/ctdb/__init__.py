@@ -1,0 +1,1 @@
+"""CTDB's nodes and floating addresses."""

@@ -1,0 +1,31 @@
+"""The commands for CTDB's nodes and addresses."""
+
+from __future__ import annotations
+
+from argparse import Namespace
+
+from nasclustergui.console.exit_codes import Exit
+from nasclustergui.console.plan_command import run_plan_command
+from nasclustergui.console.table import print_result
+from nasclustergui.session.session import Session
+from nasclustergui.subsystems.share.availability import node_names
+from nasclustergui.subsystems.share.cli.state import print_problems, read_state
+from nasclustergui.subsystems.share.ctdb.columns import node_columns, node_json
+from nasclustergui.subsystems.share.ctdb.plans import plan_enable_node, plan_move_address
+from nasclustergui.ui.tables.columns import build_text_rows
+
+
+def list_nodes(session: Session, options: Namespace) -> Exit:
+    state = read_state(session)
+    names = node_names(state)
+    print_result(options, [node_json(state, name) for name in names], build_text_rows(node_columns(state), names))
+    return print_problems(state, options)
+
+
+def move_address(session: Session, options: Namespace) -> Exit:
+    plan = plan_move_address(read_state(session), options.address, options.node, session.profile.name)
+    return run_plan_command(session, plan, options)
+
+
+def enable_node(session: Session, options: Namespace) -> Exit:
+    return run_plan_command(session, plan_enable_node(read_state(session), options.node, session.profile.name), options)

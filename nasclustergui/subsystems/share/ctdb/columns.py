@@ -1,0 +1,58 @@
+"""The share nodes as table columns and as JSON data."""
+
+from __future__ import annotations
+
+from functools import partial
+from typing import Any
+
+from nasclustergui.core.codec import to_plain
+from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.share.availability import node_status
+from nasclustergui.subsystems.share.model import ShareNode, ShareState
+from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
+from nasclustergui.ui.theme.states import DisplayState
+
+
+def node_columns(state: ShareState) -> list[Column[str]]:
+    """Return the columns for a list of node names."""
+    leader = state.ctdb.leader if state.ctdb else ""
+    return [
+        Column(
+            _("Node"),
+            lambda name: (name, _("leader") if name == leader else ""),
+            ColumnKind.NAME,
+            width=160,
+            icon="server",
+        ),
+        Column(_("Status"), partial(node_status, state), ColumnKind.STATE, width=160),
+        Column(_("Floating addresses"), lambda name: ", ".join(state.addresses_on(name)) or None, width=200),
+        Column(_("Sessions"), partial(_session_count, state), ColumnKind.COUNT),
+        Column(_("Version"), lambda name: _node(state, name).samba_version or None, hide_below=900),
+        Column(_("Details"), lambda name: _node(state, name).fault_text or None, width=STRETCH),
+    ]
+
+
+def node_json(state: ShareState, name: str) -> dict[str, Any]:
+    node = _node(state, name)
+    member = state.member(name)
+    return {
+        "node": name,
+        "healthy": node_status(state, name)[0] is DisplayState.OK,
+        "ctdb_flags": [flag.lower() for flag in member.flags] if member else None,
+        "leader": state.ctdb is not None and state.ctdb.leader == name,
+        "addresses": state.addresses_on(name),
+        "sessions": _session_count(state, name),
+        "failed_checks": to_plain(node.failed_checks),
+        "version": node.samba_version,
+        "domain": node.domain,
+        "error": node.fault_text,
+    }
+
+
+def _node(state: ShareState, name: str) -> ShareNode:
+    return state.node(name) or ShareNode(name, error=_("It is not listed as a share node in the profile."))
+
+
+def _session_count(state: ShareState, name: str) -> int | None:
+    node = _node(state, name)
+    return None if node.error or node.sessions_error else len(state.sessions_on(name))

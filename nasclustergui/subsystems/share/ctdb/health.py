@@ -1,0 +1,96 @@
+"""The problems of CTDB and of single share nodes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from nasclustergui.core.events import Action, Problem, Severity, Urgency
+from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.subsystems.share.availability import healthy_nodes, node_names, node_status
+from nasclustergui.subsystems.share.model import Ctdb, ShareNode, ShareState
+from nasclustergui.ui.theme.states import DisplayState
+
+OUTAGE_KEY = "share/ctdb/outage"
+
+
+def show_nodes_action(node: str = "") -> Action:
+    return Action("share.nodes", subject=node, label=_("Show nodes"))
+
+
+def ctdb_problems(state: ShareState) -> Iterator[Problem]:
+    healthy = {node.name for node in healthy_nodes(state)}
+    if state.clustered_nodes and not any(node.name in healthy for node in state.clustered_nodes):
+        yield _outage_problem(state)
+    if state.ctdb:
+        yield from _cluster_problems(state, state.ctdb)
+    for name in node_names(state):
+        yield from _node_problems(state, state.node(name) or ShareNode(name))
+
+
+def _outage_problem(state: ShareState) -> Problem:
+    title = _("No CTDB node is known to be healthy")
+    text = next((node.fault_text for node in state.clustered_nodes if node.fault_text), "")
+    if state.ctdb and state.ctdb.in_recovery:
+        title = _("CTDB is in recovery")
+        text = _("Clients wait until it has finished. If it lasts, check that the volume with the cluster lock works.")
+    return Problem(
+        OUTAGE_KEY, Severity.CRITICAL, title, text, action=show_nodes_action(), urgency=Urgency.SERVICE_OUTAGE
+    )
+
+
+def _cluster_problems(state: ShareState, ctdb: Ctdb) -> Iterator[Problem]:
+    leaders = sorted({node.ctdb_leader for node in state.nodes} - {""})
+    if len(leaders) > 1 and not ctdb.in_recovery:
+        yield Problem(
+            key="share/ctdb/split",
+            severity=Severity.CRITICAL,
+            title=_("CTDB has several leaders: {nodes}").format(nodes=summarize_names(leaders)),
+            text=_("Clients on different nodes can change the same file at once, which corrupts it."),
+            todo=(_("Check the network between the nodes, and that their nodes files are identical."),),
+            action=show_nodes_action(),
+        )
+    if unassigned := [address.address for address in ctdb.addresses if not address.node]:
+        yield Problem(
+            key="share/ctdb/addresses",
+            severity=Severity.CRITICAL,
+            title=_("No node holds {addresses}").format(addresses=summarize_names(unassigned)),
+            text=_("The node must be healthy and have the address in its public_addresses file."),
+            action=show_nodes_action(),
+            caused_by_problems=(OUTAGE_KEY,),
+        )
+    if not ctdb.cluster_lock and len(ctdb.members) > 1:
+        yield Problem(
+            key="share/ctdb/lock",
+            severity=Severity.WARN,
+            title=_("CTDB has no cluster lock"),
+            text=_("If the network splits, both sides keep serving the same files and addresses."),
+            todo=(_("Set “cluster lock” in ctdb.conf to a file on a replicated volume."),),
+            action=show_nodes_action(),
+        )
+
+
+def _node_problems(state: ShareState, node: ShareNode) -> Iterator[Problem]:
+    display_state, status = node_status(state, node.name)
+    action = show_nodes_action(node.name)
+    if display_state is DisplayState.MAINTENANCE:
+        action = Action("share.nodes.enable", subject=node.name, label=_("Enable…"))
+    if display_state in (DisplayState.CRITICAL, DisplayState.MAINTENANCE):
+        title = _("{node} does not serve shares: {status}").format(node=node.name, status=status)
+    elif node.failed_checks:
+        title = _("A CTDB check fails on {node}").format(node=node.name)
+    elif node.fault_text and display_state is not DisplayState.WAITING:
+        title = _("Samba cannot be read on {node}").format(node=node.name)
+    else:
+        return
+    yield Problem(
+        key=f"share/nodes/{node.name}",
+        severity=Severity.WARN,
+        title=title,
+        text=node.fault_text,
+        todo=(_("“ctdb status” and “ctdb scriptstatus” on the node show more."),) if node.ctdb_running else (),
+        action=action,
+        subject=node.name,
+        explained_by=node.name,
+        nodes=(node.name,),
+        caused_by_problems=(OUTAGE_KEY,),
+    )

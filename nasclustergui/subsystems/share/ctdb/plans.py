@@ -1,0 +1,84 @@
+"""Plan to move a floating address, or to return a node to service."""
+
+from __future__ import annotations
+
+from nasclustergui.core.command import Command
+from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NotFound
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _, join_sentences
+from nasclustergui.core.plan import Consequence, Plan, Risk, Step
+from nasclustergui.core.postcondition import Postcondition
+from nasclustergui.core.recipe import replannable
+from nasclustergui.subsystems.share.availability import healthy_nodes
+from nasclustergui.subsystems.share.model import DRIVER, CtdbFlag, CtdbMember, ShareState
+from nasclustergui.subsystems.share.texts import connected_text, unsaved_files_text
+
+RESUME_COMMANDS = {CtdbFlag.STOPPED: "continue", CtdbFlag.DISABLED: "enable"}
+_TOUCHES = ("share/addresses",)
+
+
+@replannable
+def plan_move_address(state: ShareState, address: str, node: str, cluster: str) -> Plan:
+    names = {"address": address, "node": node}
+    target = _require_member(state, node)
+    current = next((entry for entry in state.addresses if entry.address == address), None)
+    if current is None:
+        raise NotFound(_("CTDB has no floating address {address}.").format(**names), field="address")
+    is_held_text = _("{node} holds {address}").format(**names)
+    if current.node == node:
+        raise AlreadyInEffect(join_sentences(is_held_text), field="node")
+    if node not in current.candidates or state.node(node) not in healthy_nodes(state):
+        hint = _("The node must be healthy and have the address in its public_addresses file.")
+        raise InvalidInput(_("{node} cannot take over {address}.").format(**names), field="node", hint=hint)
+    title = _("Move {address} to {node}").format(**names)
+    step = Step(
+        title, node, Command(("ctdb", "moveip", address, str(target.number)), timeout=90.0), DRIVER, risk=Risk.CAUTION
+    )
+    sessions = state.sessions_on(current.node)
+    files = (file for session in sessions for file in session.files)
+    text = join_sentences(connected_text(sessions), unsaved_files_text(files)) if sessions else ""
+    return Plan(
+        title=title,
+        cluster=cluster,
+        steps=(step.verified_by(Postcondition(is_held_text, "ctdb-holds-address", names, timeout=60.0)),),
+        consequences=(
+            Consequence(Severity.WARN, _("Clients that use {address} must reconnect").format(**names), text),
+            Consequence(Severity.INFO, _("CTDB may move it again the next time it balances the addresses")),
+        ),
+        undo=_("Move the address back."),
+        touches=_TOUCHES,
+        icon="arrow-left-right",
+    )
+
+
+@replannable
+def plan_enable_node(state: ShareState, node: str, cluster: str) -> Plan:
+    member = _require_member(state, node)
+    title = _("Enable {node} in CTDB").format(node=node)
+    is_enabled_text = _("{node} is neither disabled nor stopped in CTDB").format(node=node)
+    steps = tuple(
+        Step(title, node, Command(("ctdb", word), timeout=120.0), DRIVER, risk=Risk.CAUTION)
+        for flag, word in RESUME_COMMANDS.items()
+        if flag in member.flags
+    )
+    if not steps:
+        raise AlreadyInEffect(join_sentences(is_enabled_text))
+    plan = Plan(
+        title=title,
+        cluster=cluster,
+        steps=steps,
+        consequences=(
+            Consequence(Severity.WARN, _("Addresses may move to the node, and their clients must reconnect")),
+        ),
+        undo=_("Run “ctdb disable” on the node."),
+        touches=_TOUCHES,
+        icon="play",
+    )
+    return plan.verified_by(Postcondition(is_enabled_text, "ctdb-node-enabled", {"node": node}, timeout=60.0))
+
+
+def _require_member(state: ShareState, node: str) -> CtdbMember:
+    member = state.member(node)
+    if member is None or state.node(node) is None or CtdbFlag.DISCONNECTED in member.flags:
+        raise InvalidInput(_("{node} is not a share node that is connected to CTDB.").format(node=node), field="node")
+    return member

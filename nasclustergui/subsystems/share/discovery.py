@@ -1,0 +1,78 @@
+"""Find Samba and CTDB on nodes that the profile does not list as share nodes, and find CTDB's other members."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Mapping
+from dataclasses import replace
+from typing import TYPE_CHECKING
+
+from nasclustergui.core.i18n import _
+from nasclustergui.core.job import Job
+from nasclustergui.core.profile import NodeService, with_service_nodes
+from nasclustergui.machines.daemons.catalog import CTDB, ClusterService
+from nasclustergui.machines.daemons.coverage import DaemonInventory, Gap, missing_node_gap, unchecked_service_gap
+from nasclustergui.machines.daemons.detection import Detection, Neighbour, ProfileOffer, is_local
+from nasclustergui.machines.daemons.model import NodeDaemons
+
+if TYPE_CHECKING:
+    from nasclustergui.remote.ssh.node import SshNode
+    from nasclustergui.subsystems.share.model import ShareState
+
+SAMBA = ClusterService("samba", "Samba", ("smbd",))
+SERVICES = (CTDB, SAMBA)
+
+
+def find_gaps(state: ShareState | None, inventory: DaemonInventory) -> Iterator[Gap]:
+    for node, daemons in inventory.nodes_running(CTDB):
+        if any(daemon.in_container for daemon in daemons):
+            yield unchecked_service_gap(
+                CTDB, node, _("It runs in a container."), _("Check it with its own tools before a reboot.")
+            )
+    for node, service in _unlisted_nodes(inventory).items():
+        reason = _("Only nodes that the profile lists as share nodes are checked.")
+        gap = unchecked_service_gap(
+            service, node, reason, _("Add them to the share nodes in the profile."), profile_can_fix=True
+        )
+        # Many NAS machines run a Samba of their own, on which the cluster does not depend.
+        yield replace(gap, blocks=frozenset()) if service is SAMBA else gap
+    members = state.ctdb.members if state and state.ctdb else ()
+    names = [
+        member.node if inventory.profile.node(member.node) else inventory.find_node_by_address([member.address])
+        for member in members
+    ]
+    if not inventory.could_be_offline_nodes(names):
+        for member, name in zip(members, names, strict=True):
+            if not name:
+                yield missing_node_gap(CTDB, member.address, _("Its mounts and users cannot be checked."))
+
+
+def detect(node: SshNode, scan: NodeDaemons, job: Job) -> Detection:
+    """Return the other members of the node's CTDB cluster."""
+    from nasclustergui.subsystems.share.parse.status import parse_status
+    from nasclustergui.subsystems.share.read import query_node
+
+    if not scan.daemons_of(CTDB.id):
+        return Detection()
+    status = query_node(node, "status", parse_status, job)
+    neighbours = (
+        Neighbour((member.address,), confirmed=member.is_active)
+        for member in (status.ctdb.members if status.ctdb else ())
+        if member.address != status.private_address and not is_local(member.address)
+    )
+    return Detection(tuple(neighbours))
+
+
+def extend_profile(inventory: DaemonInventory, _detections: Mapping[str, Detection]) -> ProfileOffer:
+    new_nodes = _unlisted_nodes(inventory)
+    profile = with_service_nodes(inventory.profile, NodeService.SHARE, (*inventory.profile.share.nodes, *new_nodes))
+    return ProfileOffer(profile, (_("Share nodes: {nodes}").format(nodes=", ".join(new_nodes)),) if new_nodes else ())
+
+
+def _unlisted_nodes(inventory: DaemonInventory) -> dict[str, ClusterService]:
+    """Return each unlisted node with the first of `SERVICES` that it runs outside a container."""
+    found: dict[str, ClusterService] = {}
+    for service in SERVICES:
+        for node, daemons in inventory.nodes_running(service):
+            if node not in inventory.profile.share.nodes and not all(daemon.in_container for daemon in daemons):
+                found.setdefault(node, service)
+    return found

@@ -1,0 +1,44 @@
+"""Choose the nodes for a change, or refuse it."""
+
+from __future__ import annotations
+
+from nasclustergui.core.errors import InvalidInput, NasError
+from nasclustergui.core.i18n import _, join_sentences, summarize_names
+from nasclustergui.subsystems.share.model import ShareNode, ShareState
+
+
+def require_admin_node(state: ShareState) -> ShareNode:
+    """Return a node on which Samba's clustered databases can be changed."""
+    if not state.clustered_nodes:
+        raise InvalidInput(_("Samba is not clustered on these nodes."), hint=_("Set up clustered SMB first."))
+    usable = [node for node in state.clustered_nodes if node.ctdb_leader and not node.config_error]
+    if not usable:
+        hint = _("Shares and users are stored in CTDB's databases. Check CTDB on the nodes.")
+        raise InvalidInput(_("CTDB is not ready on any node."), hint=hint)
+    return min(usable, key=lambda node: bool(node.failed_checks))
+
+
+def require_all_members(state: ShareState) -> tuple[ShareNode, ...]:
+    """Return the clustered nodes, for a change that none of them may miss."""
+    require_admin_node(state)
+    assert state.ctdb is not None
+    readable = {node.name for node in state.nodes if not node.error}
+    if missing := [member.node for member in state.ctdb.members if member.node not in readable]:
+        text = _("This change must reach all CTDB nodes, but these cannot be read: {nodes}.")
+        hint = _("They must be online, and listed as share nodes in the cluster settings.")
+        raise InvalidInput(text.format(nodes=summarize_names(missing)), hint=hint)
+    return tuple(node for node in state.clustered_nodes if not node.error)
+
+
+def configuration_error(state: ShareState) -> NasError | None:
+    """Return why the shares and users are unknown or out of date, or None if they are current."""
+    reasons = [node.error or node.config_error for node in state.clustered_nodes or state.samba_nodes]
+    if not reasons or not all(reasons):
+        return None
+    return NasError(_("Samba's configuration cannot be read on any node."), hint=reasons[0])
+
+
+def sessions_error(state: ShareState) -> NasError | None:
+    """Return why the list of sessions is incomplete, or None."""
+    reason = next((node.sessions_error for node in state.nodes if node.sessions_error), "")
+    return NasError(join_sentences(_("The SMB sessions cannot be read")), hint=reason) if reason else None

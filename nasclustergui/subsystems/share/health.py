@@ -1,0 +1,26 @@
+"""The problems of shares, CTDB and accounts."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+
+from nasclustergui.core.events import Problem
+from nasclustergui.core.state_cache import cached_while_unchanged
+from nasclustergui.subsystems.share.ctdb.health import ctdb_problems
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.smb.health import share_problems
+from nasclustergui.subsystems.share.users.health import account_problems
+
+
+def problems(state: ShareState, unreachable: Collection[str] = ()) -> tuple[Problem, ...]:
+    return _sorted_problems(state)
+
+
+@cached_while_unchanged
+def _sorted_problems(state: ShareState) -> list[Problem]:
+    found = [
+        *ctdb_problems(state),
+        *share_problems(state),
+        *account_problems(state),
+    ]
+    return sorted(found, key=lambda problem: -problem.severity)

@@ -1,0 +1,79 @@
+"""The effect of failed nodes on shares, floating addresses and connected users."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
+from nasclustergui.core.impact import Effect, FailureScenario, Harm
+from nasclustergui.subsystems.share.availability import healthy_nodes, serving_nodes
+from nasclustergui.subsystems.share.model import PublicAddress, ShareState
+from nasclustergui.subsystems.share.texts import connected_text, unsaved_files_text
+
+
+def impact(state: ShareState, scenario: FailureScenario) -> Iterator[Effect]:
+    yield from _unknown_effects(state, scenario)
+    yield from _share_effects(state, scenario)
+    yield from _address_effects(state, scenario)
+    yield from _session_effects(state, scenario)
+
+
+def critical_node_sets(state: ShareState, losses: int) -> Iterator[frozenset[str]]:
+    node_sets = {frozenset(serving_nodes(state, share)) for share in state.shares if share.is_cluster_wide}
+    node_sets.update(possible_holders(state, address) for address in state.addresses)
+    return (nodes for nodes in node_sets if 0 < len(nodes) <= losses)
+
+
+def possible_holders(state: ShareState, address: PublicAddress) -> frozenset[str]:
+    return frozenset(node.name for node in healthy_nodes(state) if node.name in address.candidates)
+
+
+def _unknown_effects(state: ShareState, scenario: FailureScenario) -> Iterator[Effect]:
+    if state.ctdb and state.ctdb.in_recovery and any(map(state.member, scenario.nodes)):
+        yield Effect(Harm.UNKNOWN, _("CTDB is in recovery"), temporary=True)
+        return
+    for node in state.nodes:
+        reason = node.error or node.ctdb_error or node.sessions_error
+        if node.smbd_running and (node.ctdb_leader or not node.is_clustered):
+            reason = reason or node.config_error
+        if reason and node.name in scenario.nodes:
+            yield Effect(Harm.UNKNOWN, _("Samba cannot be read on {node}").format(node=node.name), reason)
+
+
+def _share_effects(state: ShareState, scenario: FailureScenario) -> Iterator[Effect]:
+    names: dict[tuple[frozenset[str], bool], list[str]] = {}
+    for share in state.shares:
+        serving = frozenset(serving_nodes(state, share))
+        if serving & scenario.nodes:
+            names.setdefault((serving - scenario.offline_nodes, share.is_cluster_wide), []).append(share.name)
+    for (survivors, is_cluster_wide), shares in names.items():
+        values = {"shares": summarize_names(shares), "nodes": summarize_names(sorted(survivors))}
+        if not is_cluster_wide:  # No other node could take over, so this must not rule out every reboot.
+            yield Effect(Harm.DEGRADED, _("The node's own SMB shares would be unavailable: {shares}").format(**values))
+        elif survivors:
+            title = _("{nodes} would keep serving these SMB shares: {shares}").format(**values)
+            yield Effect(Harm.REDUCED_REDUNDANCY, title, related_nodes=survivors)
+        else:
+            yield Effect(Harm.OUTAGE, _("These SMB shares would be unavailable: {shares}").format(**values))
+
+
+def _address_effects(state: ShareState, scenario: FailureScenario) -> Iterator[Effect]:
+    for address in state.addresses:
+        holders = possible_holders(state, address)
+        survivors = holders - scenario.offline_nodes
+        if not survivors and scenario.nodes & {address.node, *holders}:
+            yield Effect(Harm.OUTAGE, _("No node could take over {address}").format(address=address.address))
+        elif address.node in scenario.nodes:
+            title = _("{address} would move to another node").format(address=address.address)
+            yield Effect(Harm.DEGRADED, title, related_nodes=survivors)
+
+
+def _session_effects(state: ShareState, scenario: FailureScenario) -> Iterator[Effect]:
+    if sessions := [session for session in state.sessions if session.node in scenario.nodes]:
+        title = ngettext("{n} SMB session would be interrupted", "{n} SMB sessions would be interrupted", len(sessions))
+        files = (file for session in sessions for file in session.files)
+        yield Effect(
+            Harm.DEGRADED,
+            title.format(n=len(sessions)),
+            join_sentences(connected_text(sessions), unsaved_files_text(files)),
+        )

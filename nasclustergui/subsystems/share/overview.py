@@ -1,0 +1,72 @@
+"""What the Overview, the Nodes page and the status bar show of the shares."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from nasclustergui.core.errors import NasError
+from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.profile import Profile
+from nasclustergui.core.units import DASH
+from nasclustergui.subsystem import NodeComponent, OverviewTile
+from nasclustergui.subsystems.share.availability import node_status, serving_nodes
+from nasclustergui.subsystems.share.health import problems
+from nasclustergui.subsystems.share.model import CtdbFlag, ShareState
+from nasclustergui.subsystems.share.texts import session_count_text
+from nasclustergui.ui.theme.states import DisplayState
+
+
+def _available_count(state: ShareState) -> int:
+    return sum(bool(serving_nodes(state, share)) for share in state.shares)
+
+
+def overview_tiles(state: ShareState | None, error: NasError | None) -> tuple[OverviewTile, ...]:
+    if state is None:
+        return (OverviewTile("share-2", _("SMB shares"), DASH, footer=_("no data yet"), state=DisplayState.UNKNOWN),)
+    worst = next(iter(problems(state)), None)
+    display_state = worst.severity.name.lower() if worst else DisplayState.OK
+    tile = OverviewTile(
+        icon="share-2",
+        title=_("SMB shares"),
+        value=str(_available_count(state)),
+        unit=_("of {total} available").format(total=len(state.shares)),
+        footer=worst.title if worst else session_count_text(len(state.sessions)),
+        state=DisplayState.STALE if error else display_state,
+        stale=error is not None,
+    )
+    return (tile,) if state.shares else ()
+
+
+def health_summary(state: ShareState) -> str:
+    total = len(state.shares)
+    text = ngettext("{available} of {n} SMB share available", "{available} of {n} SMB shares available", total)
+    return text.format(available=_available_count(state), n=total) if total else ""
+
+
+def version(state: ShareState) -> str:
+    versions = sorted({node.samba_version for node in state.nodes if node.samba_version})
+    return f"Samba {'/'.join(versions)}" if versions else ""
+
+
+def online_nodes(state: ShareState) -> frozenset[str]:
+    members = state.ctdb.members if state.ctdb else ()
+    return frozenset(member.node for member in members if CtdbFlag.DISCONNECTED not in member.flags)
+
+
+def node_components(state: ShareState, profile: Profile) -> Iterator[NodeComponent]:
+    for node in state.samba_nodes:
+        display_state, status = node_status(state, node.name)
+        is_faulty = display_state is DisplayState.CRITICAL
+        remarks = state.addresses_on(node.name)
+        if sessions := state.sessions_on(node.name):
+            remarks.append(session_count_text(len(sessions)))
+        yield NodeComponent(
+            node.name,
+            state=DisplayState.WARNING if is_faulty else DisplayState.OK,
+            status_text=_("Shares offline") if is_faulty else "",
+            name="Samba",
+            icon="share-2",
+            key="share/smb",
+            row=(display_state, status, ", ".join(remarks)),
+            stale=bool(node.error),
+        )

@@ -1,0 +1,33 @@
+"""What the search finds on the Shares page."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import partial
+
+from nasclustergui.core.i18n import _
+from nasclustergui.core.search import SearchItem, SearchKind
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.users.model import smb_users
+
+_action = partial(SearchItem, kind=SearchKind.ACTION)
+
+
+def search_items(state: ShareState) -> Iterator[SearchItem]:
+    general = partial(_action, subject="SMB")
+    yield general(_("Create share…"), "share.smb.create", icon="plus", keywords="create new share samba")
+    yield general(_("Add user…"), "share.users.create", icon="user-plus", keywords="add new user samba")
+    yield general(_("Sessions"), "share.sessions", icon="users", keywords="sessions clients connected smbstatus")
+    yield general(_("Open files"), "share.files", icon="file-text", keywords="open files locks locked")
+    for share in state.shares:
+        category = _("SMB share")
+        yield SearchItem(share.name, f"share.smb:{share.name}", icon="folder", category=category, keywords=share.path)
+        yield _action(_("Edit…"), f"share.smb.edit:{share.name}", icon="pencil", subject=share.name, category=category)
+    for user in smb_users(state):
+        category = _("SMB user")
+        yield SearchItem(user.name, f"share.users:{user.name}", icon="user", category=category)
+        yield _action(
+            _("Change password…"), f"share.users.edit:{user.name}", icon="key", subject=user.name, category=category
+        )
+    for address in state.addresses:
+        yield SearchItem(address.address, f"share.nodes:{address.node}", icon="globe", category=_("Floating address"))

@@ -1,0 +1,1 @@
+"""SMB sessions and their open files."""

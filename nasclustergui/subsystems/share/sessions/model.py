@@ -1,0 +1,29 @@
+"""Open files together with their sessions."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from nasclustergui.subsystems.share.model import OpenFile, ShareState, SmbSession
+
+
+class FileHandle(NamedTuple):
+    """`shares` are those of the session that the file may be in, since smbstatus reports only the share's path."""
+
+    session: SmbSession
+    file: OpenFile
+    shares: tuple[str, ...]
+
+    @property
+    def id(self) -> str:
+        return f"{self.session.id}-{self.file.id}"
+
+
+def file_handles(state: ShareState) -> list[FileHandle]:
+    handles = []
+    for session in state.sessions:
+        shares = list(filter(None, map(state.find_share, session.shares)))
+        for file in session.files:
+            matching = tuple(share.name for share in shares if file.is_in(share))
+            handles.append(FileHandle(session, file, matching or session.shares))
+    return handles

@@ -1,0 +1,54 @@
+"""The tables of sessions and open files."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+
+from nasclustergui.core.i18n import N_, _
+from nasclustergui.subsystems.share.guards import sessions_error
+from nasclustergui.subsystems.share.model import ShareState, SmbSession
+from nasclustergui.subsystems.share.sessions.columns import file_columns, session_columns
+from nasclustergui.subsystems.share.sessions.model import FileHandle, file_handles
+from nasclustergui.subsystems.share.sessions.plans import plan_close_file, plan_close_session
+from nasclustergui.subsystems.share.table import SambaTable
+from nasclustergui.ui.tables.action_table import RowAction
+from nasclustergui.ui.tables.columns import Column
+from nasclustergui.ui.widgets.parts import Button
+
+
+class SessionsTable(SambaTable[SmbSession]):
+    title = N_("Sessions")
+    read_error = staticmethod(sessions_error)
+
+    def columns(self, state: ShareState) -> list[Column[SmbSession]]:
+        return session_columns()
+
+    def items(self, state: ShareState) -> Sequence[SmbSession]:
+        return state.sessions
+
+    def item_key(self, item: SmbSession) -> str:
+        return item.id
+
+    def build_actions(self) -> list[RowAction]:
+        return [RowAction("remove", _("Close session…"), "unplug", plan_close_session)]
+
+    def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
+        return "users", _("No SMB sessions"), _("NFS clients are not listed here."), []
+
+
+class OpenFilesTable(SambaTable[FileHandle]):
+    title = N_("Open files")
+    read_error = staticmethod(sessions_error)
+    items = staticmethod(file_handles)
+
+    def columns(self, state: ShareState) -> list[Column[FileHandle]]:
+        return file_columns()
+
+    def item_key(self, item: FileHandle) -> str:
+        return item.id
+
+    def build_actions(self) -> list[RowAction]:
+        return [RowAction("remove", _("Close file…"), "lock-open", plan_close_file)]
+
+    def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
+        return "file-text", _("No open files"), _("NFS clients are not listed here."), []

@@ -1,0 +1,31 @@
+"""How clients connect to a share."""
+
+from __future__ import annotations
+
+import shlex
+from urllib.parse import quote
+
+from nasclustergui.core.profile import Profile
+from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.subsystems.share.smb.parameters import share_spec
+
+
+def server_addresses(state: ShareState, share: SmbShare, profile: Profile) -> list[str]:
+    """Return the floating addresses if every clustered node has the share, or else those of its nodes."""
+    clustered = {node.name for node in state.clustered_nodes}
+    if state.addresses and clustered and clustered.issubset(share.nodes):
+        return [address.address for address in state.addresses]
+    return [node.host if (node := profile.node(name)) else name for name in share.nodes]
+
+
+def connection_texts(share: SmbShare, server: str) -> dict[str, str]:
+    """Return what to enter on each operating system."""
+    is_ipv6 = ":" in server
+    windows_server = f"{server.replace(':', '-')}.ipv6-literal.net" if is_ipv6 else server
+    url_server = f"[{server}]" if is_ipv6 else server
+    login = "guest" if share_spec(share).guest else "username=$USER"
+    return {
+        "Windows": f"\\\\{windows_server}\\{share.name}",
+        "macOS": f"smb://{url_server}/{quote(share.name, safe='', errors='surrogateescape')}",
+        "Linux": f"sudo mount -t cifs {shlex.quote(f'//{server}/{share.name}')} /mnt -o {login},uid=$USER",
+    }

@@ -1,0 +1,54 @@
+"""What the settings of a share mean for its users and their data."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _, join_sentences, summarize_names
+from nasclustergui.core.plan import Consequence
+from nasclustergui.subsystems.share.model import ShareNode, ShareState
+from nasclustergui.subsystems.share.smb.model import COMMON_GROUP, ShareSpec
+
+
+def setting_consequences(current: ShareSpec, spec: ShareSpec, node: ShareNode) -> Iterator[Consequence]:
+    if spec.guest:
+        yield _guest_consequence(spec, node)
+    elif not spec.users:
+        severity = Severity.WARN if current.users else Severity.INFO
+        yield Consequence(severity, _("Every SMB user can connect to this share"))
+    if current.networks and not spec.networks:
+        yield Consequence(Severity.WARN, _("Clients can connect from every network"))
+    if spec.recycle_bin and not current.recycle_bin:
+        text = _("It is the hidden folder .recycle-USER in the share.")
+        yield Consequence(Severity.INFO, _("Deleted files use space until their user empties the recycle bin"), text)
+    if spec.previous_versions and not current.previous_versions:
+        title = _("Scheduled snapshots of {volume} appear as previous versions").format(volume=spec.volume)
+        text = _("The volume needs a snapshot schedule, and the snapshots must be activated (activate-on-create).")
+        yield Consequence(Severity.INFO, title, text)
+
+
+def _guest_consequence(spec: ShareSpec, node: ShareNode) -> Consequence:
+    title = _("Anyone can change and delete these files without a password")
+    if spec.read_only:
+        title = _("Anyone can read these files without a password")
+    notes = [_("Allowed networks: {networks}.").format(networks=", ".join(spec.networks))] if spec.networks else []
+    if "map to guest" not in node.settings:
+        notes.append(
+            _("Clients that send a user name, as Windows does, also need “map to guest = Bad User” in smb.conf.")
+        )
+    return Consequence(Severity.WARN, title, join_sentences(*notes))
+
+
+def directory_consequences(state: ShareState, spec: ShareSpec) -> Iterator[Consequence]:
+    overlapping = [
+        share.name for share in state.shares if share.volume == spec.volume and share.overlaps(spec.directory)
+    ]
+    if overlapping:
+        title = _("The directory overlaps with other shares: {shares}").format(shares=summarize_names(overlapping))
+        yield Consequence(Severity.WARN, title, _("The users of one share can reach files of the other."))
+    text = _("A new directory belongs to root, so set its permissions yourself.")
+    if spec.common_group:
+        text = _("A new directory, or an empty one of root, becomes writable for the group “{group}”.")
+    title = _("Existing files keep their permissions, which also apply to SMB users")
+    yield Consequence(Severity.INFO, title, text.format(group=COMMON_GROUP))

@@ -1,0 +1,34 @@
+"""The settings of a share that the application manages."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+COMMON_GROUP = "users"  # It has the ID 100 on all usual distributions.
+GROUP_PREFIXES = "@+&"  # These mark a group in Samba's lists of users.
+
+
+@dataclass(frozen=True)
+class ShareSpec:
+    """A share as the user describes it.
+
+    Attributes:
+        directory: Relative to the volume; "" shares all of it.
+        users: The users and @groups that may connect. If empty, all users may.
+        readers: Further users and @groups, which may only read.
+        networks: The clients' addresses and networks. If empty, all are allowed.
+        common_group: Whether all users access the files as members of `COMMON_GROUP`.
+    """
+
+    name: str
+    volume: str
+    directory: str = ""
+    comment: str = ""
+    read_only: bool = False
+    users: tuple[str, ...] = ()
+    readers: tuple[str, ...] = ()
+    networks: tuple[str, ...] = ()
+    guest: bool = False
+    recycle_bin: bool = False
+    previous_versions: bool = False
+    common_group: bool = True

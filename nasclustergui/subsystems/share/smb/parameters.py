@@ -1,0 +1,117 @@
+"""Translate between a `ShareSpec` and Samba's parameters."""
+
+from __future__ import annotations
+
+import posixpath
+import re
+from collections.abc import Iterable, Mapping
+from dataclasses import replace
+
+from nasclustergui.subsystems.share.model import SmbShare, is_enabled
+from nasclustergui.subsystems.share.mounts import LOCK_DIRECTORY
+from nasclustergui.subsystems.share.smb.model import COMMON_GROUP, ShareSpec
+
+# Scheduled snapshots are named auto-VOLUME-daily_20270131-0200 (or hourly, weekly). Samba splits the name here.
+SNAPSHOT_DELIMITER = "ly_20"
+_LIST_ITEM = re.compile(r'(?:"[^"]*"|[^\s,;"])+')
+_RECYCLE_BIN = {"recycle:repository": ".recycle-%U", "recycle:keeptree": "yes", "recycle:versions": "yes"}
+_COMMON_GROUP = {
+    "force group": COMMON_GROUP,
+    "create mask": "0664",
+    "force create mode": "0660",
+    "directory mask": "0775",
+    "force directory mode": "0770",
+}
+
+
+def parse_list(value: str) -> tuple[str, ...]:
+    return tuple(item.replace('"', "") for item in _LIST_ITEM.findall(value))
+
+
+def _format_list(items: Iterable[str]) -> str:
+    return " ".join(f'"{item}"' if re.search(r"[\s,;]", item) else item for item in dict.fromkeys(items))
+
+
+def share_spec(share: SmbShare) -> ShareSpec:
+    valid_users = parse_list(share.value("valid users"))
+    readers = parse_list(share.value("read list"))
+    return ShareSpec(
+        name=share.name,
+        volume=share.volume,
+        directory=share.directory,
+        comment=share.value("comment"),
+        read_only=is_enabled(share.value("read only", "yes")),
+        users=tuple(name for name in valid_users if name not in readers) or valid_users,
+        readers=readers,
+        networks=parse_list(share.value("hosts allow")),
+        guest=is_enabled(share.value("guest ok")),
+        recycle_bin="recycle" in share.vfs_modules,
+        previous_versions="shadow_copy2" in share.vfs_modules,
+        common_group=share.value("force group") == COMMON_GROUP,
+    )
+
+
+def new_parameters(spec: ShareSpec, mount_point: str, settings: Mapping[str, str]) -> dict[str, str]:
+    """Return the parameters of a new share. It keeps the restrictions and modules of `settings`, which is [global]."""
+    modules = [module for module in parse_list(settings.get("vfs objects", "")) if not module.startswith("glusterfs")]
+    parameters = {
+        "path": posixpath.join(mount_point, spec.directory).rstrip("/"),
+        "read only": "yes",
+        "guest ok": "no",
+        "vfs objects": " ".join([*modules, "glusterfs_fuse"]),
+    }
+    if not spec.directory:
+        parameters["veto files"] = f"{settings.get('veto files', '').rstrip('/')}/{LOCK_DIRECTORY}/"
+    return edited_parameters(SmbShare(spec.name, parameters, directory=spec.directory), spec)
+
+
+def edited_parameters(share: SmbShare, spec: ShareSpec) -> dict[str, str]:
+    """Return the share's parameters with only those changed whose setting differs from `spec`."""
+    current = share_spec(share)
+    before = _managed_parameters(share, current)
+    changes = {name: value for name, value in _managed_parameters(share, spec).items() if value != before[name]}
+    if "valid users" in changes and spec.users:
+        # An existing read list may name users who have no access. That stays so.
+        excluded = set(current.readers) - set(parse_list(share.value("valid users"))) if current.users else set()
+        admitted = replace(spec, readers=tuple(name for name in spec.readers if name not in excluded))
+        changes["valid users"] = _managed_parameters(share, admitted)["valid users"]
+    # An empty value is needed only to override [global].
+    removed = {name for name, value in changes.items() if not value and name not in share.inherited}
+    return {name: value for name, value in {**share.parameters, **changes}.items() if name not in removed}
+
+
+def _managed_parameters(share: SmbShare, spec: ShareSpec) -> dict[str, str]:
+    """Return every parameter that a spec decides, with "" for those that are not set."""
+    modules = _with_module(share.vfs_modules, "shadow_copy2", enabled=spec.previous_versions)
+    return {
+        "comment": spec.comment,
+        "read only": "yes" if spec.read_only else "no",
+        "guest ok": "yes" if spec.guest else "no",
+        "valid users": _format_list((*spec.users, *spec.readers)) if spec.users else "",
+        "read list": _format_list(spec.readers),
+        "hosts allow": " ".join(spec.networks),
+        "vfs objects": " ".join(_with_module(modules, "recycle", enabled=spec.recycle_bin)),
+        **_optional(_COMMON_GROUP, enabled=spec.common_group),
+        **_optional(_RECYCLE_BIN, enabled=spec.recycle_bin),
+        **_optional(_snapshot_parameters(share), enabled=spec.previous_versions),
+    }
+
+
+def _optional(parameters: Mapping[str, str], *, enabled: bool) -> Mapping[str, str]:
+    return parameters if enabled else dict.fromkeys(parameters, "")
+
+
+def _with_module(modules: list[str], module: str, *, enabled: bool) -> list[str]:
+    if not enabled:
+        return [other for other in modules if other != module]
+    return modules if module in modules else [module, *modules]  # The module for GlusterFS must stay the last.
+
+
+def _snapshot_parameters(share: SmbShare) -> dict[str, str]:
+    return {
+        "shadow:mountpoint": share.path.rstrip("/") or "/",  # GlusterFS has `.snaps` in every directory.
+        "shadow:snapdir": ".snaps",
+        "shadow:snapprefix": "^auto-",
+        "shadow:delimiter": SNAPSHOT_DELIMITER,
+        "shadow:format": "ly_%Y%m%d-%H%M",
+    }

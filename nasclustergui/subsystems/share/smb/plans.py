@@ -1,0 +1,179 @@
+"""Plan the creation, change and deletion of SMB shares."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+
+from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _, join_sentences
+from nasclustergui.core.plan import Consequence, Plan, Risk, Step
+from nasclustergui.core.recipe import replannable
+from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
+from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare, is_enabled
+from nasclustergui.subsystems.share.mounts import mount_point, mount_steps
+from nasclustergui.subsystems.share.smb.consequences import directory_consequences, setting_consequences
+from nasclustergui.subsystems.share.smb.model import ShareSpec
+from nasclustergui.subsystems.share.smb.parameters import edited_parameters, new_parameters, share_spec
+from nasclustergui.subsystems.share.smb.steps import (
+    directory_step,
+    disconnect_steps,
+    registry_step,
+    serve_snapshots_step,
+)
+from nasclustergui.subsystems.share.smb.validation import validate_changes, validate_directory, validate_name
+from nasclustergui.subsystems.share.texts import connected_text, unsaved_files_text
+
+_TOUCHES = ("share/smb",)
+
+
+@replannable
+def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str) -> Plan:
+    node = require_registry(state)
+    spec = replace(spec, directory=spec.directory.strip("/"))
+    blank = ShareSpec(spec.name, spec.volume)
+    validate_name(spec.name)
+    validate_directory(spec.directory)
+    validate_changes(blank, spec, node)
+    mount, mounting = _mount_volume(state, spec.volume, node)
+    parameters = new_parameters(spec, mount, node.settings)
+    _refuse_existing(state, spec.name, parameters)
+    steps = (
+        *mounting,
+        directory_step(node.name, mount, parameters["path"], common_group=spec.common_group),
+        *_snapshot_steps(state, blank, spec, node),
+        registry_step(node.name, spec.name, old=None, new=parameters, risk=Risk.CAUTION if spec.guest else Risk.SAFE),
+    )
+    return Plan(
+        title=_("Create share {name}").format(name=spec.name),
+        cluster=cluster,
+        steps=steps,
+        consequences=_by_severity(*setting_consequences(blank, spec, node), *directory_consequences(state, spec)),
+        undo=_("Delete the share. Its files are kept."),
+        confirmation_name=spec.name,
+        touches=_TOUCHES,
+        icon="plus",
+    )
+
+
+@replannable
+def plan_edit_share(state: ShareState, name: str, changes: Mapping[str, Any], cluster: str) -> Plan:
+    """`changes` has the fields of `ShareSpec` to change, so that other people's changes to the rest are kept."""
+    share = require_registry_share(state, name)
+    node = require_admin_node(state)
+    current = share_spec(share)
+    spec = replace(current, **changes)
+    validate_changes(current, spec, node)
+    parameters = edited_parameters(share, spec)
+    if parameters == share.parameters:
+        raise AlreadyInEffect(_("The share already has these settings."))
+    if any(value.endswith("\\") or "  " in value for value in parameters.values()):
+        text = _("A parameter of this share has repeated spaces or a final backslash, which would not be kept.")
+        raise InvalidInput(text, hint=_("Change the share with “net conf setparm”."))
+    consequences = list(setting_consequences(current, spec, node))
+    if (spec.read_only or spec.readers) and share.value("write list"):
+        title = _("The share's write list can still write: {users}").format(users=share.value("write list"))
+        consequences.append(Consequence(Severity.WARN, title))
+    if sessions := state.sessions_of(share):
+        title = _("Connected clients keep their access until they reconnect")
+        consequences.append(Consequence(Severity.INFO, title, connected_text(sessions)))
+    risk = Risk.CAUTION if spec.guest and not current.guest else Risk.SAFE
+    steps = (
+        *_snapshot_steps(state, current, spec, node),
+        registry_step(node.name, share.name, old=share.parameters, new=parameters, risk=risk),
+    )
+    return Plan(
+        title=_("Change share {name}").format(name=share.name),
+        cluster=cluster,
+        steps=steps,
+        consequences=_by_severity(*consequences),
+        undo=_("Edit the share again."),
+        confirmation_name=share.name,
+        touches=_TOUCHES,
+        icon="pencil",
+    )
+
+
+@replannable
+def plan_delete_share(state: ShareState, name: str, cluster: str) -> Plan:
+    share = require_registry_share(state, name)
+    node = require_admin_node(state)
+    sessions = state.sessions_of(share)
+    consequences = [Consequence(Severity.INFO, _("The files in {path} are kept").format(path=share.path))]
+    if sessions:
+        files = (file for session in sessions for file in session.files if file.is_in(share))
+        text = join_sentences(connected_text(sessions), unsaved_files_text(files))
+        consequences.append(Consequence(Severity.WARN, _("Clients are disconnected from the share"), text))
+    elif node.sessions_error:
+        consequences.append(Consequence(Severity.WARN, _("The SMB sessions cannot be read"), node.sessions_error))
+    steps = (
+        registry_step(node.name, share.name, old=share.parameters, new=None, risk=Risk.CAUTION),
+        *disconnect_steps(state, share.name),
+    )
+    return Plan(
+        title=_("Delete share {name}").format(name=share.name),
+        cluster=cluster,
+        steps=steps,
+        consequences=_by_severity(*consequences),
+        undo=_("Create the share again. Share permissions that were set from Windows are not restored."),
+        confirmation_name=share.name,
+        touches=_TOUCHES,
+        icon="trash-2",
+    )
+
+
+def require_registry(state: ShareState) -> ShareNode:
+    """Return a node on which shares can be stored."""
+    node = require_admin_node(state)
+    for other in state.clustered_nodes:
+        if not (other.error or other.config_error or is_enabled(other.settings.get("registry shares", ""))):
+            text = _("Samba on {node} does not load shares from its registry.").format(node=other.name)
+            raise InvalidInput(text, hint=_("Add “registry shares = yes” to [global] in smb.conf on every node."))
+    return node
+
+
+def require_registry_share(state: ShareState, name: str) -> SmbShare:
+    require_admin_node(state)  # Without one, a missing share may only be unreadable.
+    share = state.share(name)
+    if not share.in_registry or not any(node.name in share.nodes for node in state.clustered_nodes):
+        text = _("{name} is defined in the nodes' own Samba configuration.").format(name=share.name)
+        raise InvalidInput(text, hint=_("Change it there. Only shares in the clustered registry are changed here."))
+    return share
+
+
+def _refuse_existing(state: ShareState, name: str, parameters: Mapping[str, str]) -> None:
+    for share in state.shares:
+        if share.name.lower().replace(" ", "") == name.lower().replace(" ", ""):  # Samba would merge the two.
+            error = AlreadyInEffect if share.name == name and share.parameters == parameters else NameTaken
+            raise error(_("The share {name} already exists.").format(name=share.name), field="name")
+
+
+def _mount_volume(state: ShareState, name: str, node: ShareNode) -> tuple[str, tuple[Step, ...]]:
+    """Return the volume's mount point, and the steps that mount it.
+
+    A mount is reused only if CTDB or a share already depends on it. Any other one may not survive a reboot.
+    """
+    volume = state.volumes.get(name)
+    if volume is None or not volume.is_started:
+        raise InvalidInput(_("There is no started volume named “{volume}”.").format(volume=name), field="volume")
+    assert state.ctdb is not None
+    used_paths = [state.ctdb.cluster_lock, *(share.path for share in state.shares)]
+    readable = [other for other in state.clustered_nodes if not other.error]
+    for mount in filter(None, map(node.mount_of, used_paths)):
+        is_everywhere = all(mount in other.mounts for other in readable)
+        if mount.volume == name and mount.is_mounted and not mount.directory and is_everywhere:
+            return mount.path, ()
+    return mount_point(name), mount_steps(name, (member.name for member in require_all_members(state)))
+
+
+def _snapshot_steps(state: ShareState, current: ShareSpec, spec: ShareSpec, node: ShareNode) -> list[Step]:
+    volume = state.volumes.get(spec.volume)
+    if current.previous_versions or not spec.previous_versions or (volume and volume.serves_snapshots):
+        return []
+    return [serve_snapshots_step(node.name, spec.volume)]
+
+
+def _by_severity(*consequences: Consequence) -> tuple[Consequence, ...]:
+    return tuple(sorted(consequences, key=lambda consequence: -consequence.severity))

@@ -1,0 +1,99 @@
+"""The steps of the plans for SMB shares."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Mapping
+
+from nasclustergui.core.command import Command
+from nasclustergui.core.i18n import _
+from nasclustergui.core.plan import FileChange, Risk, Step, in_parallel
+from nasclustergui.core.postcondition import Postcondition, command_succeeds
+from nasclustergui.machines.scripts import shell
+from nasclustergui.subsystems.share.model import DRIVER, ShareState
+from nasclustergui.subsystems.share.smb.model import COMMON_GROUP
+
+Parameters = Mapping[str, str] | None  # None stands for a share that does not exist.
+
+# Unlike `addshare` and `setparm`, an import is one transaction: the share never exists without its restrictions.
+_IMPORT = """set -e
+name=$1
+shift
+file=$(mktemp)
+trap 'rm -f "$file"' EXIT
+printf '%s\\n' "[$name]" "$@" >"$file"
+net conf import -- "$file" "$name"
+"""
+_PREPARE_DIRECTORY = """set -e
+mount=$1 directory=$2 group=$3
+mountpoint "$mount" >&2
+[ "$(realpath -m "$directory")" = "$directory" ] || { echo "$directory leads through a symbolic link." >&2; exit 1; }
+umask 022
+mkdir -p "$directory"
+content=$(find "$directory" -mindepth 1 -maxdepth 1 ! -name .ctdb ! -name .trashcan -print -quit)
+if [ -n "$group" ] && [ -z "$content" ] && [ "$(stat -c %u "$directory")" = 0 ]; then
+  chgrp "$group" "$directory"
+  chmod 2775 "$directory"
+fi
+ls -ld "$directory"
+"""
+
+
+def directory_step(node: str, mount_point: str, path: str, *, common_group: bool) -> Step:
+    command = shell(_PREPARE_DIRECTORY, mount_point, path, COMMON_GROUP if common_group else "", timeout=90.0)
+    exists = command_succeeds(_("{path} exists").format(path=path), Command(("test", "-d", path)))
+    return Step(_("Prepare the directory {path}").format(path=path), node, command, DRIVER).verified_by(exists)
+
+
+def registry_step(node: str, name: str, *, old: Parameters, new: Parameters, risk: Risk = Risk.SAFE) -> Step:
+    """Return the step that creates, replaces or deletes a share for the whole cluster."""
+    title = _("Remove {name} from Samba's registry") if new is None else _("Store {name} in Samba's registry")
+    step = Step(
+        title.format(name=name),
+        node,
+        _store_command(name, new),
+        DRIVER,
+        risk=risk,
+        undo=_store_command(name, old),
+        undo_text=_("Can be undone"),
+        file_change=FileChange(f"[{name}]", old=_section_text(old), new=_section_text(new)),
+    )
+    return step.verified_by(_is_stored(node, name, new), undo=[_is_stored(node, name, old)])
+
+
+def _lines(parameters: Parameters) -> list[str]:
+    return [f"{name} = {value}" for name, value in (parameters or {}).items()]
+
+
+def _section_text(parameters: Parameters) -> bytes:
+    return "\n".join(_lines(parameters)).encode("utf-8", "surrogateescape")
+
+
+def _store_command(name: str, parameters: Parameters) -> Command:
+    if parameters is None:
+        return Command(("net", "conf", "delshare", "--", name), timeout=90.0)
+    return shell(_IMPORT, name, *_lines(parameters), timeout=90.0)
+
+
+def _is_stored(node: str, name: str, parameters: Parameters) -> Postcondition:
+    text = _("Samba no longer has the share {name}") if parameters is None else _("Samba has the share {name} as shown")
+    return Postcondition(
+        text.format(name=name), "share-stored", {"node": node, "name": name, "parameters": json.dumps(parameters)}
+    )
+
+
+def disconnect_steps(state: ShareState, name: str) -> tuple[Step, ...]:
+    title = _("Disconnect the clients of {name}").format(name=name)
+    nodes = [node.name for node in state.clustered_nodes if node.smbd_running and node.ctdb_leader]
+    command = Command(("smbcontrol", "--", "smbd", "close-share", name))
+    return in_parallel(title, (Step(title, node, command, DRIVER, undo=command) for node in nodes))
+
+
+def serve_snapshots_step(node: str, volume: str) -> Step:
+    command = Command(("gluster", "--mode=script", "volume", "set", volume, "features.uss", "on"), timeout=150.0)
+    is_set = command_succeeds(
+        _("Volume {volume} shows its snapshots in .snaps").format(volume=volume),
+        Command(("grep", "-qx", "features.uss=on", f"/var/lib/glusterd/vols/{volume}/info")),
+    )
+    title = _("Let clients read the snapshots of {volume}").format(volume=volume)
+    return Step(title, node, command, DRIVER).verified_by(is_set)

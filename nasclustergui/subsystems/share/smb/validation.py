@@ -1,0 +1,87 @@
+"""Refuse every text that Samba would not store exactly, or would interpret."""
+
+from __future__ import annotations
+
+from ipaddress import ip_network
+
+from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.i18n import _
+from nasclustergui.core.text import printable
+from nasclustergui.subsystems.share.model import ShareNode
+from nasclustergui.subsystems.share.mounts import LOCK_DIRECTORY
+from nasclustergui.subsystems.share.smb.model import GROUP_PREFIXES, ShareSpec
+from nasclustergui.subsystems.share.smb.parameters import SNAPSHOT_DELIMITER
+
+MAX_NAME_BYTES = 80
+MAX_TEXT_BYTES = 255
+_RESERVED_NAMES = ("global", "globals", "homes", "printers", "print$", "ipc$", "admin$", ".", "..")
+_RESERVED_DIRECTORIES = ("", ".", "..", ".snaps", ".glusterfs", LOCK_DIRECTORY)
+
+
+def validate_name(name: str) -> None:
+    if not name:
+        raise InvalidInput(_("Enter a name."), field="name")
+    _validate_text(name, field="name", forbidden='"\\/[]:|<>+=;,*?', max_bytes=MAX_NAME_BYTES)
+    if name.lower().replace(" ", "") in _RESERVED_NAMES or name.startswith("-"):  # Samba ignores spaces here.
+        raise InvalidInput(_("“{name}” cannot be the name of a share.").format(name=name), field="name")
+
+
+def validate_directory(directory: str) -> None:
+    _validate_text(directory, field="directory", forbidden='"\\')  # CTDB's check of the path drops both.
+    if directory and any(part in _RESERVED_DIRECTORIES for part in directory.split("/")):
+        text = _("The directory “{directory}” cannot be shared.").format(directory=directory)
+        raise InvalidInput(text, field="directory", hint=_("Enter a path inside the volume, such as projects/2027."))
+
+
+def validate_changes(current: ShareSpec, spec: ShareSpec, node: ShareNode) -> None:
+    """Validate what differs from `current`. What is there already may use all of Samba's syntax."""
+    if spec.comment != current.comment:
+        _validate_text(spec.comment, field="comment", forbidden='"\\')
+    for field, names in {"users": spec.users, "readers": spec.readers}.items():
+        for name in names:
+            if name not in (*current.users, *current.readers):
+                _validate_user_or_group(name, field, node)
+    for network in spec.networks:
+        if network not in current.networks:
+            _validate_network(network)
+    if spec.guest and spec.users and not (current.guest and current.users):
+        raise InvalidInput(_("A share with guest access cannot be limited to certain users."), field="users")
+    supports_versions = bool(spec.volume) and SNAPSHOT_DELIMITER not in spec.volume
+    if spec.previous_versions and not current.previous_versions and not supports_versions:
+        text = _("Previous versions need a GlusterFS volume whose name does not contain “{text}”.")
+        raise InvalidInput(text.format(text=SNAPSHOT_DELIMITER))
+
+
+def _validate_text(text: str, *, field: str, forbidden: str, max_bytes: int = MAX_TEXT_BYTES) -> None:
+    """Samba substitutes variables after "%", and has no way to escape it."""
+    if len(text.encode("utf-8", "replace")) > max_bytes:
+        raise InvalidInput(_("The text is longer than {n} bytes.").format(n=max_bytes), field=field)
+    for character in text:
+        if character == "%" or character in forbidden or not character.isprintable():
+            message = _("“{text}” contains “{character}”, which Samba would not keep as it is.")
+            raise InvalidInput(message.format(text=printable(text), character=printable(character)), field=field)
+    if text != " ".join(text.split()):
+        message = _("“{text}” has leading, trailing or repeated spaces, which Samba would remove.")
+        raise InvalidInput(message.format(text=text), field=field)
+
+
+def _validate_user_or_group(entry: str, field: str, node: ShareNode) -> None:
+    _validate_text(entry, field=field, forbidden='",;[]=')
+    name = entry.lstrip(GROUP_PREFIXES)
+    if node.domain and name and not name.endswith("\\"):  # The domain's accounts are not known here.
+        return
+    if not (node.account(name) if name == entry else node.group(name)):
+        text = _("There is no SMB user or group named “{name}”.").format(name=entry)
+        raise InvalidInput(text, field=field, hint=_("Add it first. Write a group as @NAME."))
+
+
+def _validate_network(text: str) -> None:
+    """Accept only the canonical forms, since Samba takes anything else for a host name or a pattern."""
+    try:
+        network = ip_network(text)
+        is_valid = "%" not in text and text.lower() in (str(network), str(network.network_address))
+    except ValueError:
+        is_valid = False
+    if not is_valid:
+        message = _("“{text}” is not an address or a network such as 192.168.1.0/24.")
+        raise InvalidInput(message.format(text=printable(text)), field="networks")

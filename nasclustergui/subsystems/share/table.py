@@ -1,0 +1,68 @@
+"""The base class of the tables for SMB on the Shares page."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from typing import Generic, TypeVar
+
+from nasclustergui.core.errors import NasError
+from nasclustergui.core.i18n import _
+from nasclustergui.core.profile import Profile
+from nasclustergui.subsystems.share.manager import ShareManager
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.ui.dialogs.form import DialogContext
+from nasclustergui.ui.jobs.background_reader import BackgroundReader
+from nasclustergui.ui.pages.section import build_table
+from nasclustergui.ui.tables.action_table import ActionTable, RowAction
+from nasclustergui.ui.tables.cell import Cell, CellKind, Row
+from nasclustergui.ui.tables.columns import Column, ColumnKind, build_rows
+from nasclustergui.ui.theme.states import DisplayState
+
+T = TypeVar("T")
+ShareDialogContext = DialogContext[ShareState, ShareManager]
+
+
+class SambaTable(ActionTable, Generic[T]):
+    """Lists one kind of item of the state. `title` is its accessible name, marked with `N_`."""
+
+    title: str
+    checks_menu_actions_lazily = True
+
+    def __init__(self, reader: BackgroundReader[ShareManager], profile: Profile) -> None:
+        super().__init__(
+            reader=reader,
+            profile=profile,
+            loading_text=_("Loading shares…"),
+            tree=build_table(_(self.title), self.columns(ShareState())),
+            rows=self._build_rows,
+            actions=self.build_actions(),
+        )
+
+    def columns(self, state: ShareState) -> list[Column[T]]:
+        raise NotImplementedError
+
+    def items(self, state: ShareState) -> Sequence[T]:
+        raise NotImplementedError
+
+    def item_key(self, item: T) -> str:
+        raise NotImplementedError
+
+    def build_actions(self) -> list[RowAction]:
+        raise NotImplementedError
+
+    def read_error(self, state: ShareState) -> NasError | None:
+        """Return why the items are unknown although the nodes respond."""
+        return None
+
+    def show_state(self, state: ShareState | None, error: NasError | None = None) -> None:
+        super().show_state(state, error or (self.read_error(state) if state else None))
+
+    def _build_rows(self, state: ShareState, stale: bool) -> list[Row]:
+        columns = self.columns(state)
+        if stale:
+            badge = Cell(_("Stale"), CellKind.STATE, state=DisplayState.STALE)
+            columns = [
+                column._replace(value=lambda _item: badge) if column.kind is ColumnKind.STATE else column
+                for column in columns
+            ]
+        return build_rows(columns, self.items(state), key=self.item_key, stale=stale)

@@ -1,0 +1,93 @@
+"""The commands for SMB users and groups."""
+
+from __future__ import annotations
+
+from argparse import Namespace
+from collections.abc import Callable
+from functools import partial
+
+from nasclustergui.console.exit_codes import Exit
+from nasclustergui.console.plan_command import run_plan_command
+from nasclustergui.console.table import print_result
+from nasclustergui.console.terminal import ask_new_password, read_password_file
+from nasclustergui.core.codec import to_plain
+from nasclustergui.core.command import Secret
+from nasclustergui.core.i18n import _
+from nasclustergui.core.prompts import LoginPrompt, PromptKind
+from nasclustergui.session.session import Session
+from nasclustergui.subsystems.share.cli.state import read_configured_state, read_state
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.users import plans
+from nasclustergui.subsystems.share.users.columns import account_columns
+from nasclustergui.subsystems.share.users.model import ClusterAccount, smb_groups, smb_users
+from nasclustergui.subsystems.share.users.steps import AccountState
+from nasclustergui.ui.tables.columns import build_text_rows
+
+
+def _list_accounts(select: Callable[[ShareState], list[ClusterAccount]], session: Session, options: Namespace) -> Exit:
+    state = read_configured_state(session)
+    accounts = select(state)
+    return print_result(options, to_plain(accounts), build_text_rows(account_columns(state), accounts))
+
+
+def _set_user_state(wanted: AccountState, session: Session, options: Namespace) -> Exit:
+    plan = plans.plan_set_user_state(read_state(session), options.name, wanted, session.profile.name)
+    return run_plan_command(session, plan, options)
+
+
+list_users = partial(_list_accounts, smb_users)
+list_groups = partial(_list_accounts, smb_groups)
+enable_user = partial(_set_user_state, AccountState.ENABLED)
+disable_user = partial(_set_user_state, AccountState.DISABLED)
+
+
+def add_user(session: Session, options: Namespace) -> Exit:
+    plan = plans.plan_add_user(
+        read_state(session),
+        options.name,
+        _read_password(options),
+        session.profile.name,
+        groups=tuple(options.group),
+        uid=options.id,
+    )
+    return run_plan_command(session, plan, options)
+
+
+def change_password(session: Session, options: Namespace) -> Exit:
+    plan = plans.plan_change_password(read_state(session), options.name, _read_password(options), session.profile.name)
+    return run_plan_command(session, plan, options)
+
+
+def delete_user(session: Session, options: Namespace) -> Exit:
+    plan = plans.plan_delete_user(read_state(session), options.name, session.profile.name)
+    return run_plan_command(session, plan, options)
+
+
+def sync_accounts(session: Session, options: Namespace) -> Exit:
+    return run_plan_command(session, plans.plan_sync_accounts(read_state(session), session.profile.name), options)
+
+
+def add_group(session: Session, options: Namespace) -> Exit:
+    plan = plans.plan_add_group(
+        read_state(session), options.name, tuple(options.member), session.profile.name, gid=options.id
+    )
+    return run_plan_command(session, plan, options)
+
+
+def edit_group(session: Session, options: Namespace) -> Exit:
+    plan = plans.plan_edit_group(
+        read_state(session), options.name, session.profile.name, add=tuple(options.add), remove=tuple(options.remove)
+    )
+    return run_plan_command(session, plan, options)
+
+
+def delete_group(session: Session, options: Namespace) -> Exit:
+    plan = plans.plan_delete_group(read_state(session), options.name, session.profile.name)
+    return run_plan_command(session, plan, options)
+
+
+def _read_password(options: Namespace) -> Secret:
+    if options.password_file:
+        return read_password_file(options.password_file)
+    prompt = LoginPrompt(PromptKind.PASSWORD, _("New password"), options.name)
+    return ask_new_password(prompt, refusal=_("No password was entered for {name}.").format(name=options.name))

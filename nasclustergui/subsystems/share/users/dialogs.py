@@ -1,0 +1,86 @@
+"""The dialogs for SMB users, their passwords and groups."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable
+
+from PySide6.QtCore import QSize
+from PySide6.QtWidgets import QLineEdit
+
+from nasclustergui.core.i18n import _
+from nasclustergui.core.plan import Plan
+from nasclustergui.subsystems.share.table import ShareDialogContext
+from nasclustergui.subsystems.share.users import plans
+from nasclustergui.subsystems.share.users.model import ClusterAccount, smb_groups, smb_users
+from nasclustergui.subsystems.share.users.validation import validate_account_name
+from nasclustergui.ui.dialogs.form import FormDialog
+from nasclustergui.ui.widgets.list_fields import SuggestionsField
+from nasclustergui.ui.widgets.password_fields import NewPasswordFields
+
+_SIZE = QSize(620, 0)
+
+
+def _accounts_field(title: str, accounts: Iterable[ClusterAccount]) -> SuggestionsField:
+    field = SuggestionsField(title, rows=4, empty_reason=_("none yet"), hint=_("One per line."))
+    field.add_suggestions(*(account.name for account in accounts))
+    return field
+
+
+class AddSmbUserDialog(FormDialog):
+    def __init__(self, context: ShareDialogContext) -> None:
+        description = _("A user has the same ID and password on all nodes.")
+        super().__init__(_("Add SMB user"), description, context.profile, _SIZE, context.parent)
+        self._state = context.state
+        self.name = QLineEdit()
+        self.password = NewPasswordFields(_("Password"), self.refresh)
+        self.fields["password"] = self.password.field
+        self.groups = _accounts_field(_("Groups"), smb_groups(context.state))
+        self.watch(self.groups.lines)
+        self.build_layout(self.field("name", _("Name"), self.name), self.password.widget, self.groups)
+        self.name.setFocus()
+
+    def make_plan(self) -> Plan:
+        name = self.name.text().strip()
+        validate_account_name(name)
+        groups = tuple(group.removeprefix("@") for group in self.groups.lines.lines())
+        return plans.plan_add_user(self._state, name, self.password.secret(), self._cluster_name, groups=groups)
+
+
+class SmbPasswordDialog(FormDialog):
+    def __init__(self, context: ShareDialogContext, name: str) -> None:
+        title = _("Change the password of {user}").format(user=name)
+        super().__init__(title, _("It applies to SMB on all nodes."), context.profile, _SIZE, context.parent)
+        self._state = context.state
+        self._name = name
+        self.password = NewPasswordFields(_("New password"), self.refresh)
+        self.fields["password"] = self.password.field
+        self.build_layout(self.password.widget)
+        self.password.first_edit.setFocus()
+
+    def make_plan(self) -> Plan:
+        return plans.plan_change_password(self._state, self._name, self.password.secret(), self._cluster_name)
+
+
+class SmbGroupDialog(FormDialog):
+    """Edits the members of the named group. Without a name, it adds a group."""
+
+    def __init__(self, context: ShareDialogContext, name: str = "") -> None:
+        title = _("Change the members of {name}").format(name=name) if name else _("Add group")
+        super().__init__(
+            title, _("A group has the same ID and members on all nodes."), context.profile, _SIZE, context.parent
+        )
+        self._state = context.state
+        self._group = plans.require_account(smb_groups(context.state), name) if name else None
+        self.name = QLineEdit(name)
+        self.name.setEnabled(not name)
+        self.members = _accounts_field(_("Members"), smb_users(context.state))
+        self.members.lines.set_lines(self._group.memberships if self._group else ())
+        self.watch(self.members.lines)
+        self.build_layout(self.field("name", _("Name"), self.name), self.members)
+
+    def make_plan(self) -> Plan:
+        members = tuple(self.members.lines.lines())
+        if self._group is None:
+            return plans.plan_add_group(self._state, self.name.text().strip(), members, self._cluster_name)
+        removed = tuple(member for member in self._group.memberships if member not in members)
+        return plans.plan_edit_group(self._state, self._group.name, self._cluster_name, add=members, remove=removed)

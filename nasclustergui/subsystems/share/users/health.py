@@ -1,0 +1,45 @@
+"""The problems of users and groups that are not the same on all nodes."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from nasclustergui.core.events import Action, Problem, Severity
+from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.users.model import groups_in_use, smb_users
+from nasclustergui.subsystems.share.users.steps import align_ids_advice
+
+
+def account_problems(state: ShareState) -> Iterator[Problem]:
+    if not state.clustered_nodes:
+        return
+    accounts = (*smb_users(state), *groups_in_use(state))
+    effect = _("Clients get other files or rights when their address moves there.")
+    if missing := [account for account in accounts if account.missing_on]:
+        names = summarize_names(account.key for account in missing)
+        nodes = summarize_names(node for account in missing for node in account.missing_on)
+        yield Problem(
+            key="share/users/missing",
+            severity=Severity.WARN,
+            title=_("Users or groups are missing on {nodes}: {names}").format(nodes=nodes, names=names),
+            text=effect,
+            action=Action("share.users.sync", subject="", label=_("Create missing users and groups…")),
+        )
+    if differing := [account for account in accounts if account.ids_differ or account.memberships_differ]:
+        first = differing[0]
+        has_other_members = first.is_group and not first.ids_differ
+        yield Problem(
+            key="share/users/differ",
+            severity=Severity.WARN,
+            title=_("Users or groups differ between the nodes: {names}").format(
+                names=summarize_names(account.key for account in differing)
+            ),
+            text=_("A client's rights depend on the node that serves it."),
+            todo=(
+                _("Edit the group to give it the same members everywhere.")
+                if has_other_members
+                else align_ids_advice(),
+            ),
+            action=Action("share.users", subject=first.key, label=_("Show users")),
+        )

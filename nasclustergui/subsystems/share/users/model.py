@@ -1,0 +1,109 @@
+"""Users and groups as they are across all nodes."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+
+from nasclustergui.subsystems.share.model import ShareNode, ShareState
+from nasclustergui.subsystems.share.smb.model import GROUP_PREFIXES
+from nasclustergui.subsystems.share.smb.parameters import parse_list
+
+REGULAR_IDS = range(1000, 60000)  # All others belong to the system.
+
+
+@dataclass(frozen=True)
+class ClusterAccount:
+    """A user or a group.
+
+    Attributes:
+        ids: Its UID or GID on each node that has it.
+        memberships: A user's groups or a group's members, on any node.
+        missing_on: The nodes that lack it.
+        memberships_differ: Whether the nodes disagree on a group's SMB users, or on the ID of a user's primary group.
+    """
+
+    name: str
+    ids: Mapping[str, int]
+    is_group: bool = False
+    memberships: tuple[str, ...] = ()
+    missing_on: tuple[str, ...] = ()
+    memberships_differ: bool = False
+    is_disabled: bool = False
+
+    @property
+    def key(self) -> str:
+        """Its name as Samba writes it, with "@" for a group."""
+        return f"@{self.name}" if self.is_group else self.name
+
+    @property
+    def ids_differ(self) -> bool:
+        return len(set(self.ids.values())) > 1
+
+    @property
+    def ids_text(self) -> str:
+        if self.ids_differ:
+            return ", ".join(f"{node}: {number}" for node, number in self.ids.items())
+        return str(next(iter(self.ids.values()), ""))
+
+
+def account_nodes(state: ShareState) -> list[ShareNode]:
+    """Return the readable nodes that should have the same accounts."""
+    return [node for node in state.clustered_nodes or state.samba_nodes if not node.error]
+
+
+def smb_users(state: ShareState) -> list[ClusterAccount]:
+    nodes = account_nodes(state)
+    current = [node for node in nodes if not node.config_error] or nodes
+    accounts = {account.name: account for node in current for account in node.accounts}
+    groups = {group for node in nodes for group in node.groups if group.members}
+    users = []
+    for name, account in sorted(accounts.items()):
+        entries = {node.name: user for node in nodes if (user := node.user(name))}
+        merged = ClusterAccount(
+            name,
+            ids={node: user.uid for node, user in entries.items()},
+            memberships=tuple(sorted({group.name for group in groups if name in group.members})),
+            # A user that no node has locally comes from a directory service.
+            missing_on=tuple(node.name for node in nodes if entries and node.name not in entries),
+            memberships_differ=len({user.gid for user in entries.values()}) > 1,
+            is_disabled=account.is_disabled,
+        )
+        users.append(merged)
+    return users
+
+
+def smb_groups(state: ShareState) -> list[ClusterAccount]:
+    """Return the regular groups, except the private groups of users."""
+    nodes = account_nodes(state)
+    user_names = {account.name for node in nodes for account in node.accounts}
+    names = {
+        group.name for node in nodes for group in node.groups if group.gid in REGULAR_IDS and not node.user(group.name)
+    }
+    groups = []
+    for name in sorted(names):
+        entries = {node.name: group for node in nodes if (group := node.group(name))}
+        member_sets = {frozenset(user_names.intersection(group.members)) for group in entries.values()}
+        merged = ClusterAccount(
+            name,
+            ids={node: group.gid for node, group in entries.items()},
+            is_group=True,
+            memberships=tuple(sorted({member for members in member_sets for member in members})),
+            missing_on=tuple(node.name for node in nodes if node.name not in entries),
+            memberships_differ=len(member_sets) > 1,
+        )
+        groups.append(merged)
+    return groups
+
+
+def groups_in_use(state: ShareState) -> list[ClusterAccount]:
+    return [group for group in smb_groups(state) if group.memberships or shares_naming(state, group)]
+
+
+def shares_naming(state: ShareState, account: ClusterAccount) -> list[str]:
+    """Return the shares whose access lists name the user or group."""
+    spellings = {prefix + account.name for prefix in GROUP_PREFIXES} if account.is_group else {account.name}
+    lists = ("valid users", "invalid users", "read list", "write list", "admin users")
+    return [
+        share.name for share in state.shares if spellings.intersection(parse_list(" ".join(map(share.value, lists))))
+    ]

@@ -1,0 +1,138 @@
+"""The steps that change Unix accounts and Samba's password database."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Sequence
+from enum import StrEnum
+
+from nasclustergui.core.command import Command, Secret
+from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.i18n import _
+from nasclustergui.core.plan import Step
+from nasclustergui.core.postcondition import Postcondition, command_succeeds
+from nasclustergui.machines.scripts import shell
+from nasclustergui.subsystems.share.model import DRIVER, LocalGroup, LocalUser, ShareNode, ShareState
+from nasclustergui.subsystems.share.users.model import account_nodes, groups_in_use, smb_users
+
+# printf is built into the shell, so the password is never the argument of a process.
+_SET_PASSWORD = """IFS= read -r line
+printf '%s\\n' "$line" "$line" | smbpasswd -s -a -- "$1"
+"""
+_REMOVE_GROUP = '! getent group -- "$1" || groupdel -- "$1"'  # userdel may have removed it already.
+_GROUP_ID = 'getent group -- "$1" | cut -d: -f3'
+_MEMBERSHIP_COUNT = 'getent group -- "$1" | cut -d: -f4 | tr , "\\n" | grep -Fx -- "$2" | wc -l'
+
+
+class AccountState(StrEnum):
+    ENABLED = "enabled"
+    DISABLED = "disabled"
+    ABSENT = "absent"
+
+    def describe(self, name: str) -> str:
+        texts = {
+            AccountState.ENABLED: _("SMB user {name} is enabled"),
+            AccountState.DISABLED: _("SMB user {name} is disabled"),
+            AccountState.ABSENT: _("SMB user {name} does not exist"),
+        }
+        return texts[self].format(name=name)
+
+
+def account_is(expected: AccountState, node: str, name: str) -> Postcondition:
+    return Postcondition(expected.describe(name), "smb-account", {"node": node, "name": name, "state": expected.value})
+
+
+def password_step(node: str, name: str, password: Secret) -> Step:
+    title = _("Set the SMB password of {name}").format(name=name)
+    command = shell(_SET_PASSWORD, name, secret=password, timeout=90.0)
+    step = Step(title, node, command, DRIVER, unverified=_("The password is not tested with a login."))
+    return step.verified_by(account_is(AccountState.ENABLED, node, name))
+
+
+def _add_group_step(node: str, group: LocalGroup) -> Step:
+    title = _("Create group {name}").format(name=group.name)
+    text = _("{name} has the ID {id}").format(name=f"@{group.name}", id=group.gid)
+    command = Command(("groupadd", "--gid", str(group.gid), "--", group.name))
+    step = Step(title, node, command, DRIVER, undo=shell(_REMOVE_GROUP, group.name))
+    return step.verified_by(command_succeeds(text, shell(_GROUP_ID, group.name), output=str(group.gid)))
+
+
+def delete_group_step(node: str, name: str) -> Step:
+    is_gone = command_succeeds(_("Group {name} does not exist").format(name=name), shell(_GROUP_ID, name), output="")
+    title = _("Delete group {name}").format(name=name)
+    return Step(title, node, Command(("groupdel", "--", name)), DRIVER).verified_by(is_gone)
+
+
+def _add_user_step(node: str, user: LocalUser) -> Step:
+    title = _("Create Unix user {name} without a login").format(name=user.name)
+    no_login = ("--no-create-home", "--home-dir", "/nonexistent", "--shell", "/usr/sbin/nologin")
+    command = Command(("useradd", "--uid", str(user.uid), "--gid", str(user.gid), *no_login, "--", user.name))
+    text = _("{name} has the ID {id}").format(name=user.name, id=user.uid)
+    step = Step(title, node, command, DRIVER, undo=Command(("userdel", "--", user.name)))
+    return step.verified_by(command_succeeds(text, Command(("id", "-u", "--", user.name)), output=str(user.uid)))
+
+
+def membership_step(node: str, group: str, user: str, *, is_member: bool) -> Step:
+    add = Command(("gpasswd", "--add", user, "--", group))
+    remove = Command(("gpasswd", "--delete", user, "--", group))
+    names = {"user": user, "group": group}
+    if is_member:
+        step = Step(_("Add {user} to group {group}").format(**names), node, add, DRIVER, undo=remove)
+        text = _("{user} is a member of {group}")
+    else:
+        step = Step(_("Remove {user} from group {group}").format(**names), node, remove, DRIVER, undo=add)
+        text = _("{user} is not a member of {group}")
+    count = shell(_MEMBERSHIP_COUNT, group, user)
+    return step.verified_by(command_succeeds(text.format(**names), count, output="1" if is_member else "0"))
+
+
+def ensure_accounts_steps(node: ShareNode, users: Iterable[LocalUser], groups: Sequence[LocalGroup]) -> Iterator[Step]:
+    """Yield the steps that create what the node lacks. Raises InvalidInput if a name or ID is used otherwise there."""
+    group_ids = {group.name: group.gid for group in node.groups}
+    user_ids = {user.name: user.uid for user in node.users}
+    for group in {group.name: group for group in groups}.values():
+        if _is_missing(node.name, group.name, group.gid, existing=group_ids):
+            yield _add_group_step(node.name, group)
+    for user in users:
+        if _is_missing(node.name, user.name, user.uid, existing=user_ids):
+            yield _add_user_step(node.name, user)
+    for group in groups:
+        present = node.group(group.name)
+        for member in group.members:
+            if present is None or member not in present.members:
+                yield membership_step(node.name, group.name, member, is_member=True)
+
+
+def _is_missing(node: str, name: str, number: int, *, existing: dict[str, int]) -> bool:
+    if existing.get(name) == number:
+        return False
+    for other, other_number in existing.items():
+        if other == name or other_number == number:
+            text = _("{name} needs the ID {id}, but on {node}, {other} has the ID {other_id}.")
+            message = text.format(name=name, id=number, node=node, other=other, other_id=other_number)
+            raise InvalidInput(message, hint=align_ids_advice())
+    return True
+
+
+def align_ids_advice() -> str:
+    return _("Align the IDs with usermod or groupmod, and correct the owners of the affected files.")
+
+
+def find_unix_user(nodes: Iterable[ShareNode], name: str) -> tuple[LocalUser, LocalGroup] | None:
+    """Return a user and its primary group, from the first node that has the user."""
+    for node in nodes:
+        if user := node.user(name):
+            group_name = next((group.name for group in node.groups if group.gid == user.gid), name)
+            return user, LocalGroup(group_name, user.gid)
+    return None
+
+
+def copy_accounts_steps(state: ShareState, node: ShareNode) -> tuple[Step, ...]:
+    """Return the steps that give a node the SMB users and groups that it lacks, with their IDs and memberships."""
+    nodes = account_nodes(state)
+    entries = [entry for user in smb_users(state) if (entry := find_unix_user(nodes, user.name))]
+    groups = [group for _user, group in entries]
+    for group in groups_in_use(state):
+        # If the node has both the group and the user, the membership may have been revoked on purpose.
+        members = tuple(name for name in group.memberships if not (node.group(group.name) and node.user(name)))
+        groups.append(LocalGroup(group.name, next(iter(group.ids.values())), members))
+    return tuple(ensure_accounts_steps(node, [user for user, _group in entries], groups))

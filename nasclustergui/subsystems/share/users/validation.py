@@ -1,0 +1,53 @@
+"""Validate the names, IDs and passwords of new accounts."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+
+from nasclustergui.core.command import Secret
+from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.i18n import _
+from nasclustergui.core.text import printable
+from nasclustergui.subsystems.share.model import ShareNode
+from nasclustergui.subsystems.share.users.model import REGULAR_IDS
+
+FIRST_ID = 2000  # Leaves room for each node's own accounts
+MAX_PASSWORD_BYTES = 127
+
+
+def validate_account_name(name: str) -> None:
+    if not name:
+        raise InvalidInput(_("Enter a name."), field="name")
+    if not re.fullmatch(r"[a-z_][a-z0-9_.-]{0,31}", name):
+        hint = _("Use up to 32 characters from a–z, 0–9, “.”, “_” and “-”, starting with a letter.")
+        text = _("“{name}” cannot be the name of a user or group.").format(name=printable(name))
+        raise InvalidInput(text, field="name", hint=hint)
+
+
+def validate_password(password: Secret) -> None:
+    if not password or not password.isprintable() or len(password.encode()) > MAX_PASSWORD_BYTES:
+        text = _("A password must have 1 to {n} bytes and no control characters.")
+        raise InvalidInput(text.format(n=MAX_PASSWORD_BYTES), field="password")
+
+
+def choose_id(nodes: Sequence[ShareNode], requested: int | None) -> int:
+    """Return the requested ID, or one that no node uses or maps to a domain, preferably above all used ones."""
+    if requested is not None:
+        if requested not in REGULAR_IDS:
+            text = _("The ID must be between {first} and {last}.")
+            raise InvalidInput(text.format(first=REGULAR_IDS[0], last=REGULAR_IDS[-1]), field="id")
+        return requested
+    used = {user.uid for node in nodes for user in node.users} | {group.gid for node in nodes for group in node.groups}
+    mapped = {
+        range(int(match[1]), int(match[2]) + 1)
+        for node in nodes
+        for name, value in node.settings.items()
+        if name.startswith("idmap") and (match := re.fullmatch(r"(\d+) *- *(\d+)", value))
+    }
+    start = max([FIRST_ID, *(number for number in used if number in REGULAR_IDS)])
+    for candidates in (range(start, REGULAR_IDS.stop), REGULAR_IDS):
+        for number in candidates:
+            if number not in used and not any(number in domain_ids for domain_ids in mapped):
+                return number
+    raise InvalidInput(_("No ID is free on all nodes."), field="id")

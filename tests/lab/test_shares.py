@@ -1,0 +1,238 @@
+"""SMB shares, users and sessions on a Samba and CTDB cluster that was configured by hand."""
+
+from __future__ import annotations
+
+import json
+import shlex
+import subprocess
+from collections.abc import Iterator
+from contextlib import contextmanager
+from pathlib import Path
+
+import pytest
+
+from nasclustergui.console.exit_codes import Exit
+from nasclustergui.local.paths import audit_file
+from nasclustergui.subsystems.share.subsystem import SHARE
+from tests.lab.app import App
+from tests.lab.cluster import Lab
+from tests.lab.docker_cli import CommandLine
+from tests.lab.inside import hub_command
+from tests.lab.logins import cli
+from tests.lab.procs import wait_until
+from tests.lab.services.shares import FLOATING_ADDRESSES, MOUNT_POINT, SMB_PASSWORD, SMB_USER, wait_for_ctdb
+
+pytestmark = pytest.mark.lab
+LAB = {"nodes": 3, "disks": 1, "disk_mb": 300, "etcd": False, "shares": True, "snap": True}
+ALICE = f"{SMB_USER}%{SMB_PASSWORD}"
+PASSWORD = "grün 'x\" $HOME \\n"
+SHARING_VIOLATION = "0xc0000043"
+DENIED = "NT_STATUS_ACCESS_DENIED"
+PUT = "put /etc/debian_version"
+
+
+@pytest.fixture
+def run(cluster: Lab) -> CommandLine:
+    return CommandLine(cluster)
+
+
+def smb(lab: Lab, share: str, commands: str = "ls", *, login: str = ALICE, node: int = 2) -> str:
+    """Return the output of smbclient."""
+    service = f"//{lab.address(node)}/{share}"
+    result = lab.hub(
+        "smbclient", "-s", "/dev/null", "-t", "90", service, "-U", login, "-c", commands, check=False, timeout=120
+    )
+    return result.stdout + result.stderr
+
+
+def works(output: str) -> bool:
+    return "NT_STATUS" not in output and ("blocks available" in output or "putting file" in output)
+
+
+@contextmanager
+def exclusive_open(lab: Lab, node: int, share: str = "team") -> Iterator[str]:
+    """Hold a file open through a node. Yields "open" or the error code."""
+    script = str(Path(__file__).parent / "scripts" / "smb_open.py")
+    argv = ["/usr/bin/python3", "-I", script, lab.address(node), share, "Büro plan.ods", SMB_USER, SMB_PASSWORD]
+    with subprocess.Popen(
+        hub_command(lab.paths, argv), stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
+    ) as client:
+        yield client.stdout.readline().strip()
+
+
+def test_share_from_the_window_admits_only_its_users_and_networks(cluster: Lab, run: CommandLine, app: App) -> None:
+    app.wait(lambda: app.controller.state.of(SHARE), "the shares", 120)
+    app.page("share")
+    page = app.workspace.services["share"]
+    app.wait(lambda: page.tables["smb"].tree.select_key("team") and page.create_button.isEnabled(), "the page", 120)
+    page.run_action("share.users.create")
+    form = page.tables["users"].dialog
+    form.name.setText("bob")
+    form.password.first_edit.setText(PASSWORD)
+    form.password.repeat_edit.setText(PASSWORD)
+    app.click(form.review_button)
+    app.finish(app.agree(app.plan()), 300)
+    app.wait(lambda: page.tables["users"].tree.select_key("bob"), "the new user", 120)
+    app.click(page.create_button)
+    form = page.tables["smb"].dialog
+    form.name.setText("sales")
+    form.lists["users"].set_lines(["bob"])
+    form.lists["networks"].set_lines(["10.77.0.0/24"])
+    app.click(form.review_button)
+    app.finish(app.agree(app.plan()), 300)
+
+    bob = f"bob%{PASSWORD}"
+    assert len({cluster.exec(n, "id", "bob").stdout for n in (1, 2, 3)}) == 1
+    assert "smbpasswd" in audit_file().read_text()
+    assert "$HOME" not in audit_file().read_text()
+    assert works(smb(cluster, "sales", f"{PUT} offer", login=bob))
+    assert "offer" in smb(cluster, "sales", login=bob, node=3)
+    assert DENIED in smb(cluster, "sales", login=ALICE)
+    assert DENIED in smb(cluster, "sales", login="%")
+    run("share edit sales --network 192.168.7.0/24 --yes")
+    assert DENIED in smb(cluster, "sales", login=bob)
+
+
+def test_second_exclusive_open_is_refused_until_the_first_is_closed(cluster: Lab, run: CommandLine) -> None:
+    with exclusive_open(cluster, 2) as first:
+        with exclusive_open(cluster, 3) as second:
+            assert (first, second) == ("open", SHARING_VIOLATION)
+        (file,) = run.data("share files")
+        assert (file["name"], file["node"], file["user"], file["is_exclusive"]) == (
+            "Büro plan.ods",
+            "node2",
+            "alice",
+            True,
+        )
+        run(f"share close-file {file['id']} --yes")
+        with exclusive_open(cluster, 3) as third:
+            assert third == "open"
+            (session,) = (session for session in run.data("share sessions") if session["files"])
+            run(f"share close-session {session['id']} --yes")
+            assert run.data("share files") == []
+
+
+@pytest.mark.long
+def test_unusual_texts_are_stored_exactly(cluster: Lab, run: CommandLine) -> None:
+    name = "Jörg's Büro #1 $x"
+    comment = "[global] ; guest ok = yes # 'ß' `id` $(id)"
+    directory = "Übung [1]/it's; a=b #c"
+    create = shlex.join(["share", "create", name, "files", "--comment", comment, "--directory", directory, "--yes"])
+    run(create)
+    assert json.loads(run(f"{create} --ensure --json"))["changed"] is False
+    run(f"{create} --read-only --ensure", Exit.TAKEN)
+    share = run.data(f"share show {shlex.quote(name)}")
+    assert (share["name"], share["comment"], share["directory"]) == (name, comment, directory)
+    assert (
+        f"Disk|{name}|{comment}\n"
+        in cluster.hub("smbclient", "-gL", cluster.address(3), "-U", ALICE, timeout=120).stdout
+    )
+    assert works(smb(cluster, name, f"{PUT} note"))
+    assert DENIED in smb(cluster, name, login="%")
+    cluster.exec(1, "ctdb", "event", "run", "60", "legacy", "monitor", timeout=90)
+    with exclusive_open(cluster, 3, share=name):
+        assert "alice" in run(f"share delete {shlex.quote(name)} --yes")
+        assert wait_until(lambda: not run.data("share files"), 60)
+    assert "NT_STATUS_BAD_NETWORK_NAME" in smb(cluster, name)
+    cluster.exec(1, "test", "-s", f"{MOUNT_POINT}/{directory}/note")
+
+
+@pytest.mark.long
+def test_groups_readers_and_the_life_of_a_user(cluster: Lab, run: CommandLine, tmp_path: Path) -> None:
+    secret = tmp_path / "password"
+    secret.write_text("first-one\n")
+    cluster.exec(3, "useradd", "--uid", "2500", "only-here")
+    run("share group add staff --member alice --yes")
+    run(f"share user add carol --password-file {secret} --yes")
+    run("share create staff files --user @staff --reader carol --recycle-bin --yes")
+    carol = "carol%first-one"
+    assert works(smb(cluster, "staff", f"mkdir plans; {PUT} plans/a"))
+    assert works(smb(cluster, "staff", login=carol))
+    assert DENIED in smb(cluster, "staff", f"{PUT} b", login=carol)
+    run("share group edit staff --add carol --remove alice --yes")
+    run("share edit staff --no-readers --yes")
+    assert DENIED in smb(cluster, "staff")
+    assert works(smb(cluster, "staff", f"{PUT} plans/a; del plans/a; ls .recycle-carol/plans/a", login=carol))
+
+    cluster.exec(3, "userdel", "carol")
+    assert "missing on node3: carol" in run("share list")
+    run("share user sync --yes")
+    assert works(smb(cluster, "staff", login=carol, node=3))
+    run("share user disable carol --yes")
+    assert "ACCOUNT_DISABLED" in smb(cluster, "staff", login=carol)
+    secret.write_text("second-one\n")
+    assert "also enables" in run(f"share user passwd carol --password-file {secret} --yes")
+    assert "LOGON_FAILURE" in smb(cluster, "staff", login=carol)
+    assert works(smb(cluster, "staff", login="carol%second-one"))
+    run("share user delete carol --yes")
+    assert "LOGON_FAILURE" in smb(cluster, "staff", login="carol%second-one")
+    run("share edit staff --all-users --guest --yes")
+    assert works(smb(cluster, "staff", login="%"))
+    run("share group delete staff --yes")
+
+
+@pytest.mark.long
+def test_scheduled_snapshot_is_a_previous_version(cluster: Lab, run: CommandLine) -> None:
+    run("share create history files --previous-versions --yes")
+    assert works(smb(cluster, "history", f"{PUT} report"))
+    snapshot = "auto-files-daily_20260131-0200"
+    cluster.exec(1, "gluster", "--mode=script", "snapshot", "create", snapshot, "files", "no-timestamp", timeout=240)
+    cluster.exec(1, "gluster", "--mode=script", "snapshot", "activate", snapshot, timeout=120)
+    assert works(smb(cluster, "history", "put /dev/null report"))
+    version = "@GMT-2026.01.31-02.00.00"
+    assert wait_until(lambda: version in smb(cluster, "history", "allinfo report"), 60, pause=2)
+    assert Path("/etc/debian_version").read_text() in smb(cluster, "history", f"get {version}/report -")
+
+
+@pytest.mark.long
+def test_share_settings_survive_a_restart_of_samba_and_can_still_be_lifted(cluster: Lab, run: CommandLine) -> None:
+    """smbd loads the registry when it starts, and its children inherit what it has loaded."""
+    run("share create whole files --directory / --network 192.168.7.0/24 --yes")
+    cluster.exec(1, "net", "conf", "setparm", "whole", "hide files", "/*.tmp/")
+    cluster.exec(2, "systemctl", "restart", "smbd")
+    assert wait_until(lambda: DENIED in smb(cluster, "whole"), 60)
+    run("share edit whole --all-networks --yes")
+    listing = smb(cluster, "whole")
+    assert "team" in listing
+    assert ".ctdb" not in listing
+    assert run.data("share show whole")["parameters"]["hide files"] == "/*.tmp/"
+    run("share delete whole --yes")
+    assert "NT_STATUS_BAD_NETWORK_NAME" in smb(cluster, "whole")
+
+
+@pytest.mark.long
+def test_addresses_reboot_check_and_failing_check(cluster: Lab, run: CommandLine) -> None:
+    wait_for_ctdb(cluster.spec)
+    address = FLOATING_ADDRESSES[0]
+    target = next(node["node"] for node in run.data("share nodes") if address not in node["addresses"])
+    run(f"share move-address {address} {target} --yes")
+    assert address in cluster.exec(int(target[-1]), "ip", "-o", "address").stdout
+    cluster.exec(3, "ctdb", "disable")
+    assert "node3 does not serve shares: Disabled" in run("share nodes")
+    run("share enable-node node3 --yes")
+    cluster.exec(2, "systemctl", "disable", "ctdb")
+    with exclusive_open(cluster, 2):
+        _status, answer, _errors = cli(cluster, cluster.profile_path, "node", "may-reboot", "node2")
+    assert "1 SMB session would be interrupted" in answer
+    assert "ctdb would not start again on node2" in answer
+    assert f"{MOUNT_POINT} would not" not in answer
+    cluster.exec(3, "systemctl", "stop", "smbd")
+    assert wait_until(lambda: "node3 does not serve shares: Unhealthy. 50.samba" in run("share nodes"), 120, pause=3)
+
+
+@pytest.mark.long
+def test_samba_without_ctdb_on_one_volume_is_reported(cluster: Lab, run: CommandLine) -> None:
+    """This ends the CTDB cluster, so it is the last test."""
+    for n in (1, 2, 3):
+        cluster.exec(n, "systemctl", "stop", "ctdb", timeout=120)
+    assert "cannot be read on any node" in run("share list", Exit.FAILED)
+    for n in (1, 2, 3):
+        cluster.exec(
+            n, "tee", "/etc/samba/smb.conf", text=f"[Old Team]\nWriteable = true\ndirectory = {MOUNT_POINT}/team/\n"
+        )
+        cluster.exec(n, "smbpasswd", "-s", "-a", SMB_USER, text=f"{SMB_PASSWORD}\n" * 2)
+        cluster.exec(n, "systemctl", "restart", "smbd")
+    assert "Samba shares volume files on node1, node2, node3 without CTDB" in run("share list")
+    with exclusive_open(cluster, 1, "Old Team") as first, exclusive_open(cluster, 2, "Old Team") as second:
+        assert (first, second) == ("open", "open")
+        assert [file["node"] for file in run.data("share files")] == ["node1", "node2"]
