@@ -26,6 +26,15 @@ class StoreKind(StrEnum):
         return self is StoreKind.ETCD
 
     @property
+    def leases_belong_to_nodes(self) -> bool:
+        """Whether a lease ends when the node on which it was created leaves the cluster."""
+        return self is StoreKind.CONSUL
+
+    def lease_lifetime(self, ttl: int) -> int:
+        """Return the seconds after which a lease that is not renewed has ended."""
+        return ttl if self is StoreKind.ETCD else 2 * ttl
+
+    @property
     def max_txn_edits(self) -> int:
         """How many writes, each with a condition, fit into a transaction. Consul counts both towards its 64."""
         return 128 if self is StoreKind.ETCD else 32
@@ -55,6 +64,10 @@ def require_cluster_store(profile: Profile) -> StoreKind:
     """Like `cluster_store`, but raise InvalidInput if there is none."""
     kind = cluster_store(profile)
     if kind is None:
-        hint = _("Install etcd with “Add service”, or add etcd or Consul in the cluster settings.")
-        raise InvalidInput(_("The cluster's profile has neither etcd nor Consul."), hint=hint)
+        raise no_store_error()
     return kind
+
+
+def no_store_error() -> InvalidInput:
+    hint = _("Install etcd with “Add service”, or add etcd or Consul in the cluster settings.")
+    return InvalidInput(_("The cluster's profile has neither etcd nor Consul."), hint=hint)

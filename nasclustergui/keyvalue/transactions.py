@@ -20,6 +20,8 @@ def run_txn(store: KeyValueStore, command: Command, job: Job) -> Result:
         names = ", ".join(dict.fromkeys(printable(compare.key) for compare in transaction.compare))
         text = _("Changed by another client in the meantime: {key}.").format(key=names)
         raise PlanOutdated(text, hint=_("Nothing was written. Refresh, then review the change again."))
+    if not result.revision:
+        return Result(0, "SUCCESS\n")
     return Result(0, f"SUCCESS {_('revision {n}').format(n=result.revision)}\n")
 
 

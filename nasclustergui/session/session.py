@@ -20,7 +20,7 @@ from nasclustergui.core.parallel import gather
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import Reader, Replanner
-from nasclustergui.core.store_kind import StoreKind, require_cluster_store
+from nasclustergui.core.store_kind import StoreKind, cluster_store, no_store_error, require_cluster_store
 from nasclustergui.execution.driver import Driver
 from nasclustergui.execution.executor import Executor
 from nasclustergui.execution.guard import Guard, NoGuard
@@ -101,10 +101,7 @@ class Session:
         self._managers: dict[str, Manager[Any]] = {}
         self._lock = threading.RLock()
         self.audit = AuditLog(audit_file())
-        guards = (
-            subsystem.guard(self, self.manager(subsystem)) for subsystem in subsystems() if subsystem.has_cluster_lock
-        )
-        self.guard: Guard = next(guards, NoGuard(_("No subsystem provides a cluster lock.")))
+        self.guard = self._create_guard()
         self.drivers = SessionDrivers(self)
         self.plan_input_readers: dict[type, Reader] = {
             DiskSurvey: lambda old, replanner: self.machines.survey_disks(old.node, replanner.job)
@@ -112,6 +109,12 @@ class Session:
         self.executor = Executor(
             drivers=self.drivers, audit=self.audit, profile=profile, guard=self.guard, replan=self.replan
         )
+
+    def _create_guard(self) -> Guard:
+        for subsystem in subsystems():
+            if subsystem.id == cluster_store(self.profile) and subsystem.has_cluster_lock:
+                return subsystem.guard(self, self.manager(subsystem))
+        return NoGuard(str(no_store_error()))
 
     # ---- Subsystems
 
@@ -267,7 +270,7 @@ class Session:
             read_at=read_at,
             discovery=discovery,
         )
-        if not state.gaps:  # No unchecked services, so there is no need to ask etcd which ones were dismissed.
+        if not state.gaps:  # No unchecked services, so there is no need to ask the store which ones were dismissed.
             return state
         return replace(state, discovery=self.discovery.add_dismissals(discovery, job))
 

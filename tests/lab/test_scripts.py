@@ -14,9 +14,9 @@ import pytest
 
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
+from nasclustergui.keyvalue.cluster_lock.lock import ClusterLock
 from nasclustergui.local import profiles
 from nasclustergui.remote.etcd.client import EtcdClient
-from nasclustergui.subsystems.etcd.cluster_lock.lock import ClusterLock
 from tests.lab.cluster import Lab, take_down
 from tests.lab.netns import on_hub
 from tests.lab.procs import wait_until

@@ -15,9 +15,9 @@ from PySide6.QtWidgets import QWidget
 from nasclustergui.core.cluster_lock import LockState
 from nasclustergui.core.errors import LockLost
 from nasclustergui.core.job import Job, JobState
+from nasclustergui.keyvalue.cluster_lock.model import LOCK_KEY
 from nasclustergui.local.audit_reader import verify_log
 from nasclustergui.local.paths import audit_file
-from nasclustergui.subsystems.etcd.cluster_lock.model import LOCK_KEY
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 from nasclustergui.ui.jobs.runner import is_finished
 from nasclustergui.ui.plans.dialog import PlanDialog
@@ -292,7 +292,7 @@ def test_no_etcd_in_the_profile(cluster: Lab, tmp_path: Path, output: Path) -> N
     command = (sys.executable, "-X", "importtime", "-m", "nasclustergui", "gluster", "volume", "start", "data", "force")
     done = cluster.hub(*command, "--yes", "--cluster", str(profile), check=False, timeout=60)
     assert done.returncode == 0, done.stderr
-    assert "Cluster lock unavailable. The cluster's profile has no etcd endpoint." in done.stderr
+    assert "Cluster lock unavailable. The cluster's profile has neither etcd nor Consul." in done.stderr
     loaded = {line.rpartition("|")[2].strip() for line in done.stderr.splitlines() if line.startswith("import time")}
     assert "nasclustergui.subsystems.etcd.service" in loaded
     assert not {"grpc", "etcd3", "nasclustergui.remote.etcd.client"} & loaded

@@ -13,6 +13,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.keyvalue.keys import plans as keys
 from nasclustergui.keyvalue.prefixes.archive import KeyArchive
 from nasclustergui.keyvalue.prefixes.model import ImportPreview, KeyDifference
+from nasclustergui.keyvalue.cluster_lock.model import plan_break_lock
 from nasclustergui.remote.etcd.leases import LeaseInfo
 from nasclustergui.remote.etcd.types import KeyValue
 from nasclustergui.remote.etcd.users import Permission
@@ -20,7 +21,6 @@ from nasclustergui.subsystems.etcd.access import plans as access
 from nasclustergui.subsystems.etcd.access.model import AccessState, EtcdRole, EtcdUser
 from nasclustergui.subsystems.etcd.changes import plans as changes
 from nasclustergui.subsystems.etcd.changes.model import KeyHistory, KeyVersion, PrefixComparison
-from nasclustergui.subsystems.etcd.cluster_lock.model import plan_break_lock
 from nasclustergui.subsystems.etcd.coordination import plans as coordination
 from nasclustergui.subsystems.etcd.coordination.model import Contender, ContenderQueue
 from nasclustergui.subsystems.etcd.members import plans as members

@@ -11,6 +11,7 @@ from typing import Any
 
 from nasclustergui.core.errors import StoreError
 from nasclustergui.core.job import Job
+from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.remote.etcd.leases import LeaseInfo, LeaseKeeper
 from nasclustergui.remote.etcd.types import (
     Compare,
@@ -39,6 +40,8 @@ class MemoryWatch:
 
 class MemoryStore:
     """Keys with revisions and leases. If `down` is set, every call raises it."""
+
+    kind = StoreKind.ETCD
 
     def __init__(self) -> None:
         self.keys: dict[bytes, KeyValue] = {}

@@ -67,8 +67,13 @@ class EtcdLeases(EtcdSession):
             "Lease.LeaseRevoke", messages().LeaseRevokeRequest(ID=lease), CallKind.WRITE, seconds=seconds, job=job
         )
 
-    def keep_lease(self, ttl: int, *, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None) -> LeaseKeeper:
-        """Grant a lease and keep renewing it until the keeper or the client is closed. `seconds` limits the grant."""
+    def keep_lease(
+        self, ttl: int, *, avoid_node: str = "", seconds: float = DEFAULT_TIMEOUT, job: Job | None = None
+    ) -> LeaseKeeper:
+        """Grant a lease and keep renewing it until the keeper or the client is closed. `seconds` limits the grant.
+
+        `avoid_node` has no effect, since etcd's leases belong to no node.
+        """
         return self.start_renewing(self.lease(ttl, seconds=seconds, job=job), ttl)
 
     def start_renewing(self, lease: int, ttl: int) -> LeaseKeeper:

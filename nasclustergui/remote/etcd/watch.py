@@ -83,6 +83,7 @@ class KeyWatch:
         self._on_state = on_state
         self._next_revision = start_revision
         self._prev = prev
+        self._highest_revision = 0  # The highest revision that any member has reported.
         self._stop = threading.Event()
         self._call: Any = None
         self._was_connected = False
@@ -163,9 +164,10 @@ class KeyWatch:
         return self._next_revision
 
     def _handle_reply(self, i: int, link: MemberConnection, reply: Any) -> None:
-        if reply.compact_revision:
+        if reply.compact_revision or (reply.created and self._was_restored(link, reply.header.revision)):
             self._on_compacted(link)
             raise RpcFailed(link.url, "ABORTED", "compacted")
+        self._highest_revision = max(self._highest_revision, reply.header.revision)
         if reply.created:
             self._was_connected = True
             self._failover.mark_working(i)
@@ -181,9 +183,19 @@ class KeyWatch:
             self._next_revision = events[-1].kv.mod_revision + 1
             self._call_safely(self._on_events, events)
 
+    def _was_restored(self, link: MemberConnection, member_revision: int) -> bool:
+        """Return whether the store's revision has gone back. etcd would silently wait for the old one to recur."""
+        if member_revision >= self._highest_revision:
+            return False
+        try:
+            return self._current_revision() < self._highest_revision  # The member may only be lagging.
+        except NasError as error:
+            raise RpcFailed(link.url, "UNAVAILABLE", str(error)) from error
+
     def _on_compacted(self, link: MemberConnection) -> None:
         """Continue at the current revision. The caller lists the keys after the notification, so nothing is missed."""
         self._next_revision = None
+        self._highest_revision = 0
         revision = self._start_revision()
         self._notify(WatchState(WatchKind.COMPACTED, link.url, revision - 1))
 

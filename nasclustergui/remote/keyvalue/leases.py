@@ -5,6 +5,7 @@ from __future__ import annotations
 import logging
 import threading
 import time
+from collections.abc import Callable
 from typing import Protocol
 
 from nasclustergui.core.errors import Cancelled, NasError
@@ -27,6 +28,7 @@ class LeaseKeeper:
     """Renews a lease in a background thread, every third of its `ttl` (in seconds).
 
     `lost` is set if the lease is gone or could not be renewed for a whole TTL. Whatever relies on it must then stop.
+    `on_lost` is then called in the keeper's thread.
     """
 
     def __init__(self, client: Leases, lease: int, ttl: int) -> None:
@@ -34,6 +36,7 @@ class LeaseKeeper:
         self.id = lease
         self.ttl = ttl
         self.lost = False
+        self.on_lost: Callable[[], None] = lambda: None
         self._stop = threading.Event()
         self._thread = threading.Thread(target=self._run, name="etcd-lease", daemon=True)
         self._thread.start()
@@ -71,3 +74,5 @@ class LeaseKeeper:
                 if time.monotonic() - renewed >= self.ttl:
                     break
         self.lost = not self._stop.is_set()
+        if self.lost:
+            self.on_lost()

@@ -2,13 +2,16 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
-from typing import Protocol
+from collections.abc import Callable, Sequence
+from typing import Protocol, TypeVar
 
+from nasclustergui.core.errors import StoreError
 from nasclustergui.core.job import Job
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.remote.keyvalue.leases import LeaseKeeper, Leases
 from nasclustergui.remote.keyvalue.types import Compare, KeyValue, Listing, OnEvents, OnState, Operation, TxnResult
+
+T = TypeVar("T")
 
 
 class Watch(Protocol):
@@ -75,7 +78,10 @@ class KeyValueStore(Leases, Protocol):
         seconds: float = ...,
         job: Job | None = None,
     ) -> TxnResult:
-        """Atomically run `success` if all comparisons hold, otherwise `failure`, which should only read."""
+        """Atomically run `success` if all comparisons hold, otherwise `failure`, which may only read.
+
+        The result's revision is 0 if the store does not report it, as Consul does not for deletions.
+        """
 
     def watch_prefix(
         self,
@@ -100,5 +106,20 @@ class KeyValueStore(Leases, Protocol):
     def lease(self, ttl: int, *, seconds: float = ..., job: Job | None = None) -> int:
         """Grant a lease and return its ID. Unless it is renewed, it ends after `ttl` seconds or later."""
 
-    def keep_lease(self, ttl: int, *, seconds: float = ..., job: Job | None = None) -> LeaseKeeper:
-        """Grant a lease and keep renewing it until the keeper or the store is closed."""
+    def keep_lease(
+        self, ttl: int, *, avoid_node: str = "", seconds: float = ..., job: Job | None = None
+    ) -> LeaseKeeper:
+        """Grant a lease and keep renewing it until the keeper or the store is closed.
+
+        `avoid_node` names a node that may go down, for a store whose leases belong to a node.
+        """
+
+
+def retry_if_ambiguous(request: Callable[[], T]) -> T:
+    """Call the function, and retry once if the outcome is unknown."""
+    try:
+        return request()
+    except StoreError as error:
+        if not error.ambiguous:
+            raise
+        return request()

@@ -7,27 +7,23 @@ used.
 from __future__ import annotations
 
 import os
-import platform
 import threading
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import replace
-from functools import cached_property
 from typing import TYPE_CHECKING, Any
 
-from nasclustergui.core.cluster_lock import LockStatus
 from nasclustergui.core.command import Command, Result, Secret
-from nasclustergui.core.errors import Cancelled, InvalidInput, NasError, StoreError
+from nasclustergui.core.errors import Cancelled, NasError, StoreError
 from nasclustergui.core.events import Event
-from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather
-from nasclustergui.core.plan import Plan, Step
+from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.profile import EtcdProfile, Profile
 from nasclustergui.core.recipe import Reader
 from nasclustergui.core.store_kind import StoreKind, cluster_store
-from nasclustergui.execution.guard import LockHold
+from nasclustergui.keyvalue.cluster_lock.guard import StoreGuard
 from nasclustergui.recording.states import recorded
 from nasclustergui.subsystem import Cluster, Manager
 from nasclustergui.subsystems.etcd.model import EtcdState
@@ -36,10 +32,11 @@ if TYPE_CHECKING:
     from nasclustergui.remote.etcd.client import EtcdClient
     from nasclustergui.remote.etcd.users import SecondaryLogin
     from nasclustergui.subsystems.etcd.access.read import CertificateExpiryCache, ExpiryTimes
-    from nasclustergui.subsystems.etcd.cluster_lock.lock import ClusterLock, LockObserver
     from nasclustergui.subsystems.etcd.coordination.holdings import Holdings
     from nasclustergui.subsystems.etcd.manager import EtcdManager
     from nasclustergui.subsystems.etcd.store import Store
+
+_SHOW_LOCK_ACTION = "config.coordination:operation"  # "config" is the etcd page, and "operation" the cluster lock.
 
 
 class EtcdService(Manager[EtcdState]):
@@ -52,7 +49,7 @@ class EtcdService(Manager[EtcdState]):
 
     def __init__(self, cluster: Cluster) -> None:
         self._cluster = cluster
-        self.guard = EtcdGuard(self.manager, cluster.user)
+        self.guard = StoreGuard(StoreKind.ETCD, self.etcd_client, user=cluster.user, show_lock_action=_SHOW_LOCK_ACTION)
         self._has_password = self._login_refused = self._needs_reconnect = self._closed = False
         self._lock = threading.Lock()
         self._connection: tuple[EtcdClient, EtcdManager] | None = None
@@ -269,7 +266,20 @@ class EtcdService(Manager[EtcdState]):
         if self._second_login is not None:
             self._second_login.close()
         if connection is not None:
-            self.guard.close(connection[1].store.holdings, connection[0].close)
+            self._release_and_close(connection[0], connection[1].store.holdings)
+
+    def _release_and_close(self, client: EtcdClient, holdings: Holdings) -> None:
+        """Close the client, after releasing in the background whatever is still held."""
+        if not self.guard.is_held and not holdings.all():
+            client.close()
+            return
+
+        def release() -> None:
+            self.guard.close()
+            holdings.close()
+            client.close()
+
+        threading.Thread(target=release, name="etcd-release", daemon=True).start()
 
 
 def read_tabs_for_recording(store: Store, job: Job) -> None:
@@ -281,85 +291,3 @@ def read_tabs_for_recording(store: Store, job: Job) -> None:
     for read in (coordination.read_coordination, access.read_access, EtcdKeySpace.readable_ranges):
         with suppress(NasError):
             read(store, job)
-
-
-class EtcdGuard:
-    """The cluster lock, a key in etcd that keeps two administrators from running plans at the same time."""
-
-    def __init__(self, manager: Callable[[], EtcdManager], user: str) -> None:
-        """`manager` may block: it prompts for a password once."""
-        self._manager = manager
-        self._administrator = f"{user}@{platform.node().partition('.')[0]}"
-        self.on_change: Callable[[], None] = lambda: None
-        # The ID of the UI action that shows the cluster lock. "config" is the etcd page, "operation" means the lock.
-        self.show_lock_action = "config.coordination:operation"
-
-    @cached_property
-    def _lock(self) -> ClusterLock:
-        from nasclustergui.subsystems.etcd.cluster_lock.lock import ClusterLock
-
-        return ClusterLock(lambda: self._manager().store.client, self._administrator)
-
-    @cached_property
-    def _observer(self) -> LockObserver:
-        from nasclustergui.subsystems.etcd.cluster_lock.lock import LockObserver
-
-        return LockObserver(self._lock.instance)
-
-    @property
-    def lock_status(self) -> LockStatus:
-        """The last known state of the lock. Does no I/O."""
-        return self._observer.status if "_observer" in self.__dict__ else LockStatus()
-
-    def plan_break(self, cluster: str) -> Plan:
-        """Plan breaking the lock of its current holder."""
-        from nasclustergui.subsystems.etcd.cluster_lock.model import plan_break_lock
-
-        if (holder := self.lock_status.holder) is None:
-            raise InvalidInput(_("The cluster lock is not held."))
-        return plan_break_lock(holder, cluster)
-
-    def hold(self, plan: Plan, job: Job, wait: float | None) -> LockHold:
-        """Acquire the lock for a plan."""
-        return self._lock.hold(plan, job, wait)
-
-    def read(self, job: Job) -> LockStatus:
-        """Read the current lock holder. Raises any error from connecting to etcd."""
-        return self._observer.read(self._manager().store.client, job)
-
-    def refresh(self, has_leader: bool, job: Job) -> None:
-        """Update the lock state after etcd was read. Without a leader it cannot be read reliably."""
-        if has_leader:
-            self.read(job)
-        else:
-            self.mark_unavailable(_("etcd has no leader."))
-
-    def reset(self) -> None:
-        """Discard the known lock state."""
-        self.__dict__.pop("_observer", None)
-
-    def mark_unavailable(self, reason: str) -> None:
-        """Mark the lock as unavailable, with a sentence as the reason."""
-        self._observer.mark_unavailable(reason)
-
-    def follow(self, client: EtcdClient, request_refresh: Callable[[], None]) -> None:
-        """Watch the lock until the client is closed. `request_refresh` asks for etcd to be read again soon."""
-        self._observer.follow(client, lambda: self.on_change(), request_refresh)
-
-    def close(self, holdings: Holdings, on_done: Callable[[], None]) -> None:
-        """Release the cluster lock, if a plan still holds it, and all other held resources; then call `on_done`.
-
-        Does not block.
-        """
-        lock = self._lock if "_lock" in self.__dict__ and self._lock.held else None
-        if lock is None and not holdings.all():
-            on_done()
-            return
-
-        def end() -> None:
-            if lock is not None:
-                lock.close()
-            holdings.close()
-            on_done()
-
-        threading.Thread(target=end, name="etcd-release", daemon=True).start()

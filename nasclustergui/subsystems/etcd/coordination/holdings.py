@@ -4,22 +4,21 @@ from __future__ import annotations
 
 import threading
 import time
-from collections.abc import Callable
 from dataclasses import dataclass, field
 from enum import StrEnum
-from typing import TYPE_CHECKING, TypeVar
+from typing import TYPE_CHECKING
 
 from nasclustergui.core.errors import StoreError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.remote.etcd.types import Compare, CompareTarget, Get, KeyValue, Put, to_bytes
+from nasclustergui.remote.keyvalue.store import retry_if_ambiguous
 from nasclustergui.subsystems.etcd.coordination.model import queue_name
 
 if TYPE_CHECKING:
     from nasclustergui.remote.etcd.client import EtcdClient
     from nasclustergui.remote.keyvalue.leases import LeaseKeeper
 
-T = TypeVar("T")
 _RELEASE_TIMEOUT = 1.0
 
 
@@ -121,16 +120,6 @@ def acquire(
         raise
     holding.is_waiting = False
     return holding
-
-
-def retry_if_ambiguous(request: Callable[[], T]) -> T:
-    """Call the function, and retry once if the outcome is unknown."""
-    try:
-        return request()
-    except StoreError as error:
-        if not error.ambiguous:
-            raise
-        return request()
 
 
 def _enqueue(client: EtcdClient, key: bytes, value: str, lease: int, job: Job) -> int:

@@ -12,12 +12,12 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.profile import EtcdProfile
 from nasclustergui.execution.verification import verify
 from nasclustergui.keyvalue.keys import plans as keys
+from nasclustergui.keyvalue.cluster_lock.model import LOCK_KEY, plan_break_lock
 from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.remote.etcd.metrics import active_peers
 from nasclustergui.remote.etcd.users import Permission
 from nasclustergui.subsystems.etcd.access import plans as access
 from nasclustergui.subsystems.etcd.access.read import read_access
-from nasclustergui.subsystems.etcd.cluster_lock.model import LOCK_KEY, plan_break_lock
 from nasclustergui.subsystems.etcd.coordination import plans as coordination
 from nasclustergui.subsystems.etcd.manager import EtcdManager
 from nasclustergui.subsystems.etcd.members import plans as members

@@ -11,8 +11,8 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import N_, _, ngettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import Profile
+from nasclustergui.keyvalue.cluster_lock.view import ClusterLockStatus
 from nasclustergui.remote.etcd.leases import LeaseInfo
-from nasclustergui.subsystems.etcd.cluster_lock.view import ClusterLockStatus
 from nasclustergui.subsystems.etcd.coordination import plans
 from nasclustergui.subsystems.etcd.coordination.dialogs import AcquireLockDialog, CampaignDialog, GrantLeaseDialog
 from nasclustergui.subsystems.etcd.coordination.holdings import Holding, HoldingKind

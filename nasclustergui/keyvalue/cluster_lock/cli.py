@@ -1,4 +1,4 @@
-"""Handlers for the `etcd cluster-lock` commands."""
+"""Handlers for the `cluster-lock` commands of etcd and Consul. Both act on the store that holds the cluster's keys."""
 
 from __future__ import annotations
 
@@ -13,9 +13,9 @@ from nasclustergui.core.cluster_lock import LockState, LockStatus
 from nasclustergui.core.errors import PlanOutdated, StoreError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
+from nasclustergui.core.store_kind import no_store_error
+from nasclustergui.keyvalue.cluster_lock.guard import StoreGuard
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.etcd.cluster_lock.model import plan_break_lock
-from nasclustergui.subsystems.etcd.subsystem import ETCD
 
 
 def show(session: Session, options: Namespace) -> Exit:
@@ -36,12 +36,14 @@ def break_lock(session: Session, options: Namespace) -> Exit:
     status = _read_cluster_lock(session)
     if status.holder is None:
         raise PlanOutdated(_("The cluster lock is not currently held."))
-    return run_plan_command(session, plan_break_lock(status.holder, session.profile.name), options)
+    return run_plan_command(session, session.guard.plan_break(session.profile.name), options)
 
 
 def _read_cluster_lock(session: Session) -> LockStatus:
     """Read the cluster lock. Raises StoreError if it is unavailable."""
-    status = run_job(Job(_("Read the cluster lock"), quiet=True), session.of(ETCD).guard.read)
+    if not isinstance(session.guard, StoreGuard):
+        raise no_store_error()
+    status = run_job(Job(_("Read the cluster lock"), quiet=True), session.guard.read)
     if status.state is LockState.MISSING:
         raise StoreError(status.unavailable_reason)
     return status

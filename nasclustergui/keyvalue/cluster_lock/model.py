@@ -11,15 +11,16 @@ from nasclustergui.core.cluster_lock import LockHolder
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk
-from nasclustergui.remote.etcd.txn import txn
-from nasclustergui.remote.etcd.types import Compare, CompareTarget, Delete, KeyValue
-from nasclustergui.subsystems.etcd.store import etcd_plan, etcd_step
+from nasclustergui.core.store_kind import StoreKind
+from nasclustergui.remote.keyvalue.steps import write_step
+from nasclustergui.remote.keyvalue.txn import Txn
+from nasclustergui.remote.keyvalue.types import Compare, CompareTarget, Delete, KeyValue
 
 LOCK_KEY = "/cluster/locks/operation"
 # the last holder; has no lease, so it shows who held the lock after ours expired
 LAST_HOLDER_KEY = "/cluster/operation/last"
 _MAX_NUMBER = 4e9  # a larger Unix time or count in the lock's value is treated as invalid
-LOCK_TTL = 15  # seconds after which the lock of a killed process expires
+LOCK_TTL = 15  # seconds for which the lock lasts without a renewal
 
 
 @dataclass(eq=False)
@@ -33,6 +34,12 @@ class RunningPlan:
     lane: str  # The first resource that the plan changes, such as "etcd/members".
     plan: str
     started: float
+
+    @property
+    def node(self) -> str:
+        """The node that the plan changes and may take down, or ""."""
+        kind, _slash, rest = self.lane.partition("/")
+        return rest.partition("/")[0] if kind == "node" else ""
 
 
 def serialize_holder(user: str, instance: str, running: Sequence[RunningPlan]) -> str:
@@ -79,11 +86,15 @@ def _number_field(data: dict[str, Any], key: str) -> float:
     return float(value) if isinstance(value, int | float) and 0 <= value < _MAX_NUMBER else 0.0
 
 
-def plan_break_lock(holder: LockHolder, cluster: str) -> Plan:
+def plan_break_lock(holder: LockHolder, cluster: str, store: StoreKind = StoreKind.ETCD) -> Plan:
     """Plan breaking this holder's lock. If another holder has acquired it in the meantime, nothing happens."""
     unchanged = Compare(LOCK_KEY, CompareTarget.CREATE_REVISION, holder.create_revision)
-    delete_step = etcd_step(
-        _("Delete the lock"), txn([unchanged], [Delete(LOCK_KEY)]), _("Cannot be undone"), risk=Risk.DESTRUCTIVE
+    delete_step = write_step(
+        store,
+        _("Delete the lock"),
+        Txn([unchanged], [Delete(LOCK_KEY)]),
+        undo_text=_("Cannot be undone"),
+        risk=Risk.DESTRUCTIVE,
     )
     running_text = _("{sentence} Its current step continues, but the plan stops before the next one.").format(
         sentence=holder.description
@@ -95,19 +106,22 @@ def plan_break_lock(holder: LockHolder, cluster: str) -> Plan:
     consequences = (
         Consequence(Severity.CRITICAL, _("Two changes may then run at the same time"), running_text),
         Consequence(
-            Severity.WARN, _("The other administrator's application is still running"), expiry_text.format(n=LOCK_TTL)
+            Severity.WARN,
+            _("The other administrator's application is still running"),
+            expiry_text.format(n=store.lease_lifetime(LOCK_TTL)),
         ),
         Consequence(Severity.INFO, _("Ask {who} first").format(who=holder.user)),
     )
     title = _("Break the lock of {who}").format(who=holder.user)
     plan_undo = _("This cannot be undone: the other administrator acquires the lock again only with their next change.")
-    return etcd_plan(
-        cluster,
-        delete_step,
-        consequences,
-        plan_undo,
-        icon="lock",
+    return Plan(
         title=title,
+        cluster=cluster,
+        steps=(delete_step,),
+        consequences=consequences,
+        undo=plan_undo,
+        seconds=1,
+        icon="lock",
         confirmation_name=holder.user,
         takes_cluster_lock=False,
     )

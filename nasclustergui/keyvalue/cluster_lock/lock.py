@@ -6,6 +6,7 @@ import threading
 import time
 import uuid
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass
 from enum import Enum
 from typing import TYPE_CHECKING
@@ -17,9 +18,9 @@ from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.plan_json import plan_id
+from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.execution.guard import lock_unavailable_text
-from nasclustergui.remote.etcd.types import Compare, CompareTarget, EventKind, Get, Put, WatchKind
-from nasclustergui.subsystems.etcd.cluster_lock.model import (
+from nasclustergui.keyvalue.cluster_lock.model import (
     LAST_HOLDER_KEY,
     LOCK_KEY,
     LOCK_TTL,
@@ -27,30 +28,30 @@ from nasclustergui.subsystems.etcd.cluster_lock.model import (
     parse_holder,
     serialize_holder,
 )
-from nasclustergui.subsystems.etcd.coordination.holdings import retry_if_ambiguous
+from nasclustergui.remote.keyvalue.store import retry_if_ambiguous
+from nasclustergui.remote.keyvalue.types import Compare, CompareTarget, EventKind, Get, Put, WatchKind
 
 if TYPE_CHECKING:
-    from nasclustergui.remote.etcd.client import EtcdClient
-    from nasclustergui.remote.etcd.types import KeyValue, Operation, WatchEvent, WatchState
-    from nasclustergui.remote.etcd.watch import KeyWatch
     from nasclustergui.remote.keyvalue.leases import LeaseKeeper
+    from nasclustergui.remote.keyvalue.store import KeyValueStore, Watch
+    from nasclustergui.remote.keyvalue.types import KeyValue, Operation, WatchEvent, WatchState
 
 
-ACQUIRE_TIMEOUT = 3.0  # seconds that a plan waits for etcd before it runs without the lock
+ACQUIRE_TIMEOUT = 3.0  # seconds that a plan waits for the store before it runs without the lock
 _LATE_ACQUIRE_TIMEOUT = 1.0  # the same, for retries between the steps of such a plan
-_RETRY_DELAY = 5.0  # seconds before an unresponsive etcd is tried again between steps
+_RETRY_DELAY = 5.0  # seconds before an unresponsive store is tried again between steps
 POLL_INTERVAL = 0.5  # seconds between attempts while another instance holds the lock
 
 
 class ClusterLock:
-    """The etcd lock that lets only one application instance change the cluster at a time.
+    """The lock that lets only one application instance change the cluster at a time.
 
     It is held as long as any plan of this instance runs. Those plans wait for each other only if they change the same
     resources. Thread-safe; `hold` and the methods of its result may block for up to `ACQUIRE_TIMEOUT`.
     """
 
-    def __init__(self, client: Callable[[], EtcdClient], user: str) -> None:
-        """`client` may prompt for etcd's password. `user` is "user@host"."""
+    def __init__(self, client: Callable[[], KeyValueStore], user: str) -> None:
+        """`client` may prompt for a password or token. `user` is "user@host"."""
         self.client = client
         self._owner = LockOwner(user, uuid.uuid4().hex)
         self._mutex = threading.Lock()
@@ -83,7 +84,7 @@ class ClusterLock:
                 waited = True
                 _report_waiting(job, str(taken))
             except NasError as error:
-                if not waited:  # once another holder was seen, an etcd outage does not mean that its plan has ended
+                if not waited:  # once another holder was seen, an outage does not mean that its plan has ended
                     job.remark(lock_unavailable_text(str(error)))
                     break
             job.sleep(POLL_INTERVAL)
@@ -174,7 +175,7 @@ class ClusterLockHold:
         job.remark(_("The cluster lock expired and was acquired again. Nobody else held it in the meantime."))
 
     def _acquire_late(self, job: Job) -> None:
-        """Try to acquire the lock for a plan that started without it, such as one that repairs etcd."""
+        """Try to acquire the lock for a plan that started without it, such as one that repairs the store."""
         try:
             self._lock.enter(self, job, _LATE_ACQUIRE_TIMEOUT)
         except LockHeld as error:
@@ -201,6 +202,7 @@ def _lock_lost_error(text: str) -> LockLost:
 
 
 _WRITE_TIMEOUT = 1.0  # seconds; for best-effort updates
+_LEASE_RETRY_DELAY = 1.0  # seconds
 
 
 @dataclass(frozen=True)
@@ -227,7 +229,11 @@ class LockTenure:
         previous_holder: The last holder before this period, or None if that was this instance or nobody.
     """
 
-    def __init__(self, owner: LockOwner, keeper: LeaseKeeper, previous_holder: LockHolder | None = None) -> None:
+    def __init__(
+        self, owner: LockOwner, keeper: LeaseKeeper, first_value: str, previous_holder: LockHolder | None
+    ) -> None:
+        """`first_value` is what the acquisition wrote to the lock and to the key of the last holder."""
+        self._first_value = first_value
         self._owner = owner
         self._lease_keeper = keeper
         self.previous_holder = previous_holder
@@ -240,7 +246,7 @@ class LockTenure:
         with self._mutex:
             return not [entry for entry in self._running if entry is not running]
 
-    def join(self, client: EtcdClient, running: RunningPlan) -> None:
+    def join(self, client: KeyValueStore, running: RunningPlan) -> None:
         """Add a plan. The key names the longest-running one."""
         with self._mutex:
             if running in self._running:
@@ -249,7 +255,7 @@ class LockTenure:
             if len(self._running) > 1:
                 self._write(client)
 
-    def leave(self, client: EtcdClient | None, running: RunningPlan) -> None:
+    def leave(self, client: KeyValueStore | None, running: RunningPlan) -> None:
         """Remove a plan. After the last one, the lease is revoked, or left to expire if there is no client."""
         with self._mutex:
             if running in self._running:
@@ -263,7 +269,43 @@ class LockTenure:
         """Revoke the lease now, even if plans are still running."""
         self._lease_keeper.close(seconds=_WRITE_TIMEOUT / 2)
 
-    def _write(self, client: EtcdClient) -> None:
+    def replace_lost_lease(self, client: KeyValueStore) -> None:
+        """Put the lock on a new lease, unless somebody else has acquired it since. Blocks while the store is down.
+
+        A lease that ended with its node would otherwise leave the rest of a long step unprotected.
+        """
+        with suppress(Cancelled):
+            while (running := list(self._running)) and not self.broken:
+                try:
+                    self._move_to_new_lease(client, running)
+                except NasError:
+                    time.sleep(_LEASE_RETRY_DELAY)
+                else:
+                    return
+
+    def _move_to_new_lease(self, client: KeyValueStore, running: list[RunningPlan]) -> None:
+        current = client.get(LOCK_KEY)
+        was_broken = current is None and client.keep_alive(self._lease_keeper.id) > 0
+        if was_broken or _other_holder(current, self._owner):
+            return
+        conditions = [
+            Compare(LOCK_KEY, CompareTarget.MOD_REVISION, current.mod_revision if current else 0),
+            Compare(LAST_HOLDER_KEY, CompareTarget.VALUE, self._first_value.encode()),
+        ]
+        value = serialize_holder(self._owner.user, self._owner.instance, running)
+        keeper = client.keep_lease(LOCK_TTL, avoid_node=running[-1].node)
+        keeper.on_lost = self._lease_keeper.on_lost
+        try:
+            is_moved = client.txn(conditions, [Put(LOCK_KEY, value, keeper.id)]).succeeded
+            with self._mutex:
+                if is_moved and self._running:
+                    self.previous_holder = None
+                    self._lease_keeper = keeper
+        finally:
+            if self._lease_keeper is not keeper:
+                keeper.close()
+
+    def _write(self, client: KeyValueStore) -> None:
         value = serialize_holder(self._owner.user, self._owner.instance, self._running)
         is_ours = Compare(LOCK_KEY, CompareTarget.LEASE, self._lease_keeper.id)
         try:
@@ -271,7 +313,7 @@ class LockTenure:
         except NasError:  # the key then names an outdated plan, but still the right holder
             return
 
-    def is_still_held(self, client: EtcdClient, seconds: float, job: Job) -> bool:
+    def is_still_held(self, client: KeyValueStore, seconds: float, job: Job) -> bool:
         """Return whether the lock is still held, so that another plan can share it. Raises NasError if unknown."""
         if self.broken or self._lease_keeper.lost:
             return False
@@ -279,26 +321,29 @@ class LockTenure:
         self.broken = status is TenureStatus.BROKEN
         return status is TenureStatus.OURS
 
-    def read_status(self, client: EtcdClient, seconds: float, job: Job) -> tuple[TenureStatus, LockHolder | None]:
-        """Read the lock's status and its current holder. Raises NasError if etcd does not respond."""
+    def read_status(self, client: KeyValueStore, seconds: float, job: Job) -> tuple[TenureStatus, LockHolder | None]:
+        """Read the lock's status and its current holder. Raises NasError if the store does not respond."""
         if self.broken:
             return TenureStatus.BROKEN, None
         deadline = time.monotonic() + seconds
+        lease = self._lease_keeper.id  # it may be replaced meanwhile
         kv = client.get(LOCK_KEY, seconds=seconds, job=job)
         holder = parse_holder(kv) if kv else None
-        if kv is not None and kv.lease == self._lease_keeper.id:
+        if kv is not None and kv.lease == lease:
             return TenureStatus.OURS, holder
         if holder is not None and holder.instance_id == self._owner.instance:
             return TenureStatus.EXPIRED, None  # another plan of this instance has already reacquired it
-        alive = client.keep_alive(self._lease_keeper.id, seconds=max(0.5, deadline - time.monotonic()), job=job) > 0
+        alive = client.keep_alive(lease, seconds=max(0.5, deadline - time.monotonic()), job=job) > 0
         return (TenureStatus.BROKEN if alive else TenureStatus.EXPIRED), holder
 
 
-def acquire_lock(client: EtcdClient, owner: LockOwner, running: RunningPlan, deadline: float, job: Job) -> LockTenure:
+def acquire_lock(
+    client: KeyValueStore, owner: LockOwner, running: RunningPlan, deadline: float, job: Job
+) -> LockTenure:
     """Acquire the lock before `deadline` (monotonic time). Raises LockHeld, NasError or Cancelled."""
     current = client.get(LOCK_KEY, seconds=_seconds_until(deadline), job=job)
-    _raise_if_held(current, owner)
-    keeper = client.keep_lease(LOCK_TTL, seconds=_seconds_until(deadline), job=job)
+    _raise_if_held(current, owner, client.kind)
+    keeper = client.keep_lease(LOCK_TTL, avoid_node=running.node, seconds=_seconds_until(deadline), job=job)
     try:
         unchanged = Compare(LOCK_KEY, CompareTarget.MOD_REVISION, current.mod_revision if current else 0)
         value = serialize_holder(owner.user, owner.instance, [running])
@@ -314,12 +359,15 @@ def acquire_lock(client: EtcdClient, owner: LockOwner, running: RunningPlan, dea
         holder_key = next((kv for entry in result.results for kv in entry), None)
         # with our lease, an ambiguous attempt succeeded
         if not result.succeeded and (holder_key is None or holder_key.lease != keeper.id):
-            _raise_if_held(holder_key, owner)
+            _raise_if_held(holder_key, owner, client.kind)
             raise StoreError(_("The holder of the cluster lock changed while it was being acquired."))
     except BaseException:
         keeper.close()
         raise
-    return LockTenure(owner, keeper, _other_holder(holder_key, owner) if result.succeeded else None)
+    tenure = LockTenure(owner, keeper, value, _other_holder(holder_key, owner) if result.succeeded else None)
+    if client.kind.leases_belong_to_nodes:
+        keeper.on_lost = lambda: tenure.replace_lost_lease(client)
+    return tenure
 
 
 def _other_holder(kv: KeyValue | None, owner: LockOwner) -> LockHolder | None:
@@ -328,13 +376,13 @@ def _other_holder(kv: KeyValue | None, owner: LockOwner) -> LockHolder | None:
     return holder if holder is not None and holder.instance_id != owner.instance else None
 
 
-def _raise_if_held(kv: KeyValue | None, owner: LockOwner) -> None:
+def _raise_if_held(kv: KeyValue | None, owner: LockOwner, store: StoreKind) -> None:
     if (holder := _other_holder(kv, owner)) is not None:
         hint = _(
             "Only one change can run at a time, so nothing was done. Let your change wait for the lock. "
             "If the other instance has stopped, the lock expires within {seconds} seconds."
         )
-        raise LockHeld(holder.description, hint=hint.format(seconds=LOCK_TTL))
+        raise LockHeld(holder.description, hint=hint.format(seconds=store.lease_lifetime(LOCK_TTL)))
 
 
 def _seconds_until(deadline: float) -> float:
@@ -354,8 +402,8 @@ class LockObserver:
         self._revision = 0
         self.status = LockStatus()
 
-    def read(self, client: EtcdClient, job: Job | None = None) -> LockStatus:
-        """Read the lock. An etcd error marks it as unavailable; only Cancelled is raised."""
+    def read(self, client: KeyValueStore, job: Job | None = None) -> LockStatus:
+        """Read the lock. An error marks it as unavailable; only Cancelled is raised."""
         known_revision = self._revision
         try:
             listing = client.get_prefix(LOCK_KEY, limit=1, seconds=_READ_TIMEOUT, job=job)
@@ -363,7 +411,7 @@ class LockObserver:
             return self.mark_unavailable(str(error))
         kv = next((kv for kv in listing.items if kv.key == LOCK_KEY.encode()), None)
         with self._lock:
-            if listing.revision < known_revision:  # etcd was restored from a snapshot
+            if listing.revision < known_revision:  # the store was restored from a snapshot
                 self._revision = listing.revision
         self._update(kv, listing.revision)
         return self.status
@@ -374,8 +422,8 @@ class LockObserver:
         return self.status
 
     def follow(
-        self, client: EtcdClient, on_change: Callable[[], None], request_refresh: Callable[[], None]
-    ) -> KeyWatch:
+        self, client: KeyValueStore, on_change: Callable[[], None], request_refresh: Callable[[], None]
+    ) -> Watch:
         """Watch the lock. Calls `on_change` from another thread, and `request_refresh` when it should be read
         again.
         """

@@ -1,0 +1,198 @@
+"""Consul's keys and sessions as a `KeyValueStore`, which documents the methods."""
+
+from __future__ import annotations
+
+import threading
+from collections.abc import Sequence
+from dataclasses import replace
+from http import HTTPStatus
+from typing import TypeVar
+from weakref import WeakSet
+
+from nasclustergui.core.errors import Cancelled
+from nasclustergui.core.job import Job
+from nasclustergui.core.store_kind import StoreKind
+from nasclustergui.remote.consul.client import DEFAULT_TIMEOUT, ConsulClient, combined_error
+from nasclustergui.remote.consul.errors import ConsulError
+from nasclustergui.remote.consul.kv_format import lease_id, parsing_response, session_id
+from nasclustergui.remote.consul.kv_requests import KeyRequests
+from nasclustergui.remote.consul.kv_txn import run_transaction
+from nasclustergui.remote.consul.kv_watch import ConsulKeyWatch, KeyRange
+from nasclustergui.remote.keyvalue.leases import LeaseKeeper
+from nasclustergui.remote.keyvalue.types import (
+    Compare,
+    KeyValue,
+    Listing,
+    OnEvents,
+    OnState,
+    Operation,
+    Put,
+    TxnResult,
+    to_bytes,
+)
+
+MIN_SESSION_TTL = 10  # Seconds; Consul's default for session_ttl_min.
+SESSION_NAME = "nasclustergui"
+
+Worker = TypeVar("Worker", ConsulKeyWatch, LeaseKeeper)
+
+
+class ConsulStore:
+    """The keys of one datacenter, by default the agents' own. Creating it does no I/O. Thread-safe."""
+
+    kind = StoreKind.CONSUL
+
+    def __init__(self, client: ConsulClient, datacenter: str = "") -> None:
+        self._client = client
+        self.datacenter = datacenter
+        self._workers: WeakSet[ConsulKeyWatch | LeaseKeeper] = WeakSet()
+        self._mutex = threading.Lock()
+        self._closed = False
+
+    def get(self, key: str | bytes, *, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None) -> KeyValue | None:
+        return self._requests(seconds, job).read_key(to_bytes(key))
+
+    def get_prefix(
+        self, prefix: str | bytes, *, limit: int = 0, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None
+    ) -> Listing:
+        return _limited(self._requests(seconds, job).read_prefix(to_bytes(prefix)), limit)
+
+    def get_range(
+        self,
+        start: bytes,
+        end: bytes | None,
+        *,
+        limit: int = 0,
+        keys_only: bool = False,
+        count_only: bool = False,
+        job: Job | None = None,
+    ) -> Listing:
+        key_range = KeyRange(start, end)
+        listing = self._requests(job=job).read_prefix(key_range.prefix, keys_only=keys_only or count_only)
+        items = tuple(item for item in listing.items if item.key in key_range)
+        return _limited(Listing(() if count_only else items, listing.revision, total=len(items)), limit)
+
+    def count(
+        self, prefix: str | bytes, *, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None
+    ) -> tuple[int, int]:
+        listing = self._requests(seconds, job).read_prefix(to_bytes(prefix), keys_only=True)
+        return listing.total, listing.revision
+
+    def put(
+        self,
+        key: str | bytes,
+        value: str | bytes,
+        *,
+        lease: int = 0,
+        seconds: float = DEFAULT_TIMEOUT,
+        job: Job | None = None,
+    ) -> int:
+        return self.txn([], [Put(key, value, lease)], seconds=seconds, job=job).revision
+
+    def txn(
+        self,
+        compare: Sequence[Compare],
+        success: Sequence[Operation],
+        failure: Sequence[Operation] = (),
+        *,
+        seconds: float = DEFAULT_TIMEOUT,
+        job: Job | None = None,
+    ) -> TxnResult:
+        return run_transaction(self._requests(seconds, job), compare, success, failure)
+
+    def watch_prefix(
+        self,
+        prefix: str | bytes,
+        on_events: OnEvents,
+        on_state: OnState = lambda _state: None,
+        start_revision: int | None = None,
+        *,
+        prev: bool = False,
+    ) -> ConsulKeyWatch:
+        key_range = KeyRange.of_prefix(to_bytes(prefix))
+        return self.watch_range(key_range.start, key_range.end, on_events, on_state, start_revision, prev=prev)
+
+    def watch_range(
+        self,
+        start: bytes,
+        end: bytes | None,
+        on_events: OnEvents,
+        on_state: OnState,
+        start_revision: int | None,
+        *,
+        prev: bool = False,
+    ) -> ConsulKeyWatch:
+        watch = ConsulKeyWatch(
+            self._requests(),
+            KeyRange(start, end),
+            on_events=on_events,
+            on_state=on_state,
+            start_revision=start_revision,
+            with_previous=prev,
+        )
+        return self._stop_on_close(watch)
+
+    def lease(self, ttl: int, *, avoid_node: str = "", seconds: float = DEFAULT_TIMEOUT, job: Job | None = None) -> int:
+        """Create a session that deletes its keys when it ends.
+
+        It depends on no health check, but Consul still ends it if its agent leaves the cluster.
+        """
+        session = {
+            "Name": SESSION_NAME,
+            "TTL": f"{max(ttl, MIN_SESSION_TTL)}s",
+            "Behavior": "delete",
+            "LockDelay": "0s",
+            "Checks": [],
+        }
+        errors = []
+        for node in sorted(self._client.agent_names(), key=lambda name: name == avoid_node):
+            requests = replace(self._requests(seconds, job), client=self._client.on(node))
+            try:
+                response = requests.put("/v1/session/create", session, idempotent=True)  # A surplus one expires.
+            except ConsulError as error:  # Permissions for sessions are granted per node, so try the others too.
+                errors.append(error)
+            else:
+                with parsing_response():
+                    return lease_id(response.json()["ID"])
+        raise next((error for error in errors if error.request_rejected), combined_error(errors))
+
+    def keep_lease(
+        self, ttl: int, *, avoid_node: str = "", seconds: float = DEFAULT_TIMEOUT, job: Job | None = None
+    ) -> LeaseKeeper:
+        lease = self.lease(ttl, avoid_node=avoid_node, seconds=seconds, job=job)
+        return self._stop_on_close(LeaseKeeper(self, lease, max(ttl, MIN_SESSION_TTL)))
+
+    def keep_alive(self, lease: int, *, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None) -> int:
+        path = f"/v1/session/renew/{session_id(lease)}"
+        response = self._requests(seconds, job).put(path, accept=(HTTPStatus.NOT_FOUND,), idempotent=True)
+        if response.status == HTTPStatus.NOT_FOUND:
+            return 0
+        with parsing_response():
+            return int(response.json()[0]["TTL"].removesuffix("s"))
+
+    def revoke(self, lease: int, *, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None) -> None:
+        self._requests(seconds, job).put(f"/v1/session/destroy/{session_id(lease)}", idempotent=True)
+
+    def close(self) -> None:
+        """Stop all watches and renewals, without waiting."""
+        with self._mutex:
+            self._closed = True
+            workers = list(self._workers)
+        for worker in workers:
+            worker.stop()
+
+    def _requests(self, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None) -> KeyRequests:
+        if self._closed:
+            raise Cancelled
+        return KeyRequests(self._client, self.datacenter, seconds, job)
+
+    def _stop_on_close(self, worker: Worker) -> Worker:
+        with self._mutex:
+            self._workers.add(worker)
+            if self._closed:
+                worker.stop()
+        return worker
+
+
+def _limited(listing: Listing, limit: int) -> Listing:
+    return replace(listing, items=listing.items[:limit], more=True) if 0 < limit < len(listing.items) else listing

@@ -1,0 +1,101 @@
+"""The HTTP requests behind one call of `ConsulStore`."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from dataclasses import dataclass
+from http import HTTPStatus
+
+from nasclustergui.core.job import Job
+from nasclustergui.remote.consul.agent import ConsulResponse
+from nasclustergui.remote.consul.client import ConsulClient, QueryParameters
+from nasclustergui.remote.consul.kv_format import (
+    addressable_prefix,
+    is_addressable,
+    key_path,
+    parse_entry,
+    parse_name,
+    parsing_response,
+)
+from nasclustergui.remote.keyvalue.types import KeyValue, Listing
+
+# Consul sends the whole listing again after each wait. A longer one would delay changes that lower the index.
+WATCH_WAIT = 120.0
+_PERMISSION_PROBE_KEY = b"/cluster/"  # Stands in for the root, which is no valid key.
+
+
+@dataclass(frozen=True)
+class KeyRequests:
+    """Sends requests to one datacenter ("" for the agents' own), waiting up to `seconds` for each agent."""
+
+    client: ConsulClient
+    datacenter: str
+    seconds: float
+    job: Job | None
+
+    def read_key(self, key: bytes) -> KeyValue | None:
+        items = _entries(self._get(key, {})) if is_addressable(key) else self.read_prefix(key).items
+        return next((item for item in items if item.key == key), None)
+
+    def read_prefix(self, prefix: bytes, *, keys_only: bool = False) -> Listing:
+        """List the keys with a prefix. Raises StoreError if the listing is empty for lack of permission."""
+        requested = addressable_prefix(prefix)
+        response = self._get(requested, {"keys": keys_only, "recurse": not keys_only})
+        items = _names(response) if keys_only else _entries(response)
+        if not items:  # Consul filters listings silently, but refuses a single key.
+            self._get(requested if is_addressable(requested) else _PERMISSION_PROBE_KEY, {})
+        return _listing(items, prefix, response.index)
+
+    def wait_for_change(self, prefix: bytes, previous: Listing) -> Listing:
+        """List the keys once they have changed, or after `WATCH_WAIT`."""
+        response = self.client.blocking_query(
+            key_path(addressable_prefix(prefix)),
+            self.job,
+            index=max(previous.revision, 1),
+            query={"dc": self.datacenter, "recurse": True},
+            wait=WATCH_WAIT,
+            accept=(HTTPStatus.NOT_FOUND,),
+        )
+        listing = _listing(_entries(response), prefix, response.index)
+        if previous.items and not listing.items:  # They were deleted, or the token lost its permission.
+            return self.read_prefix(prefix)
+        return listing
+
+    def put(
+        self,
+        path: str,
+        body: object = None,
+        *,
+        query: QueryParameters | None = None,
+        accept: Collection[int] = (),
+        idempotent: bool = False,
+    ) -> ConsulResponse:
+        query = {"dc": self.datacenter, **(query or {})}
+        return self.client.request(
+            "PUT", path, self.job, query=query, body=body, accept=accept, seconds=self.seconds, idempotent=idempotent
+        )
+
+    def _get(self, key: bytes, query: QueryParameters) -> ConsulResponse:
+        query = {"dc": self.datacenter, "consistent": True, **query}
+        return self.client.request(
+            "GET", key_path(key), self.job, query=query, accept=(HTTPStatus.NOT_FOUND,), seconds=self.seconds
+        )
+
+
+def _entries(response: ConsulResponse) -> tuple[KeyValue, ...]:
+    if response.status == HTTPStatus.NOT_FOUND:
+        return ()
+    with parsing_response():
+        return tuple(map(parse_entry, response.json() or ()))
+
+
+def _names(response: ConsulResponse) -> tuple[KeyValue, ...]:
+    if response.status == HTTPStatus.NOT_FOUND:
+        return ()
+    with parsing_response():
+        return tuple(KeyValue(parse_name(name)) for name in response.json() or ())
+
+
+def _listing(items: tuple[KeyValue, ...], prefix: bytes, index: int) -> Listing:
+    matching = sorted((item for item in items if item.key.startswith(prefix)), key=lambda item: item.key)
+    return Listing(tuple(matching), index, total=len(matching))
