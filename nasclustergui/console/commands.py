@@ -162,6 +162,10 @@ class CommandGroup:
         self._configure(parser, handler, positionals, change)
         return parser
 
+    def with_handlers_in(self, package: str) -> CommandGroup:
+        """Return a group that adds to the same top-level command, with handlers from another package."""
+        return CommandGroup(self._parsers, package, self._add_common_options)
+
     def _configure(
         self, parser: argparse.ArgumentParser, handler: str, positionals: Mapping[str, str], change: bool
     ) -> None:

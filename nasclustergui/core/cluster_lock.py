@@ -23,7 +23,7 @@ class LockHolder:
         plan_id: That plan's ID in the audit log.
         started: Unix time on the holder's clock, or 0.0 if unknown.
         other_plan_count: The number of other plans that the same process is running.
-        create_revision: The revision of the lock's etcd key, which distinguishes one acquisition from the next.
+        create_revision: The revision of the lock's key, which distinguishes one acquisition from the next.
     """
 
     user: str
@@ -49,7 +49,7 @@ class LockState(StrEnum):
     FREE = "free"
     OURS = "ours"
     TAKEN = "taken"  # Held by someone else.
-    MISSING = "missing"  # Unavailable: no etcd, no response or no permission.
+    MISSING = "missing"  # Unavailable: no store, no response or no permission.
 
 
 @dataclass(frozen=True)

@@ -182,13 +182,13 @@ class ServiceDown(NasError):
 
 
 class StoreError(NasError):
-    """etcd rejected a request, has no quorum, or is unreachable.
+    """etcd or Consul rejected a request, has no quorum, or is unreachable.
 
     Attributes:
         ambiguous: The change may or may not have been written. The message says so too.
         login_failed: The user name or password is missing or was rejected.
-        permission_denied: The user is authenticated but may not administer etcd.
-        request_rejected: etcd responded and rejected the request.
+        permission_denied: The user is authenticated but lacks the permission.
+        request_rejected: The store responded and rejected the request.
     """
 
     def __init__(

@@ -47,7 +47,7 @@ class Guard(Protocol):
     def hold(self, plan: Plan, job: Job, wait: float | None) -> LockHold:
         """Acquire the lock, waiting up to `wait` seconds, or until the job is cancelled if that is None.
 
-        Raises LockHeld or Cancelled. If the lock is unavailable (no etcd, no response, no permission), this returns
+        Raises LockHeld or Cancelled. If the lock is unavailable (no store, no response, no permission), this returns
         within 3 s and the plan runs without it, with a notice in the job.
         """
 

@@ -114,7 +114,7 @@ class DiscoveryReader:
         return self._with_dismissals(state, self._try_dismissals(job))
 
     def read_dismissals(self, job: Job) -> Mapping[str, Dismissal]:
-        """Read the dismissals from etcd or from this workstation's files. Raises NasError."""
+        """Read the dismissals from the store or from this workstation's files. Raises NasError."""
         dismissals, _malformed = shared_settings.parse(
             shared_settings.read(self._cluster, DISMISSED_PREFIX, job), folder="", kind=Dismissal
         )
@@ -125,9 +125,9 @@ class DiscoveryReader:
             return self.read_dismissals(job)
         except NasError as error:
             return error
-        except Cancelled:  # If the job was not cancelled, the etcd password prompt was.
+        except Cancelled:  # If the job was not cancelled, the password prompt was.
             job.check()
-            return NasError(_("The login to etcd was cancelled."))
+            return NasError(_("The login was cancelled."))
 
     def _with_dismissals(self, state: DiscoveryState, result: Mapping[str, Dismissal] | NasError) -> DiscoveryState:
         if isinstance(result, NasError):

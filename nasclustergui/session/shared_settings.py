@@ -1,6 +1,6 @@
-"""Cluster-wide settings, stored as JSON under /cluster/ in etcd so that all administrators share them.
+"""Cluster-wide settings, stored as JSON under /cluster/ in etcd or Consul so that all administrators share them.
 
-For a cluster without etcd, they are stored in a directory on this workstation.
+For a cluster without a store, they are stored in a directory on this workstation.
 """
 
 from __future__ import annotations
@@ -20,11 +20,12 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.os_errors import os_error_text
 from nasclustergui.core.plan import SHOW_STDIN, Step
 from nasclustergui.core.postcondition import Postcondition
+from nasclustergui.core.store_kind import StoreKind, cluster_store
 from nasclustergui.local.files import read_limited, save_text
 from nasclustergui.local.paths import data_dir
 from nasclustergui.recording.retention import cluster_folder
-from nasclustergui.remote.etcd.txn import apply_atomically
-from nasclustergui.remote.etcd.types import Delete, Put
+from nasclustergui.remote.keyvalue.txn import Txn
+from nasclustergui.remote.keyvalue.types import Delete, Put
 from nasclustergui.subsystem import Cluster
 
 T = TypeVar("T")
@@ -34,11 +35,16 @@ FILES = "files"  # The driver for steps that change the local files.
 
 def read(cluster: Cluster, prefix: str, job: Job) -> dict[str, str]:
     """Return the values under a prefix such as "/cluster/monitoring/", by the rest of their key. Raises NasError."""
-    if cluster.profile.etcd.endpoints:
-        items = cluster.etcd_client().get_prefix(prefix, job=job).items
+    if cluster_store(cluster.profile):
+        items = cluster.key_value_store().get_prefix(prefix, job=job).items
         return {item.key[len(prefix.encode()) :].decode("utf-8", "replace"): item.text for item in items}
+    return read_local(cluster.profile.name, prefix)
+
+
+def read_local(cluster: str, prefix: str) -> dict[str, str]:
+    """Like `read`, for the values on this workstation. They are not in effect once the cluster has a store."""
     try:
-        files = {unquote(path.name): path for path in _folder(cluster.profile.name).glob("*")}
+        files = {unquote(path.name): path for path in _folder(cluster).glob("*")}
         return {
             key[len(prefix) :]: read_limited(path, MAX_FILE_BYTES).decode()
             for key, path in files.items()
@@ -64,19 +70,27 @@ def parse(texts: Mapping[str, str], folder: str, kind: type[T]) -> tuple[dict[st
     return values, tuple(malformed)
 
 
-def put(title: str, key: str, value: object, before: object = None, local_cluster: str = "") -> Step:
+def put(
+    title: str,
+    key: str,
+    value: object,
+    before: object = None,
+    *,
+    store: StoreKind | None = StoreKind.ETCD,
+    cluster: str = "",
+) -> Step:
     """Return a step that writes a key, or deletes it if `value` is None. Its undo restores `before`.
 
-    For a cluster without etcd, pass its name as `local_cluster`. Use this in a `replannable` function: its plan is
+    Without a `store`, it is kept locally under the name `cluster`. Use this in a `replannable` function: its plan is
     rebuilt from fresh state before it runs, which detects concurrent changes.
     """
-    args = SHOW_STDIN if local_cluster else {}
-    undo = _command(key, before, local_cluster)
+    args = {} if store else SHOW_STDIN
+    undo = _command(key, before, store, cluster)
     step = Step(
         title,
         node="",
-        command=_command(key, value, local_cluster),
-        driver=FILES if local_cluster else "etcd",
+        command=_command(key, value, store, cluster),
+        driver=store.value if store else FILES,
         undo=undo,
         args=args,
     )
@@ -98,23 +112,23 @@ def _digest(text: str) -> str:
     return sha256(text.encode()).hexdigest()
 
 
-def _command(key: str, value: object, local_cluster: str) -> Command:
+def _command(key: str, value: object, store: StoreKind | None, cluster: str) -> Command:
     text = json.dumps(to_plain(value))
-    if not local_cluster:
-        return apply_atomically([Delete(key) if value is None else Put(key, text)])
-    path = str(_folder(local_cluster) / quote(key, safe=""))
+    if store:
+        return Txn.unconditional(Delete(key) if value is None else Put(key, text)).command(store)
+    path = str(_folder(cluster) / quote(key, safe=""))
     if value is None:
         return Command(("rm", "-f", path), root=False)
     return Command(("tee", path), root=False, stdin=text.encode())
 
 
 def _folder(cluster: str) -> Path:
-    """Return the local directory for the settings of a cluster without etcd."""
+    """Return the local directory for the settings of a cluster without a store."""
     return data_dir() / "chosen" / cluster_folder(cluster).name
 
 
 class FilesDriver:
-    """Runs the steps of `put` for a cluster without etcd, and verifies them for all clusters.
+    """Runs the steps of `put` for a cluster without a store, and verifies them for all clusters.
 
     The commands are emulated rather than run, because Windows does not have them.
     """

@@ -33,6 +33,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.plan_changes import PlanChanged
 from nasclustergui.core.profile import NodeService
+from nasclustergui.core.store_kind import cluster_store
 from nasclustergui.core.undo import undo_plan
 from nasclustergui.core.units import exact_time, percent, short_time
 from nasclustergui.local.files import write_private
@@ -184,6 +185,8 @@ class Workspace(QObject):
         before = self.opened_profile
         after = self.session.profile
         if any(after.service(service).nodes and not before.service(service).nodes for service in NodeService):
+            return True
+        if cluster_store(before) != cluster_store(after):
             return True
         return before.balancers != after.balancers or bool(after.etcd.endpoints and not before.etcd.endpoints)
 

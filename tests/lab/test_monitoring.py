@@ -53,7 +53,7 @@ def test_components_of_each_node_are_detected(manager: MonitoringManager) -> Non
     running = [[program.name for program in one.components if program.running] for one in state.nodes]
     assert running == [[NODE_EXPORTER, PROMETHEUS_SERVER, ALERTMANAGER], [NODE_EXPORTER, PROMETHEUS_SERVER], []]
     assert state.nodes[2].component(PROMETHEUS_SERVER).version == "2.42.0"
-    assert (state.central_node, state.retention_days, state.etcd_error) == ("node1", 15, "")
+    assert (state.central_node, state.retention_days, state.store_error) == ("node1", 15, "")
     assert state.used_bytes
 
 
@@ -122,7 +122,7 @@ def test_shared_settings_are_read_from_etcd(manager: MonitoringManager, session:
     session.executor.run(Plan("Two", session.profile.name, steps, touches=("monitoring",)), Job("run"))
     state = read(manager)
     assert rule in state.rules
-    assert (state.acknowledgements, state.stored_in_etcd, state.invalid_keys) == ((seen,), True, ())
+    assert (state.acknowledgements, state.is_shared, state.invalid_keys) == ((seen,), True, ())
     session.etcd_client().put(key, "{}")
     state = read(manager)
     assert rule not in state.rules

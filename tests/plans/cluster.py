@@ -14,6 +14,7 @@ from nasclustergui.cluster.reboot.boot_readiness import plan_enable_unit, plan_p
 from nasclustergui.cluster.reboot.decision import RebootAnswer, RebootDecision
 from nasclustergui.core.drift import Drift, Ignored
 from nasclustergui.core.impact import Effect, Harm
+from nasclustergui.core.store_kind import StoreKind
 from tests.unit.cluster.maintenance.test_plans import BOOTS, FACTS, REBOOT
 
 CLUSTER = "lab"
@@ -38,7 +39,7 @@ def examples():
     workgroup = Drift("workgroup", "Workgroup", adopt=partial(plan_set_workgroup, "node1", "OFFICE"))
     ignored = Drift("versions", "Versions", ignored=Ignored("admin", 1000.0, "upgrade under way"))
     for shared in (True, False):
-        found = drift.DriftReport((zone, workgroup, ignored), ignores_in_etcd=shared)
+        found = drift.DriftReport((zone, workgroup, ignored), store=StoreKind.ETCD if shared else None)
         yield drift.plan_enforce(found, "zone", CLUSTER)
         yield drift.plan_adopt(found, "workgroup", CLUSTER)
         yield drift.plan_ignore(found, "zone", "admin", "it moves next week", CLUSTER)

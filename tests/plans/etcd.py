@@ -10,10 +10,10 @@ from unittest.mock import patch
 from nasclustergui.core.cluster_lock import LockHolder
 from nasclustergui.core.command import Secret
 from nasclustergui.core.job import Job
+from nasclustergui.keyvalue.cluster_lock.model import plan_break_lock
 from nasclustergui.keyvalue.keys import plans as keys
 from nasclustergui.keyvalue.prefixes.archive import KeyArchive
 from nasclustergui.keyvalue.prefixes.model import ImportPreview, KeyDifference
-from nasclustergui.keyvalue.cluster_lock.model import plan_break_lock
 from nasclustergui.remote.etcd.leases import LeaseInfo
 from nasclustergui.remote.etcd.types import KeyValue
 from nasclustergui.remote.etcd.users import Permission

@@ -14,6 +14,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Step
 from nasclustergui.core.recipe import plan_time
+from nasclustergui.core.store_kind import cluster_store
 from nasclustergui.session import shared_settings
 from nasclustergui.session.discovery import DISMISSED_PREFIX, Dismissal
 from nasclustergui.session.state import ClusterState
@@ -74,16 +75,17 @@ def _select_keys(selectors: Sequence[str], keys: Collection[str], not_found_mess
 
 
 def _store_step(state: ClusterState, title: str, key: str, dismissal: Dismissal | None) -> Step:
-    local_cluster = "" if state.profile.etcd.endpoints else state.profile.name
     before = state.discovery.dismissals.get(key)
-    return shared_settings.put(title, DISMISSED_PREFIX + key, dismissal, before, local_cluster=local_cluster)
+    return shared_settings.put(
+        title, DISMISSED_PREFIX + key, dismissal, before, store=cluster_store(state.profile), cluster=state.profile.name
+    )
 
 
 def _dismissal_plan(
     state: ClusterState, title: str, steps: Sequence[Step], consequences: Sequence[Consequence], undo: str
 ) -> Plan:
-    if not state.profile.etcd.endpoints:
-        text = _("The profile has no etcd endpoints, so other administrators will not see it.")
+    if not cluster_store(state.profile):
+        text = _("The profile has neither etcd nor Consul, so other administrators will not see it.")
         consequences = [*consequences, Consequence(Severity.INFO, _("This applies to this workstation only"), text)]
     return Plan(
         title=title,

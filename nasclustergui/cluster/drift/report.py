@@ -21,6 +21,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather
 from nasclustergui.core.plan import Consequence, Plan
 from nasclustergui.core.recipe import plan_time
+from nasclustergui.core.store_kind import StoreKind, cluster_store
 from nasclustergui.local.files import read_limited, save_text
 from nasclustergui.local.paths import data_dir
 from nasclustergui.recording.retention import cluster_folder
@@ -37,12 +38,12 @@ class DriftReport(NamedTuple):
     """All drift at one point in time, most severe first.
 
     Attributes:
-        ignores_in_etcd: Whether ignored entries are stored in etcd, where other administrators see them.
+        store: Where ignored entries are stored, or None if that is this workstation.
     """
 
     drifts: tuple[Drift, ...] = ()
     read_at: float = 0.0
-    ignores_in_etcd: bool = True
+    store: StoreKind | None = StoreKind.ETCD
 
     def get(self, key: str) -> Drift:
         """Return the drift with this `key`, which the command line shows as its ID. Raises NotFound."""
@@ -77,7 +78,7 @@ def _recorded_report(session: Session, state: ClusterState, recorded: RecordedDr
     answers = (answer for answer in gather(tasks, job).values() if not isinstance(answer, NasError))
     compared = {drift.key: drift for answer in answers for drift in answer}
     drifts = (_with_plans_of(drift, compared.get(drift.key, drift)) for drift in recorded.drifts)
-    return DriftReport(tuple(drifts), recorded.compared_at, bool(session.profile.etcd.endpoints))
+    return DriftReport(tuple(drifts), recorded.compared_at, cluster_store(session.profile))
 
 
 def _with_plans_of(drift: Drift, other: Drift) -> Drift:
@@ -122,7 +123,7 @@ def _compare(session: Session, state: ClusterState, job: Job) -> DriftReport:
     since = _first_seen(session, drifts)
     annotated = [item._replace(since=since.get(item.key), ignored=_ignore_entry(item, ignored)) for item in drifts]
     annotated.sort(key=lambda item: (bool(item.ignored), -item.severity))
-    return DriftReport(tuple(annotated), wall_time(), bool(session.profile.etcd.endpoints))
+    return DriftReport(tuple(annotated), wall_time(), cluster_store(session.profile))
 
 
 def _subsystem_drift(session: Session, state: ClusterState, subsystem: Subsystem[Any, Any], job: Job) -> list[Drift]:
@@ -223,8 +224,7 @@ def _ignore_plan(
     report: DriftReport, drift: Drift, title: str, value: Ignored | None, consequence: Consequence, cluster: str
 ) -> Plan:
     key = f"{KEY_PREFIX}ignored/{drift.key}"
-    local_cluster = "" if report.ignores_in_etcd else cluster
-    step = shared_settings.put(title, key, value, before=drift.ignored, local_cluster=local_cluster)
+    step = shared_settings.put(title, key, value, before=drift.ignored, store=report.store, cluster=cluster)
     undo = _("The previous value is restored.")
     return Plan(
         title=title,

@@ -9,8 +9,8 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.impact import Effect, Harm
 from nasclustergui.core.plan import Consequence
+from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.session.state import ClusterState
-from nasclustergui.subsystems.etcd.subsystem import ETCD
 
 MAX_LISTED_EFFECTS = 4
 
@@ -18,8 +18,10 @@ MAX_LISTED_EFFECTS = 4
 def client_consequence(state: ClusterState, nodes: Sequence[str]) -> Consequence:
     """Summarize what clients would notice if the nodes went down now, one at a time."""
     found = [item for node in nodes for item in failure_effects(state, (node,))]
-    # Clients do not use etcd, so its effects are listed only if something is wrong.
-    effects = [item.effect for item in found if item.subsystem_id != ETCD.id or item.effect.harm >= Harm.DEGRADED]
+    # Clients do not use etcd or Consul, so their effects are listed only if something is wrong.
+    effects = [
+        item.effect for item in found if item.subsystem_id not in set(StoreKind) or item.effect.harm >= Harm.DEGRADED
+    ]
     effects = [_switchover_effect(effect) if effect.avoided_by_switchover else effect for effect in effects]
     effects.sort(key=lambda effect: -effect.harm)
     worst = effects[0].harm if effects else Harm.NONE

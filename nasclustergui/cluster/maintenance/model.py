@@ -1,4 +1,4 @@
-"""The work of a rolling maintenance and its progress records in etcd."""
+"""The work of a rolling maintenance and its progress records."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ from hashlib import sha256
 from nasclustergui.cluster.impact.engine import SubsystemEffect
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
+from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.keyvalue.nodes.drain import DrainKey, parse_drain, serialize_drain
 from nasclustergui.keyvalue.nodes.model import NODES_PREFIX, Drain
 from nasclustergui.session.state import ClusterState
@@ -59,11 +60,12 @@ class MaintenanceFacts:
 
     Attributes:
         boot_ids: The boot id of each node that responds.
-        drains: The drain records in etcd, by node.
-        records: The maintenance records, by node, or None if the cluster has no etcd.
+        drains: The drain records, by node.
+        records: The maintenance records, by node, or None if the cluster has neither etcd nor Consul.
         user: The current administrator.
         live_check_effects: The results of the reboot checks that query the nodes, for those that were checked.
         checked_boot_readiness: Whether those checks included that all services would start again after a reboot.
+        store: Where the records are, if there are any.
     """
 
     state: ClusterState
@@ -73,6 +75,7 @@ class MaintenanceFacts:
     user: str = ""
     live_check_effects: Mapping[str, tuple[SubsystemEffect, ...]] = field(default_factory=dict)
     checked_boot_readiness: bool = True
+    store: StoreKind = StoreKind.ETCD
 
 
 class MaintenancePhase(StrEnum):

@@ -1,6 +1,6 @@
 """Plan a rolling maintenance as a chain of plans, one per node. No I/O.
 
-A node's drain and silence last as long as its own plan, however that ends. Pending work is recorded in etcd, so that
+A node's drain and silence last as long as its own plan, however that ends. Pending work is recorded, so that
 any administrator can resume it.
 
 In the steps, `check="go"` makes the maintenance driver wait for a GO from the reboot check before the command (the
@@ -39,16 +39,16 @@ from nasclustergui.core.plan import Consequence, Plan, Recipe, Risk, Step, as_bo
 from nasclustergui.core.postcondition import Postcondition, observed_by_follow
 from nasclustergui.core.recipe import plan_time, replannable
 from nasclustergui.core.resource_paths import resource_path
-from nasclustergui.core.store_kind import require_cluster_store
+from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.undo import cleanup_steps
 from nasclustergui.keyvalue.nodes import drain as drains
 from nasclustergui.keyvalue.nodes.model import Drain
-from nasclustergui.remote.etcd.txn import apply_atomically
-from nasclustergui.remote.etcd.types import Delete, Put
+from nasclustergui.remote.keyvalue.steps import write_step
+from nasclustergui.remote.keyvalue.txn import Txn
+from nasclustergui.remote.keyvalue.types import Delete, Put
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import LifecycleEvent, LifecycleSteps
 from nasclustergui.subsystems.docker.subsystem import DOCKER
-from nasclustergui.subsystems.etcd.store import etcd_step
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 from nasclustergui.subsystems.monitoring.alerts.plans import plan_end_silence, plan_silence
 from nasclustergui.subsystems.monitoring.model import Silence
@@ -130,7 +130,7 @@ def plan_end_maintenance(facts: MaintenanceFacts) -> Plan:
     steps = [
         step for name in names for step in (*_leftover_drain_steps(facts, name), *_leftover_silence_steps(facts, name))
     ]
-    steps.append(_delete_records_step(names))
+    steps.append(_delete_records_step(names, facts.store))
     consequence = Consequence(
         Severity.INFO, _("The pending work on {nodes} is discarded").format(nodes=summarize_names(names))
     )
@@ -184,7 +184,7 @@ def _plan_node_work(
     )
     steps += undrain_steps
     if facts.records is not None:
-        steps.append(_delete_records_step((node,)))
+        steps.append(_delete_records_step((node,), facts.store))
     title = work.title.format(node=node)
     return Plan(
         _("{title}, then {nodes}").format(title=title, nodes=summarize_names(rest)) if rest and not pause else title,
@@ -222,11 +222,13 @@ def _node_steps(
         args=_gate_args(node, work),
     )
     if is_start and facts.records is not None:
-        put = apply_atomically(
-            [Put(record_key(name), serialize_record(name, facts.records[name], facts.user)) for name in nodes]
+        put = Txn.unconditional(
+            *[Put(record_key(name), serialize_record(name, facts.records[name], facts.user)) for name in nodes]
         )
-        title = _("Record the pending maintenance of {nodes} in etcd").format(nodes=summarize_names(nodes))
-        yield as_bookkeeping(etcd_step(title, put))
+        title = _("Record the pending maintenance of {nodes} in {store}").format(
+            store=facts.store.label, nodes=summarize_names(nodes)
+        )
+        yield as_bookkeeping(write_step(facts.store, title, put))
     temporary_steps = (*_drain_steps(facts, node, work), *map(as_bookkeeping, _silence_steps(facts, node, work)))
     until = _("Reverted when this node's maintenance ends")
     yield from (replace(step, undo_text=until) if step.undo is not None else step for step in temporary_steps)
@@ -291,12 +293,12 @@ def _drain_steps(facts: MaintenanceFacts, node: str, work: MaintenanceWork) -> t
     """Return the steps that drain the node."""
     etcd = facts.state.fresh(ETCD)
     lifecycle = merge_lifecycle_steps(facts.state.subsystem_states, node, LifecycleEvent.DRAIN)
-    if etcd is None:
+    if facts.records is None or facts.store in facts.state.errors:
         return lifecycle.steps
     if node in facts.drains:
         return ()
     drain = Drain(node, facts.user, plan_time(), work.title.format(node=node))
-    record_step, *others = drain_node_steps(DrainFacts(node, etcd, lifecycle_steps=lifecycle), drain)
+    record_step, *others = drain_node_steps(DrainFacts(node, etcd, lifecycle_steps=lifecycle, store=facts.store), drain)
     return (as_bookkeeping(record_step), *others)
 
 
@@ -305,7 +307,7 @@ def _leftover_drain_steps(facts: MaintenanceFacts, node: str) -> Iterator[Step]:
     key = facts.drains.get(node)
     record = (facts.records or {}).get(node)
     if key is not None and key.drain is not None and record is not None and (key.drain.created_at or 0.0) >= record.at:
-        yield drains.undrain_step(node, key, require_cluster_store(facts.state.profile))
+        yield drains.undrain_step(node, key, facts.store)
         yield from merge_lifecycle_steps(facts.state.subsystem_states, node, LifecycleEvent.UNDRAIN).steps
 
 
@@ -338,9 +340,11 @@ def _leftover_silence_steps(facts: MaintenanceFacts, node: str) -> tuple[Step, .
     ).steps
 
 
-def _delete_records_step(nodes: Collection[str]) -> Step:
-    title = _("Remove the maintenance record of {nodes} from etcd").format(nodes=summarize_names(nodes))
-    return as_bookkeeping(etcd_step(title, apply_atomically([Delete(record_key(name)) for name in nodes])))
+def _delete_records_step(nodes: Collection[str], store: StoreKind) -> Step:
+    title = _("Remove the maintenance record of {nodes} from {store}").format(
+        store=store.label, nodes=summarize_names(nodes)
+    )
+    return as_bookkeeping(write_step(store, title, Txn.unconditional(*[Delete(record_key(name)) for name in nodes])))
 
 
 def _consequences(facts: MaintenanceFacts, nodes: tuple[str, ...], pause: bool) -> Iterator[Consequence]:
@@ -377,4 +381,4 @@ def _consequences(facts: MaintenanceFacts, nodes: tuple[str, ...], pause: bool) 
             _("Pending until the maintenance is resumed: {nodes}").format(nodes=summarize_names(nodes[1:])),
         )
     if facts.records is None:
-        yield Consequence(Severity.INFO, _("Progress is not recorded, because the cluster has no etcd"))
+        yield Consequence(Severity.INFO, _("Progress is not recorded, because the cluster has neither etcd nor Consul"))

@@ -16,11 +16,11 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather
 from nasclustergui.core.recipe import Replanner
+from nasclustergui.core.store_kind import cluster_store
 from nasclustergui.keyvalue.grouping import group_entries
 from nasclustergui.keyvalue.nodes.drain import DrainKey, parse_drain
 from nasclustergui.keyvalue.nodes.model import NODES_PREFIX
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.etcd.subsystem import ETCD
 
 MAX_PRECHECKED_NODES = 5  # each check queries the whole cluster, and is repeated at the node's turn anyway
 
@@ -30,7 +30,7 @@ def read_maintenance_facts(
 ) -> MaintenanceFacts:
     """Read the facts, running the live checks for `names`, including boot readiness if they will be rebooted.
 
-    Raises InvalidInput for an unknown node, and StoreError if the records cannot be read from etcd.
+    Raises InvalidInput for an unknown node, and StoreError if the records cannot be read.
     """
     for name in names:
         profile_node(session, name)
@@ -43,8 +43,8 @@ def read_maintenance_facts(
         f"boot {name}": partial(read_boot_id, session, name) for name in session.nodes
     }
     tasks["state"] = session.read_in_full
-    if session.has(ETCD):
-        tasks["keys"] = lambda inner: session.of(ETCD).etcd_client().get_prefix(NODES_PREFIX, job=inner).items
+    if store := cluster_store(session.profile):
+        tasks["keys"] = lambda inner: session.key_value_store().get_prefix(NODES_PREFIX, job=inner).items
     results: dict[str, Any] = gather(tasks, job)
     for name in ("state", "keys"):
         if isinstance(answer := results.get(name), NasError):
@@ -61,7 +61,7 @@ def read_maintenance_facts(
         },
         checked_boot_readiness=will_reboot,
     )
-    if "keys" not in results:
+    if store is None:
         return facts
     drains = {}
     records = {}
@@ -70,7 +70,7 @@ def read_maintenance_facts(
             drains[name] = DrainKey(parse_drain(name, drain.text), drain.mod_revision, drain.text)
         if (entry := keys.get("maintenance")) and (record := parse_record(name, entry.text)):
             records[name] = record
-    return replace(facts, drains=drains, records=records)
+    return replace(facts, drains=drains, records=records, store=store)
 
 
 def _reread_facts(session: Session, previous: MaintenanceFacts, replanner: Replanner) -> MaintenanceFacts:

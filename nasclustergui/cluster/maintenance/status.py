@@ -16,13 +16,14 @@ from nasclustergui.core.events import Event, Problem, Severity, Urgency
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import JobState
 from nasclustergui.core.resource_paths import resource_path
+from nasclustergui.core.store_kind import StoreKind
+from nasclustergui.keyvalue.nodes.hooks import node_records
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
-from nasclustergui.subsystems.etcd.subsystem import ETCD
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
 
 # The key of the problem that offers to resume an unfinished maintenance. It is dropped while one is running.
-_UNFINISHED_KEY = "etcd/maintenance"
+_UNFINISHED_KEYS = tuple(f"{store}/maintenance" for store in StoreKind)
 
 
 @dataclass(frozen=True)
@@ -74,12 +75,12 @@ def others_maintenance(lock: LockStatus, state: ClusterState) -> RunningMaintena
 
     A maintenance record alone proves nothing, because it outlives an interrupted plan; the lock does not.
     """
-    etcd = state.of(ETCD)
+    records = node_records(state)
     holder = lock.holder
-    if lock.state is not LockState.TAKEN or holder is None or etcd is None:
+    if lock.state is not LockState.TAKEN or holder is None or records is None:
         return None
     node = next(
-        (name for name in etcd.pending_maintenance if holder.resource_path == resource_path("node", name)), None
+        (name for name in records.pending_maintenance if holder.resource_path == resource_path("node", name)), None
     )
     if node is None:
         return None
@@ -112,7 +113,7 @@ def with_maintenance(problems: tuple[Problem, ...], maintenance: RunningMaintena
     adjusted = (
         _as_expected(problem, maintenance) if _is_expected(problem, maintenance) else problem
         for problem in problems
-        if problem.key != _UNFINISHED_KEY
+        if problem.key not in _UNFINISHED_KEYS
     )
     return tuple(sorted((announcement, *adjusted), key=lambda problem: (-problem.severity, -problem.urgency)))
 

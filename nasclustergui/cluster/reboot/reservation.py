@@ -1,6 +1,6 @@
 """The reboot reservation, with which the reboot check approves (GO) only one reboot at a time in the whole cluster.
 
-It is a file under /run on every online node, so it needs no etcd and expires by each node's own uptime.
+It is a file under /run on every online node, so it needs no store and expires by each node's own uptime.
 """
 
 from __future__ import annotations

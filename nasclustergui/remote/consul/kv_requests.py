@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import time
 from collections.abc import Collection
 from dataclasses import dataclass
 from http import HTTPStatus
@@ -19,8 +20,6 @@ from nasclustergui.remote.consul.kv_format import (
 )
 from nasclustergui.remote.keyvalue.types import KeyValue, Listing
 
-# Consul sends the whole listing again after each wait. A longer one would delay changes that lower the index.
-WATCH_WAIT = 120.0
 _PERMISSION_PROBE_KEY = b"/cluster/"  # Stands in for the root, which is no valid key.
 
 
@@ -46,17 +45,20 @@ class KeyRequests:
             self._get(requested if is_addressable(requested) else _PERMISSION_PROBE_KEY, {})
         return _listing(items, prefix, response.index)
 
-    def wait_for_change(self, prefix: bytes, previous: Listing) -> Listing:
-        """List the keys once they have changed, or after `WATCH_WAIT`."""
+    def wait_for_change(self, prefix: bytes, previous: Listing, wait: float) -> Listing:
+        """List the keys once they have changed, or after `wait` seconds."""
+        deadline = time.monotonic() + wait
         response = self.client.blocking_query(
             key_path(addressable_prefix(prefix)),
             self.job,
             index=max(previous.revision, 1),
             query={"dc": self.datacenter, "recurse": True},
-            wait=WATCH_WAIT,
+            wait=wait,
             accept=(HTTPStatus.NOT_FOUND,),
         )
         listing = _listing(_entries(response), prefix, response.index)
+        if listing.revision == previous.revision and time.monotonic() < deadline:
+            return self.read_prefix(prefix)  # A restore ends the query with the result from before it.
         if previous.items and not listing.items:  # They were deleted, or the token lost its permission.
             return self.read_prefix(prefix)
         return listing

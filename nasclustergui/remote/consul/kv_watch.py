@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import threading
+import time
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass, replace
@@ -26,6 +27,8 @@ from nasclustergui.remote.keyvalue.types import (
 
 T = TypeVar("T")
 
+_LONG_WAIT = 120.0  # Seconds. Consul sends the whole listing again after each wait.
+_SHORT_WAIT = 3.0  # After a change: a restore during the pause lowers the index, and would not end the next query.
 _MIN_PAUSE = 0.1  # Seconds between two queries.
 _MAX_BACKOFF = 5.0
 _MAX_KEYS_PER_SECOND = 10_000  # Every change transfers all keys, so a large range is queried less often.
@@ -108,11 +111,19 @@ class ConsulKeyWatch:
         """Deliver changes until a query fails. The first query does not block, as the index may have gone back."""
         listing = self._requests.read_prefix(self._range.prefix)
         self._notify(WatchKind.CONNECTED, (self._listing or listing).revision + 1)
+        self._deliver(listing)
+        wait = _LONG_WAIT
         while True:
+            previous = listing
+            started_at = time.monotonic()
+            listing = self._requests.wait_for_change(self._range.prefix, previous, wait)
+            self._backoff = _MIN_PAUSE
+            if listing == previous and time.monotonic() - started_at >= wait:
+                wait = _LONG_WAIT
+                continue
             self._deliver(listing)
             self._job.sleep(_MIN_PAUSE + len(listing.items) / _MAX_KEYS_PER_SECOND)
-            listing = self._requests.wait_for_change(self._range.prefix, listing)
-            self._backoff = _MIN_PAUSE
+            wait = _SHORT_WAIT
 
     def _deliver(self, listing: Listing) -> None:
         previous = self._listing

@@ -55,6 +55,11 @@ class Txn(NamedTuple):
         return Command(argv, timeout=DEFAULT_TIMEOUT, root=False, stdin=text.encode("ascii"))
 
 
+def datacenter_of(command: Command) -> str:
+    """Return the datacenter that was passed to `Txn.command`."""
+    return command.argv[-1] if command.argv[-2] == "--datacenter" else ""
+
+
 def keys_written(store: StoreKind = StoreKind.ETCD) -> Postcondition:
     """Return a transaction's postcondition. Reads are linearizable, so only a failed read is worth retrying."""
     description = _("The keys in {store} have the expected values").format(store=store.label)

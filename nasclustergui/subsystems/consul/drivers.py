@@ -13,4 +13,5 @@ DRIVERS = DriverTables(
     "services.driver",
     "sessions.driver",
     "snapshots.driver",
+    "coordination.driver",
 )

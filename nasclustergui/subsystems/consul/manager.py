@@ -13,12 +13,16 @@ from nasclustergui.core.parallel import gather
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import Reader, Replanner
+from nasclustergui.keyvalue.transactions import verify_txn
 from nasclustergui.local.credentials import Credentials
 from nasclustergui.recording.states import recorded
 from nasclustergui.remote.consul.client import ConsulClient
 from nasclustergui.remote.consul.connect import cluster_client
+from nasclustergui.remote.consul.kv import ConsulStore
+from nasclustergui.remote.keyvalue.txn import KEYS_WRITTEN, datacenter_of
 from nasclustergui.remote.node import run_checked
 from nasclustergui.subsystem import Cluster, Manager
+from nasclustergui.subsystems.consul.coordination.stores import ConsulStores
 from nasclustergui.subsystems.consul.drivers import DRIVERS
 from nasclustergui.subsystems.consul.model import AclResource, ConsulCheck, ConsulSession, ConsulState, TokenAccess
 from nasclustergui.subsystems.consul.node_matching import with_profile_nodes
@@ -35,6 +39,7 @@ class ConsulManager(Manager[ConsulState]):
     def __init__(self, cluster: Cluster, client: ConsulClient | None = None) -> None:
         self.cluster = cluster
         self._client = client or cluster_client(lambda: cluster.profile, cluster.nodes)
+        self.stores = ConsulStores(cluster, lambda: self.client)
         self._readers: dict[str, DatacenterReader] = {}
         self._node_addresses: dict[str, list[str]] = {}
 
@@ -45,10 +50,25 @@ class ConsulManager(Manager[ConsulState]):
             raise NotRecorded("Consul")
         return self._client
 
+    def key_value_store(self, datacenter: str = "") -> ConsulStore:
+        return self.stores.get(datacenter)
+
+    def close(self) -> None:
+        self.stores.close()
+
     # ---- Reading
 
-    @recorded
     def read(self, job: Job) -> ConsulState:
+        try:
+            state = self._read(job)
+        except NasError as error:
+            self.stores.guard.mark_unavailable(str(error))
+            raise
+        self.stores.refresh_cluster_lock(job, has_leader=state.has_leader)
+        return state
+
+    @recorded
+    def _read(self, job: Job) -> ConsulState:
         return self.read_datacenter("", job)
 
     def read_datacenter(self, name: str, job: Job) -> ConsulState:
@@ -142,5 +162,7 @@ class ConsulManager(Manager[ConsulState]):
             DRIVERS.follows[step.follow](self, step, job)
 
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
+        if condition.verifier == KEYS_WRITTEN:
+            return verify_txn(self.key_value_store(datacenter_of(step.command)), step, job)
         difference: str = DRIVERS.verifiers[condition.verifier](self, condition, job)
         return difference

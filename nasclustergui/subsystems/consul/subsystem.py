@@ -7,6 +7,7 @@ from typing import TYPE_CHECKING, Any
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
+from nasclustergui.execution.guard import Guard, NoGuard
 from nasclustergui.subsystem import Cluster, Subsystem, lazy_hook
 
 if TYPE_CHECKING:
@@ -50,6 +51,9 @@ class ConsulSubsystem(Subsystem["ConsulState", "ConsulManager"]):
         from nasclustergui.subsystems.consul.status_text import state_json
 
         return {"consul": state_json(state)}
+
+    def guard(self, cluster: Cluster, manager: ConsulManager | None) -> Guard:
+        return manager.stores.guard if manager is not None else NoGuard(str(self.absence_error(cluster.profile)))
 
     def version(self, state: ConsulState) -> str:
         versions = sorted({node.version for node in state.nodes if node.is_alive and node.version})

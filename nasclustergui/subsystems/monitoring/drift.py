@@ -59,7 +59,7 @@ def drifts(state: MonitoringState, _manager: object, cluster: Cluster, job: Job)
     for node_state in find_alerting_nodes(state):
         if node_state.error:
             continue
-        if not state.etcd_error and node_state.component(PROMETHEUS_SERVER).running:
+        if not state.store_error and node_state.component(PROMETHEUS_SERVER).running:
             node = cluster.nodes[node_state.node]
             response = HttpNode(node, PORTS[PROMETHEUS_SERVER]).request("/api/v1/status/runtimeinfo", job)
             loaded_at, _succeeded = parse.parse_response(node_state.node, response, parse.parse_last_reload)
@@ -74,8 +74,8 @@ def drifts(state: MonitoringState, _manager: object, cluster: Cluster, job: Job)
     is_set_up = any(component.managed for node_state in state.nodes for component in node_state.components)
     if is_set_up or all(node_state.unreachable for node_state in state.nodes):
         reasons = [node_state.error for node_state in state.nodes if node_state.error]
-        if reasons or state.etcd_error:
-            raise NasError(join_sentences(*reasons, state.etcd_error))
+        if reasons or state.store_error:
+            raise NasError(join_sentences(*reasons, state.store_error))
 
 
 def _setup_drift(state: MonitoringState, central: MonitoringNode) -> Iterator[Drift]:
@@ -99,7 +99,7 @@ def _setup_drift(state: MonitoringState, central: MonitoringNode) -> Iterator[Dr
                 explanation=missing,
                 enforce=setup_planner,
             )
-    if webhooks.pending_webhooks(state.receivers) and central.component(ALERTMANAGER).managed and not state.etcd_error:
+    if webhooks.pending_webhooks(state.receivers) and central.component(ALERTMANAGER).managed and not state.store_error:
         yield Drift(
             f"monitoring/webhooks/{central.node}",
             _("Webhook URLs"),

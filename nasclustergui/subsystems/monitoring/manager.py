@@ -25,6 +25,7 @@ from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import Reader
+from nasclustergui.core.store_kind import cluster_store
 from nasclustergui.recording.states import recorded
 from nasclustergui.remote.http import DEFAULT_TIMEOUT, HttpNode
 from nasclustergui.remote.node import run_query
@@ -147,7 +148,7 @@ class MonitoringManager(Manager[MonitoringState]):
 
     @recorded  # The result is stored in the session's recording
     def read(self, job: Job) -> MonitoringState:
-        """Read the current state. Unreachable nodes, and etcd if it is unavailable, keep their last known values."""
+        """Read the current state. Unreachable nodes, and an unavailable store, keep their last known values."""
         names = [node.name for node in self._cluster.profile.nodes]
         known = {name: self._snapshots.get(name, MonitoringSnapshot(MonitoringNode(name))) for name in names}
         due = [name for name, snapshot in known.items() if time.monotonic() >= snapshot.next_read_at]
@@ -385,13 +386,14 @@ class MonitoringManager(Manager[MonitoringState]):
 
     def _read_shared_settings(self, server_silences: Iterable[Silence], job: Job) -> MonitoringState:
         """Read the shared settings and merge in the silences that were read from the Alertmanagers."""
-        state = self._state
+        store = cluster_store(self._cluster.profile)
+        state = replace(self._state, is_shared=store is not None, store=store or self._state.store)
         try:
             texts = shared_settings.read(self._cluster, KEY_PREFIX, job)
         except NasError as error:
             return replace(
                 state,
-                etcd_error=str(error),
+                store_error=str(error),
                 rules=state.rules or tuple((default_rules() | prometheus_only_rules()).values()),
             )
         rules, invalid_rules = shared_settings.parse(texts, "rules/", AlertRule)
@@ -405,8 +407,7 @@ class MonitoringManager(Manager[MonitoringState]):
             silences=tuple(silences.values()),
             acknowledgements=tuple(acknowledgements.values()),
             receivers=webhooks.conceal_urls(receivers.get("alertmanager", NO_RECEIVERS)),
-            stored_in_etcd=bool(self._cluster.profile.etcd.endpoints),
-            etcd_error="",
+            store_error="",
             invalid_keys=tuple(
                 KEY_PREFIX + name for name in (*invalid_rules, *invalid_silences, *invalid_acks, *invalid_receivers)
             ),

@@ -8,12 +8,13 @@ from enum import StrEnum
 from typing import NamedTuple
 
 from nasclustergui.core.events import Severity
+from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.stored import stored_as
 
 NODE_EXPORTER = "node-exporter"
 PROMETHEUS_SERVER = "prometheus"
 ALERTMANAGER = "alertmanager"
-# Prefix of the etcd keys rules/NAME, silences/ID, seen/KEY and receivers/alertmanager
+# Prefix of the keys rules/NAME, silences/ID, seen/KEY and receivers/alertmanager
 KEY_PREFIX = "/cluster/monitoring/"
 PORTS = {NODE_EXPORTER: 9100, PROMETHEUS_SERVER: 9090, ALERTMANAGER: 9093}
 RULES_FILE = "/etc/prometheus/nascluster-prometheus/rules/nascluster.yml"  # Alert rules of the managed Prometheus
@@ -318,11 +319,11 @@ NO_RECEIVERS = Receivers()
 @stored_as(
     retention_days="days",
     used_bytes="used",
-    stored_in_etcd="shared",
+    is_shared="shared",
     nodes="stations",
     acknowledgements="seen",
     retention_size="room",
-    etcd_error="doubt",
+    store_error="doubt",
     invalid_keys="wrong",
 )
 @dataclass(frozen=True)
@@ -338,9 +339,8 @@ class MonitoringState:
         retention_days: Retention time of Prometheus.
         retention_size: Retention size of Prometheus, in bytes.
         used_bytes: Bytes used for metrics on the node that stores the most.
-        stored_in_etcd: Whether rules, silences and acknowledgements are stored in etcd, visible to other
-            administrators.
-        etcd_error: Why those settings could not be read and are stale.
+        is_shared: Whether rules, silences and acknowledgements are in the `store`, visible to other administrators.
+        store_error: Why those settings could not be read and are stale.
         invalid_keys: Keys of stored settings that cannot be parsed.
         external_server: The name of the existing server in the profile, if any.
         external_error: Why that server could not be read.
@@ -356,12 +356,13 @@ class MonitoringState:
     retention_days: float = 0.0
     retention_size: int = 0
     used_bytes: int = 0
-    stored_in_etcd: bool = True
-    etcd_error: str = ""
+    is_shared: bool = True
+    store_error: str = ""
     invalid_keys: tuple[str, ...] = ()
     read_at: float = field(default=0.0, compare=False)
     external_server: str = ""
     external_error: str = ""
+    store: StoreKind = StoreKind.ETCD
 
     @property
     def has_prometheus(self) -> bool:

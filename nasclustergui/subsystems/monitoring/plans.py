@@ -326,10 +326,10 @@ def _setup_steps(
             is_alerting
             and outdated
             and component.name == PROMETHEUS_SERVER
-            and not (state.etcd_error and component.managed)
+            and not (state.store_error and component.managed)
         ):
             yield from load_rules_steps(node, state.rules)
-        if is_alerting and outdated and component.name == ALERTMANAGER and not state.etcd_error:
+        if is_alerting and outdated and component.name == ALERTMANAGER and not state.store_error:
             yield from _fill_alertmanager_steps(state, node_state, is_central=node == alerting[0])
     yield from exporter_steps(node_state)
     if is_alerting and not peer and node_state.component(PROMETHEUS_SERVER).alerting_pair:
@@ -374,15 +374,15 @@ def _catch_up_steps(
     is_outdated = needs_receiver_sync(state, node_state)
     if MonitoringVerifier.RECEIVERS not in verifiers and (is_outdated or _can_move_urls(state, node_state)):
         steps += sync_receivers_steps(state, node_state, state.receivers)
-    if is_outdated and state.stored_in_etcd:
+    if is_outdated and state.is_shared:
         unused = set(node_state.webhook_files or ()) - webhooks.file_names(state.receivers)
         steps += delete_urls_steps(node_state.node, unused)
     return steps
 
 
 def _can_move_urls(state: MonitoringState, node_state: MonitoringNode) -> bool:
-    """Return whether etcd holds webhook URLs in plain text that the node can take over."""
-    is_possible = not state.etcd_error and not _is_unmanaged(node_state.component(ALERTMANAGER))
+    """Return whether the store holds webhook URLs in plain text that the node can take over."""
+    is_possible = not state.store_error and not _is_unmanaged(node_state.component(ALERTMANAGER))
     return is_possible and bool(webhooks.pending_webhooks(state.receivers))
 
 

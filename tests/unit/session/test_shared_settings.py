@@ -67,7 +67,7 @@ def test_cluster_without_etcd_uses_files(tmp_path: Path, monkeypatch: pytest.Mon
         return shared_settings.read(cluster, PREFIX, JOB)  # type: ignore[arg-type]
 
     assert there() == {}
-    step = put("Save it", f"{PREFIX}bells/a/ü", BELL, None, local_cluster=profile.name)
+    step = put("Save it", f"{PREFIX}bells/a/ü", BELL, None, store=None, cluster=profile.name)
     assert "Glocke" in step.line
     assert "tee " in to_script(Plan("Save it", profile.name, (step,)), profile)
     driver.run("", step.command, JOB)
@@ -83,7 +83,7 @@ def test_cluster_without_etcd_uses_files(tmp_path: Path, monkeypatch: pytest.Mon
 
 def test_stored_value_is_verified(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setattr(shared_settings, "data_dir", lambda: tmp_path)
-    step = put("Save it", f"{PREFIX}bells/a", BELL, None, local_cluster="office")
+    step = put("Save it", f"{PREFIX}bells/a", BELL, None, store=None, cluster="office")
     (stored,) = step.postconditions
     (deleted,) = step.undo_postconditions
     driver = FilesDriver()

@@ -7,6 +7,7 @@ import argparse
 from nasclustergui.console.commands import CommandGroup, add_common_options
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.consul.cli import change_parsers
+from nasclustergui.subsystems.consul.cli.coordination import add_coordination_commands
 from nasclustergui.subsystems.consul.cli.options import add_datacenter_option
 
 
@@ -15,6 +16,7 @@ def add(parser: argparse.ArgumentParser) -> None:
     commands = CommandGroup(subparsers, "nasclustergui.subsystems.consul", add_common_options)
     _add_queries(commands)
     change_parsers.add_commands(commands)
+    add_coordination_commands(commands)
 
 
 def _add_queries(commands: CommandGroup) -> None:

@@ -13,6 +13,7 @@ from nasclustergui.console.commands import CommandGroup, add_common_options
 from nasclustergui.console.parser import COMMAND_METAVAR
 from nasclustergui.core.i18n import _
 from nasclustergui.keyvalue import arguments
+from nasclustergui.keyvalue.cluster_lock.parser import add_cluster_lock_commands
 
 DEFAULT_KEPT_REVISIONS = 1000  # revisions that a compaction keeps by default
 
@@ -181,18 +182,7 @@ def _add_keep_option(parser: argparse.ArgumentParser, default: int = DEFAULT_KEP
 
 
 def _add_cluster_lock_commands(commands: CommandGroup) -> None:
-    text = _("show or break the cluster lock, which allows one change at a time")
-    commands.add_nested_command(
-        "cluster-lock",
-        "show",
-        _("show who holds the lock"),
-        "cluster_lock.cli:show",
-        group_text=text,
-        group_aliases=("operation",),
-    )
-    commands.add_nested_command(
-        "cluster-lock", "break", _("break another administrator's lock"), "cluster_lock.cli:break_lock", change=True
-    )
+    add_cluster_lock_commands(commands, aliases=("operation",))
 
 
 def _add_coordination_commands(commands: CommandGroup) -> None:

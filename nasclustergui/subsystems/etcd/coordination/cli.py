@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import contextlib
 import threading
 import time
 from argparse import Namespace
@@ -10,17 +9,17 @@ from collections.abc import Callable
 from typing import Any, TypeVar
 
 from nasclustergui.console.exit_codes import Exit
-from nasclustergui.console.job_runner import Interrupted, run_job
+from nasclustergui.console.job_runner import run_job
 from nasclustergui.console.plan_command import print_plan, run_plan_command
 from nasclustergui.console.table import pick_fields, print_result
 from nasclustergui.console.terminal import print_json, print_line, print_note
 from nasclustergui.core.clock import wall_time
-from nasclustergui.core.errors import NasError, NotFound, StoreError
+from nasclustergui.core.errors import NotFound
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.units import DASH, duration
-from nasclustergui.local.processes import run_attached
+from nasclustergui.keyvalue.holding import HeldKey, run_while_held
 from nasclustergui.remote.etcd.types import decoded, printable, to_bytes
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.etcd.cli.helpers import plan_handler, read_etcd
@@ -186,10 +185,6 @@ def _heartbeat_data(heartbeat: NodeHeartbeat, age: HeartbeatAge) -> dict[str, An
     }
 
 
-_POLL_INTERVAL = 0.5  # seconds
-_KEY_CHECK_INTERVAL = 2.0  # seconds between checks that the queue entry still exists
-
-
 def lock(session: Session, options: Namespace) -> int:
     return _hold(session, plans.plan_lock(session.profile.name, options.name, options.ttl), options)
 
@@ -224,46 +219,15 @@ def _hold(session: Session, plan: Plan, options: Namespace) -> int:
         print_note(outcomes[0].output.splitlines()[0])
     else:
         print_line(outcomes[0].output.splitlines()[0])
-    deleted = False
-    next_check = time.monotonic() + _KEY_CHECK_INTERVAL
-
-    def is_lost() -> bool:
-        """Return whether the lease expired or the queue entry was deleted. An etcd error does not count."""
-        nonlocal deleted, next_check
-        if holding.key and not deleted and time.monotonic() > next_check:
-            next_check = time.monotonic() + _KEY_CHECK_INTERVAL
-            with contextlib.suppress(NasError):
-                deleted = store.client.get(holding.key, seconds=1.0) is None
-        return deleted or holding.lost
-
+    held = HeldKey(
+        store.client, name=holding.name, key=holding.key, lease=holding.lease, is_lease_lost=lambda: holding.lost
+    )
+    # `etcdctl lock` sets the same variables.
+    environment = {"ETCD_LOCK_KEY": decoded(holding.key), "ETCD_LOCK_REV": str(holding.create_revision)}
     try:
-        if options.argv:
-            # `etcdctl lock` sets the same variables.
-            environment = {"ETCD_LOCK_KEY": decoded(holding.key), "ETCD_LOCK_REV": str(holding.create_revision)}
-            status = run_attached(options.argv, environment, is_lost)
-            if not is_lost():
-                return status
-        else:
-            _wait_until(is_lost)
+        return run_while_held(held, options.argv, environment)
     finally:
         store.holdings.close()
-    text = _("{name} is no longer held.").format(name=holding.name)
-    hint = _("etcd was unreachable for longer than the lease's TTL, or another client forced the release.")
-    raise StoreError(text, hint=hint)
-
-
-def _wait_until(is_over: Callable[[], bool]) -> None:
-    """Wait until `is_over` returns True. Ctrl-C is the normal way to stop and is not a failure."""
-
-    def wait(job: Job) -> None:
-        while not is_over():
-            job.sleep(_POLL_INTERVAL)
-
-    try:
-        run_job(Job("hold", quiet=True), wait)
-    except Interrupted as stopped:
-        print_note(_("Released."))
-        raise Interrupted(stopped.code) from stopped
 
 
 def observe(session: Session, options: Namespace) -> Exit:

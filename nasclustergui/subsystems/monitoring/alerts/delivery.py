@@ -73,7 +73,7 @@ def unreachable_central_nodes(state: MonitoringState) -> list[str]:
 
 def unloaded_rules(state: MonitoringState, node_state: MonitoringNode) -> list[str]:
     """Return the names of the rules that are missing, different or unexpected in the node's Prometheus."""
-    if node_state.rule_digests is None or node_state.error or state.etcd_error:
+    if node_state.rule_digests is None or node_state.error or state.store_error:
         return []
     desired = digests_of_rules(state.rules)
     present = {} if node_state.reload_pending else dict(node_state.rule_digests)
@@ -82,7 +82,7 @@ def unloaded_rules(state: MonitoringState, node_state: MonitoringNode) -> list[s
 
 def missing_silences(state: MonitoringState, node_state: MonitoringNode, at: float) -> list[Silence]:
     """Return the silences that the node's Alertmanager should have at that Unix time but does not."""
-    if node_state.silence_ids is None or node_state.error or state.etcd_error:
+    if node_state.silence_ids is None or node_state.error or state.store_error:
         return []
     current = (silence for silence in state.silences if silence.ends_at > at and not silence.external)
     return [silence for silence in current if silence.id not in node_state.silence_ids and matcher_sets(silence)]
@@ -91,15 +91,15 @@ def missing_silences(state: MonitoringState, node_state: MonitoringNode, at: flo
 def leftover_silences(state: MonitoringState, node_state: MonitoringNode) -> list[str]:
     """Return the IDs of ended silences that Alertmanager still has.
 
-    Without etcd there are none, because they may belong to another workstation.
+    Without a store there are none, because they may belong to another workstation.
     """
-    if node_state.silence_ids is None or node_state.error or state.etcd_error or not state.stored_in_etcd:
+    if node_state.silence_ids is None or node_state.error or state.store_error or not state.is_shared:
         return []
     return sorted(set(node_state.silence_ids) - {silence.id for silence in state.silences})
 
 
 def missing_webhooks(state: MonitoringState, node_state: MonitoringNode) -> list[str]:
-    """Return the names of the receivers whose secret URL or token is stored neither on this node nor in etcd."""
+    """Return the names of the receivers whose secret URL or token is neither on this node nor in the store."""
     stored = node_state.webhook_files if node_state.component(ALERTMANAGER).managed else ()
     if stored is None:
         return []
@@ -115,7 +115,7 @@ def missing_webhooks(state: MonitoringState, node_state: MonitoringNode) -> list
 
 def has_outdated_receivers(state: MonitoringState, node_state: MonitoringNode) -> bool:
     """Return whether the node's Alertmanager has missed a change of the receivers."""
-    if node_state.receivers_revision is None or node_state.error or state.etcd_error:
+    if node_state.receivers_revision is None or node_state.error or state.store_error:
         return False
     expected = state.receivers.without(missing_webhooks(state, node_state))
     return node_state.receivers_revision != receivers_revision(expected)
@@ -135,7 +135,7 @@ def find_secret_source(state: MonitoringState, node_state: MonitoringNode) -> Mo
 
 def needs_receiver_sync(state: MonitoringState, node_state: MonitoringNode) -> bool:
     """Return whether a setup would bring the node's receivers up to date."""
-    if state.etcd_error or node_state.unreachable or not node_state.component(ALERTMANAGER).managed:
+    if state.store_error or node_state.unreachable or not node_state.component(ALERTMANAGER).managed:
         return False
     return has_outdated_receivers(state, node_state) or find_secret_source(state, node_state) is not None
 

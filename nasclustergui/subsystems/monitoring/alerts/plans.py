@@ -386,8 +386,8 @@ def require_alertmanagers(state: MonitoringState) -> list[MonitoringNode]:
 def plan_all_receivers(state: MonitoringState, receivers: Receivers, password: Secret | None, cluster: str) -> Plan:
     """Plan replacing all receivers. The secrets of named ones must be references. Raises InvalidInput."""
     node_states = require_alertmanagers(state)
-    if state.etcd_error:
-        raise InvalidInput(_("The cluster-wide settings cannot be read."), hint=state.etcd_error)
+    if state.store_error:
+        raise InvalidInput(_("The cluster-wide settings cannot be read."), hint=state.store_error)
     if receivers.has_kind(ReceiverKind.EMAIL) and not (receivers.smtp_server and receivers.sender):
         hint = _("Enter them under “Email and webhooks…”, or with “monitoring receiver set”.")
         hint = "" if receivers.email_addresses else hint
@@ -402,7 +402,7 @@ def plan_all_receivers(state: MonitoringState, receivers: Receivers, password: S
     for node_state in node_states:
         warnings += webhook_warnings(node_state.node, unavailable_receivers(state, node_state, receivers))
         steps += sync_receivers_steps(state, node_state, receivers, password)
-    # Save to etcd only now, so that URLs which it held in plain text are on the node before they are overwritten.
+    # Save only now, so that URLs which the store held in plain text are on the node before they are overwritten.
     steps.append(store_receivers_step(state, receivers, cluster))
     removed = webhooks.file_names(before) - webhooks.file_names(receivers)
     steps += [step for node_state in node_states for step in delete_urls_steps(node_state.node, removed)]
@@ -532,12 +532,17 @@ def _nodes_running_managed(state: MonitoringState, component: str) -> list[Monit
 
 
 def _store_step(state: MonitoringState, title: str, key: str, value: object, cluster: str, before: object) -> Step:
-    """Build the step that changes a setting from `before` to `value` (None deletes it), in etcd or else locally.
+    """Build the step that changes a setting from `before` to `value` (None deletes it), shared or else locally.
 
     The keys are rules/NAME, silences/ID, seen/KEY (acknowledgements) and receivers/alertmanager.
     """
     return put(
-        title, key=KEY_PREFIX + key, value=value, before=before, local_cluster="" if state.stored_in_etcd else cluster
+        title,
+        key=KEY_PREFIX + key,
+        value=value,
+        before=before,
+        store=state.store if state.is_shared else None,
+        cluster=cluster,
     )
 
 
@@ -580,8 +585,8 @@ def _build_alert_plan(
     warnings: Iterable[Consequence] = (),
 ) -> Plan:
     consequences = [*warnings, consequence]
-    if not state.stored_in_etcd:
-        text = _("The cluster has no etcd, so it is stored on this workstation.")
+    if not state.is_shared:
+        text = _("The cluster has neither etcd nor Consul, so it is stored on this workstation.")
         consequences.append(Consequence(INFO, _("Other administrators do not see this change"), text))
     undo = _("The previous value is restored.")
     return Plan(

@@ -156,8 +156,8 @@ def _check_unmanaged_servers(state: MonitoringState) -> Finding:
 
 
 def _check_rules(state: MonitoringState, central: MonitoringNode | None) -> Finding:
-    if state.etcd_error:
-        return Finding(Readiness.UNKNOWN, state.etcd_error)
+    if state.store_error:
+        return Finding(Readiness.UNKNOWN, state.store_error)
     enabled = sum(rule.enabled for rule in state.rules)
     if not enabled:
         return Finding(Readiness.MISSING, _("No alert rule is enabled."))
@@ -169,8 +169,8 @@ def _check_rules(state: MonitoringState, central: MonitoringNode | None) -> Find
 
 
 def _check_receivers(state: MonitoringState, central: MonitoringNode | None) -> Finding:
-    if state.etcd_error:
-        return Finding(Readiness.UNKNOWN, state.etcd_error)
+    if state.store_error:
+        return Finding(Readiness.UNKNOWN, state.store_error)
     receivers = state.receivers.names
     if not receivers:
         return Finding(Readiness.MISSING, _("There is no email recipient and no webhook."))

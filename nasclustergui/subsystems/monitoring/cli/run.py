@@ -42,11 +42,11 @@ SEVERITIES = {"info": Severity.INFO, "warning": Severity.WARN, "critical": Sever
 def read_state(session: Session) -> MonitoringState:
     """Read the state and print a note about anything that could not be read."""
     state = run_query(session, _("Read the monitoring state"), session.of(MONITORING).read_once)
-    for text in (*(item.error for item in state.nodes), state.etcd_error, state.external_error):
+    for text in (*(item.error for item in state.nodes), state.store_error, state.external_error):
         if text:
             print_note(text)
     for key in state.invalid_keys:
-        print_note(_("The value of the etcd key {key} cannot be parsed.").format(key=key))
+        print_note(_("The value of the key {key} cannot be parsed.").format(key=key))
     return state
 
 

@@ -116,8 +116,8 @@ class MonitoringPage(ServicePage):
                 self.charts.show_thresholds(state.rules)
             for section in (self.components, self.targets, self.query):
                 section.show_state(state, error)
-            if error is None and state is not None and state.etcd_error:
-                error = ServiceDown(state.etcd_error)  # etcd, which stores rules and silences, is unavailable
+            if error is None and state is not None and state.store_error:
+                error = ServiceDown(state.store_error)  # the store of rules and silences is unavailable
             for part in (self.rules, self.silences, self.receivers_table):
                 part.show_state(state, error)
 

@@ -11,8 +11,8 @@ from nasclustergui.core.command import Secret
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import EtcdProfile
 from nasclustergui.execution.verification import verify
-from nasclustergui.keyvalue.keys import plans as keys
 from nasclustergui.keyvalue.cluster_lock.model import LOCK_KEY, plan_break_lock
+from nasclustergui.keyvalue.keys import plans as keys
 from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.remote.etcd.metrics import active_peers
 from nasclustergui.remote.etcd.users import Permission

@@ -10,8 +10,8 @@ from typing import NamedTuple
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import DASH, count, duration
-from nasclustergui.keyvalue.keys.schema import node_names_of
 from nasclustergui.keyvalue.cluster_lock.model import LOCK_KEY
+from nasclustergui.keyvalue.keys.schema import node_names_of
 from nasclustergui.remote.etcd.leases import LeaseInfo
 from nasclustergui.remote.etcd.types import printable
 from nasclustergui.subsystems.etcd.coordination import model

@@ -112,7 +112,7 @@ def test_setup_syncs_missed_rule_and_silences() -> None:
 
 
 def test_nothing_is_overwritten_with_defaults_while_etcd_is_unreadable() -> None:
-    state = replace(cluster(rule_digests=(("own", "0"),), silence_ids=("3",)), etcd_error="No endpoint answers.")
+    state = replace(cluster(rule_digests=(("own", "0"),), silence_ids=("3",)), store_error="No endpoint answers.")
     with pytest.raises(AlreadyInEffect):
         plan_setup(state, "node1", 15, "lab")
 

@@ -44,7 +44,7 @@ def with_central_node(state: MonitoringState, **fields: Any) -> MonitoringState:
             "Not running on node1: Alertmanager",
         ),
         (with_central_node(READY, unreachable=True), Severity.UNKNOWN, "is unreachable: node1"),
-        (replace(healthy_monitoring(), etcd_error="etcd is down."), Severity.UNKNOWN, "etcd is down"),
+        (replace(healthy_monitoring(), store_error="etcd is down."), Severity.UNKNOWN, "etcd is down"),
         (
             with_central_node(no_monitoring(), components=(MonitoringComponent(ALERTMANAGER, running=True),)),
             Severity.UNKNOWN,

@@ -1,0 +1,72 @@
+"""Runs transactions and acquires named locks."""
+
+from __future__ import annotations
+
+from nasclustergui.core.command import Command, Result
+from nasclustergui.core.errors import InvalidInput, OutcomeUnknown, StoreError
+from nasclustergui.core.i18n import _
+from nasclustergui.core.job import Job
+from nasclustergui.core.postcondition import Postcondition
+from nasclustergui.core.store_kind import StoreKind
+from nasclustergui.keyvalue.transactions import run_txn
+from nasclustergui.remote.consul.kv import ConsulStore
+from nasclustergui.remote.keyvalue.txn import TXN_ARGV, Txn, datacenter_of
+from nasclustergui.remote.keyvalue.types import Put
+from nasclustergui.subsystems.consul.coordination.plans import LOCK_ARGV, LOCK_HELD, lock_key
+from nasclustergui.subsystems.consul.manager import ConsulManager
+
+LOCK_FLAGS = 0x2DDCCBC058A50C18  # Marks a key as a lock; LockFlagValue in Consul's api/lock.go.
+_POLL_INTERVAL = 0.5  # seconds
+
+
+def run_transaction(manager: ConsulManager, _node: str, command: Command, job: Job) -> Result:
+    try:
+        return run_txn(manager.key_value_store(datacenter_of(command)), command, job)
+    except StoreError as error:
+        if error.ambiguous:
+            raise OutcomeUnknown(str(error), hint=error.hint, details=error.details) from error
+        raise
+
+
+def acquire_lock(manager: ConsulManager, _node: str, command: Command, job: Job) -> Result:
+    """Wait until the lock is free, and acquire it with a session that is renewed from then on."""
+    ttl, name = command.argv[-2:]
+    key = lock_key(name)
+    store = manager.key_value_store()
+    keeper = store.keep_lease(int(ttl), job=job)
+    try:
+        while not _try_lock(store, Put(key, manager.cluster.user, lease=keeper.id, flags=LOCK_FLAGS), job):
+            job.report(_("Waiting for the lock {name}").format(name=name))
+            job.sleep(_POLL_INTERVAL)
+    except BaseException:
+        keeper.close()
+        raise
+    manager.stores.named_locks[key] = keeper
+    return Result(0, f"{key}\n")
+
+
+def _try_lock(store: ConsulStore, claim: Put, job: Job) -> bool:
+    current = store.get(claim.key, job=job)
+    if current is not None and current.flags != LOCK_FLAGS:
+        raise InvalidInput(_("The key {key} exists and is not a lock.").format(key=current.name), field="name")
+    if current is not None and current.lease:
+        return current.lease == claim.lease
+    transaction = Txn.if_unchanged(claim, current.mod_revision if current else 0)
+    try:
+        return store.txn(transaction.compare, transaction.success, job=job).succeeded
+    except StoreError as error:
+        # Consul bars a lock for a while after another client's session was invalidated.
+        if error.ambiguous or "lock delay" in error.details:
+            return False
+        raise
+
+
+def verify_lock_held(manager: ConsulManager, condition: Postcondition, job: Job) -> str:
+    key = condition.args["path"]
+    current = manager.key_value_store().get(key, job=job)
+    is_held = current is not None and current.lease == manager.stores.named_locks[key].id
+    return "" if is_held else _("{name} is no longer held.").format(name=key)
+
+
+RUNS = {TXN_ARGV[StoreKind.CONSUL]: run_transaction, LOCK_ARGV: acquire_lock}
+VERIFIERS = {LOCK_HELD: verify_lock_held}

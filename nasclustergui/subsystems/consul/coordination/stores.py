@@ -1,0 +1,52 @@
+"""The key-value stores of an open cluster's Consul, and the locks that it holds in them."""
+
+from __future__ import annotations
+
+import threading
+from collections.abc import Callable
+
+from nasclustergui.core.errors import NotRecorded
+from nasclustergui.core.job import Job
+from nasclustergui.core.store_kind import StoreKind, cluster_store
+from nasclustergui.keyvalue.cluster_lock.guard import StoreGuard
+from nasclustergui.remote.consul.client import ConsulClient
+from nasclustergui.remote.consul.kv import ConsulStore
+from nasclustergui.remote.keyvalue.leases import LeaseKeeper
+from nasclustergui.subsystem import Cluster
+
+
+class ConsulStores:
+    """Creates one store per datacenter on first use, and closes them with the cluster.
+
+    Attributes:
+        guard: The cluster lock. It is used only if Consul holds the cluster's keys.
+        named_locks: The sessions of the locks that `consul lock` holds, by key.
+    """
+
+    def __init__(self, cluster: Cluster, client: Callable[[], ConsulClient]) -> None:
+        self._cluster = cluster
+        self._client = client
+        self._stores: dict[str, ConsulStore] = {}
+        self._watch_started = threading.Lock()
+        self.guard = StoreGuard(StoreKind.CONSUL, self.get, user=cluster.user, show_lock_action="consul.show:sessions")
+        self.named_locks: dict[str, LeaseKeeper] = {}
+
+    def get(self, datacenter: str = "") -> ConsulStore:
+        return self._stores.setdefault(datacenter, ConsulStore(self._client(), datacenter))
+
+    def refresh_cluster_lock(self, job: Job, *, has_leader: bool) -> None:
+        """Update the lock's status after a reading. While the cluster is polled, also watch it from now on."""
+        cluster = self._cluster
+        if cluster_store(cluster.profile) is not StoreKind.CONSUL:
+            return
+        if cluster.playback is not None:
+            self.guard.mark_unavailable(str(NotRecorded("Consul")))
+            return
+        self.guard.refresh(has_leader, job)
+        if cluster.live and self._watch_started.acquire(blocking=False):
+            self.guard.follow(self.get(), lambda: cluster.changed(StoreKind.CONSUL.value))
+
+    def close(self) -> None:
+        """Stop all watches and renewals. A lock that a plan still holds expires, as the SSH connections close too."""
+        for store in tuple(self._stores.values()):
+            store.close()
