@@ -107,3 +107,11 @@ RSYSLOG = ServiceDefinition(
     peer_ports=(PortRule(2514),),
 )
 CHRONY = ServiceDefinition(key="chrony", title="chrony", packages=("chrony",), units=("chrony",))
+SAMBA = ServiceDefinition(
+    key="smb",
+    title="Samba/CTDB",
+    packages=("samba", "ctdb", "ethtool"),  # Without ethtool, CTDB takes every interface to be down.
+    units=("ctdb",),
+    peer_ports=(PortRule(4379),),
+    client_ports=(PortRule(445),),
+)

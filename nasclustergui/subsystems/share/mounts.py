@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
+from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import SHOW_STDIN, Step, in_parallel
 from nasclustergui.core.postcondition import command_succeeds, unit_is_enabled
@@ -73,3 +74,8 @@ def mount_steps(volume: str, nodes: Iterable[str]) -> tuple[Step, ...]:
     )
     steps = (Step(title, node, mount, "nodes", args=SHOW_STDIN) for node in nodes)
     return in_parallel(title, (step.verified_by(is_mounted, unit_is_enabled(unit)) for step in steps))
+
+
+def unmount_command(*volumes: str) -> Command:
+    """Return the command that reverses `mount_steps` on a node."""
+    return Command(("systemctl", "disable", "--now", *map(mount_unit, volumes)), timeout=120.0)

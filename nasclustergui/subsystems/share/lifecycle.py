@@ -1,0 +1,91 @@
+"""CTDB's part when a node joins, leaves, is drained or comes back from maintenance."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from nasclustergui.core.command import Command
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _
+from nasclustergui.core.job import Job
+from nasclustergui.core.plan import Consequence, Step
+from nasclustergui.core.postcondition import Postcondition, command_succeeds
+from nasclustergui.machines.scripts import shell
+from nasclustergui.subsystem import Cluster, LifecycleEvent, LifecycleSteps
+from nasclustergui.subsystems.share.manager import ShareManager
+from nasclustergui.subsystems.share.model import DRIVER, CtdbFlag, ShareState
+from nasclustergui.subsystems.share.setup.membership import join_steps, leave_steps
+from nasclustergui.subsystems.share.setup.read import read_smb_facts
+
+_DISABLE = Command(("ctdb", "disable"), timeout=120.0)
+_ENABLE = Command(("ctdb", "enable"), timeout=120.0)
+_HOLDS_NO_ADDRESS = 'number=$(ctdb pnn) && list=$(ctdb -X ip) && ! echo "$list" | grep -E "[|]($number|-1)[|]" >&2'
+_IS_ENABLED = "ctdb nodestatus | grep '^pnn:' | grep -v DISABLED"
+
+
+def read_lifecycle_steps(cluster: Cluster, node: str, event: LifecycleEvent, job: Job) -> LifecycleSteps:
+    if event is LifecycleEvent.JOIN:
+        return join_steps(read_smb_facts(cluster, job), node)
+    if event is LifecycleEvent.LEAVE:
+        return leave_steps(read_smb_facts(cluster, job), node)
+    return LifecycleSteps()
+
+
+def lifecycle_steps(state: ShareState, node: str, event: LifecycleEvent) -> LifecycleSteps:
+    """Disable a drained node in CTDB, which moves its addresses away. Rolling maintenance drains each node first."""
+    member = state.member(node)
+    share_node = state.node(node)
+    if member is None or not member.is_active or share_node is None or share_node.error:
+        return LifecycleSteps()
+    is_disabled = CtdbFlag.DISABLED in member.flags
+    if event is LifecycleEvent.DRAIN and not is_disabled and state.addresses:
+        return _drain_steps(state, node)
+    if event is LifecycleEvent.UNDRAIN and is_disabled:
+        step = Step(_("Enable {node} in CTDB").format(node=node), node, _ENABLE, DRIVER, undo=_DISABLE)
+        return LifecycleSteps((step.verified_by(_is_enabled(node)),))
+    return LifecycleSteps()
+
+
+def _drain_steps(state: ShareState, node: str) -> LifecycleSteps:
+    assert state.ctdb is not None
+    others = {member.node for member in state.ctdb.members if member.is_ok and member.node != node}
+    if any(others.isdisjoint(address.candidates) for address in state.addresses if node in address.candidates):
+        title = _("No healthy node can take over the floating addresses of {node}").format(node=node)
+        return LifecycleSteps(consequences=(Consequence(Severity.WARN, title),))
+    has_moved = _("Other nodes hold the floating addresses of {node}").format(node=node)
+    step = Step(
+        title=_("Move the floating addresses away from {node}").format(node=node),
+        node=node,
+        command=_DISABLE,
+        driver=DRIVER,
+        undo=_ENABLE,
+        postconditions=(command_succeeds(has_moved, shell(_HOLDS_NO_ADDRESS), timeout=60.0),),
+        undo_postconditions=(_is_enabled(node),),
+    )
+    title = _("The SMB and NFS clients of {node} reconnect to other nodes").format(node=node)
+    text = _("CTDB enables the node again when it restarts.")
+    return LifecycleSteps((step,), (Consequence(Severity.INFO, title, text),))
+
+
+def _is_enabled(node: str) -> Postcondition:
+    return command_succeeds(_("{node} is enabled in CTDB").format(node=node), shell(_IS_ENABLED))
+
+
+def pending_recovery(
+    before: ShareState | None, state: ShareState, manager: ShareManager, cluster: Cluster, node: str, job: Job
+) -> Iterator[str]:
+    """Yield CTDB and the mounts if they worked on the node before, and do not yet."""
+    current = state.node(node)
+    if current is None:
+        return
+    was_healthy = _is_healthy(before, node) if before else current.is_clustered
+    if was_healthy and (not _is_healthy(state, node) or (state.ctdb and state.ctdb.in_recovery)):
+        yield "CTDB"
+    if before and (earlier := before.node(node)):
+        unmounted = {mount.path for mount in current.mounts if not mount.is_mounted}
+        yield from (mount.path for mount in earlier.mounts if mount.is_mounted and mount.path in unmounted)
+
+
+def _is_healthy(state: ShareState, node: str) -> bool:
+    member = state.member(node)
+    return member is not None and set(member.flags) <= {CtdbFlag.DISABLED}

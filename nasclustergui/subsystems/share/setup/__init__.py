@@ -1,0 +1,1 @@
+"""Set up clustered SMB: Samba under CTDB, on a GlusterFS volume."""

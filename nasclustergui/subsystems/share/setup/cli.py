@@ -1,0 +1,28 @@
+"""The `share setup` command."""
+
+from __future__ import annotations
+
+from argparse import Namespace
+from functools import partial
+
+from nasclustergui.console.exit_codes import Exit
+from nasclustergui.console.job_runner import run_query
+from nasclustergui.console.plan_command import run_plan_command
+from nasclustergui.core.i18n import _
+from nasclustergui.session.session import Session
+from nasclustergui.subsystems.share.setup.model import SmbClusterSpec
+from nasclustergui.subsystems.share.setup.plans import plan_set_up_smb
+from nasclustergui.subsystems.share.setup.read import read_facts_for_plan
+from nasclustergui.subsystems.share.setup.validation import split_addresses
+
+
+def set_up(session: Session, options: Namespace) -> Exit:
+    spec = SmbClusterSpec(
+        volume=options.volume,
+        addresses=split_addresses(" ".join(options.address)),
+        nodes=tuple(options.nodes),
+        name=options.netbios_name,
+        workgroup=options.workgroup,
+    )
+    facts = run_query(session, _("Checking the nodes…"), partial(read_facts_for_plan, session))
+    return run_plan_command(session, plan_set_up_smb(facts, spec), options)

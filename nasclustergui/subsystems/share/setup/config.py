@@ -1,0 +1,83 @@
+"""The configuration files of CTDB and Samba. docs/design/smb-cluster.md explains the values."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from ipaddress import IPv4Interface
+
+from nasclustergui.subsystems.share.mounts import LOCK_DIRECTORY, mount_point, mount_unit
+from nasclustergui.subsystems.share.setup.model import SmbClusterSpec, SmbNodeFacts
+
+NODES_FILE = "/etc/ctdb/nodes"
+_CTDB_CONF = """\
+[logging]
+    location = syslog
+    log level = NOTICE
+[cluster]
+    cluster lock = {lock_directory}/lock
+    leader timeout = 3
+[legacy]
+    realtime scheduling = {realtime}
+"""
+_TUNABLES = """\
+KeepaliveInterval=1
+KeepaliveLimit=6
+RerecoveryTimeout=3
+"""
+_SAMBA_OPTIONS = """\
+# Otherwise one stopped volume would make all nodes unhealthy.
+CTDB_SAMBA_SKIP_SHARE_CHECK=yes
+"""
+_DROP_IN = """\
+[Unit]
+Wants={mount_unit}
+After={mount_unit}
+StartLimitIntervalSec=0
+
+[Service]
+# On the node's own disk, the cluster lock would exclude nobody.
+ExecStartPre=/bin/mountpoint -q {mount_point}
+Restart=on-failure
+RestartSec=3
+"""
+
+
+def lock_directory(volume: str) -> str:
+    return f"{mount_point(volume)}/{LOCK_DIRECTORY}"
+
+
+def nodes_file(lines: Sequence[str]) -> str:
+    return "".join(f"{line}\n" for line in lines)
+
+
+def ctdb_files(spec: SmbClusterSpec, node: SmbNodeFacts, node_lines: Sequence[str]) -> dict[str, str]:
+    """Return the contents of the node's files by path. CTDB cannot start before the last one exists."""
+    return {
+        "/etc/systemd/system/ctdb.service.d/nascluster.conf": _DROP_IN.format(
+            mount_unit=mount_unit(spec.volume), mount_point=mount_point(spec.volume)
+        ),
+        "/etc/ctdb/ctdb.conf": _CTDB_CONF.format(
+            lock_directory=lock_directory(spec.volume), realtime=str(node.allows_realtime).lower()
+        ),
+        "/etc/ctdb/ctdb.tunables": _TUNABLES,
+        "/etc/ctdb/events/legacy/50.samba.options": _SAMBA_OPTIONS,
+        "/etc/ctdb/public_addresses": "".join(_public_address_lines(spec, node)),
+        NODES_FILE: nodes_file(node_lines),
+    }
+
+
+def _public_address_lines(spec: SmbClusterSpec, node: SmbNodeFacts) -> Iterator[str]:
+    for text in spec.addresses:
+        address = IPv4Interface(text).ip
+        own = node.own_address_near(address)
+        assert own is not None
+        yield f"{address}/{own.network.prefixlen} {node.interfaces[own]}\n"
+
+
+def samba_section(spec: SmbClusterSpec, node: SmbNodeFacts) -> str:
+    """Return the section that is appended to smb.conf."""
+    lines = ["clustering = yes", f"netbios name = {spec.name}", f"workgroup = {spec.workgroup}"]
+    if not node.samba.is_configured:
+        lines += ["server role = standalone server", "load printers = no", "disable spoolss = yes"]
+    lines.append("include = registry")
+    return "# Clustered SMB, set up by NAS Cluster GUI\n[global]\n" + "".join(f"   {line}\n" for line in lines)

@@ -1,0 +1,99 @@
+"""The dialog that sets up clustered SMB, or adds nodes to it."""
+
+from __future__ import annotations
+
+from PySide6.QtCore import QSize
+from PySide6.QtWidgets import QCheckBox, QComboBox, QGridLayout, QLineEdit, QWidget
+
+from nasclustergui.core.errors import InvalidInput, NasError
+from nasclustergui.core.i18n import _
+from nasclustergui.core.plan import Plan
+from nasclustergui.core.profile import Profile
+from nasclustergui.session.session import Session
+from nasclustergui.subsystems.share.setup.model import SmbClusterSpec, SmbSetupFacts
+from nasclustergui.subsystems.share.setup.plans import plan_set_up_smb
+from nasclustergui.subsystems.share.setup.read import read_facts_for_plan
+from nasclustergui.subsystems.share.setup.validation import split_addresses
+from nasclustergui.ui.jobs.background_reader import BackgroundReader
+from nasclustergui.ui.plans.form import PlanForm
+from nasclustergui.ui.widgets.parts import Label, box, col, side_by_side
+from nasclustergui.ui.widgets.scrolling import FormScrollArea
+
+_NODE_COLUMNS = 4
+
+
+class SmbSetupDialog(PlanForm):
+    """Reads the nodes when it opens. The settings of an existing cluster are shown, but cannot be changed."""
+
+    def __init__(self, profile: Profile, reader: BackgroundReader[Session], parent: QWidget) -> None:
+        super().__init__(
+            title=_("Set up clustered SMB"),
+            description=_("The nodes act as one Samba server. If one fails, CTDB moves its addresses to the others."),
+            profile=profile,
+            size=QSize(720, 660),
+            parent=parent,
+        )
+        self.facts: SmbSetupFacts | None = None
+        self._unavailable_reason = _("Checking the nodes…")
+        self.volume = QComboBox()
+        self.addresses = QLineEdit()
+        self.name = QLineEdit()
+        self.workgroup = QLineEdit()
+        self.nodes = {node.name: QCheckBox(node.name.replace("&", "&&")) for node in profile.nodes}
+        self._build()
+        reader.read(self, read_facts_for_plan, self.show_facts, self._on_failed)
+
+    def _build(self) -> None:
+        names = side_by_side(
+            self.field("volume", _("Volume for the cluster lock"), self.volume),
+            self.field("name", _("NetBIOS name"), self.name),
+            self.field("workgroup", _("Windows workgroup"), self.workgroup),
+        )
+        hint = _("Unused addresses in the clients' network, separated by commas. One per node spreads the load.")
+        self._settings = box(col(self.field("addresses", _("Floating addresses"), self.addresses, hint), names, gap=12))
+        grid = QGridLayout()
+        for index, choice in enumerate(self.nodes.values()):
+            grid.addWidget(choice, *divmod(index, _NODE_COLUMNS))
+        self.watch(*self.nodes.values())
+        self._form = box(col(self._settings, Label(_("Nodes"), "strong"), grid, self.consequences_panel, None, gap=12))
+        self._form.setEnabled(False)
+        self.build_layout((FormScrollArea(self._form), 1))
+
+    def show_facts(self, facts: SmbSetupFacts) -> None:
+        defaults = facts.defaults
+        started = [name for name, volume in facts.volumes.items() if volume.is_started]
+        started.sort(key=lambda name: not facts.volumes[name].tolerates_failure)
+        if not started and not facts.members:
+            self._on_failed(InvalidInput(next(iter(facts.errors.values()), _("Create and start a volume first."))))
+            return
+        self.volume.addItems([defaults.volume] if facts.members else started)
+        self.addresses.setText(", ".join(defaults.addresses))
+        self.name.setText(defaults.name)
+        self.workgroup.setText(defaults.workgroup)
+        for name, choice in self.nodes.items():
+            choice.setChecked(name in defaults.nodes)
+        for member in facts.members:
+            self.nodes[member.name].setEnabled(False)
+        self._form.setEnabled(True)
+        self._settings.setEnabled(not facts.members)
+        self.addresses.setFocus()
+        self.facts = facts
+        self.refresh()
+
+    def _on_failed(self, error: NasError) -> None:
+        self._unavailable_reason = error.with_hint
+        self.refresh()
+
+    def make_plan(self) -> Plan:
+        if self.facts is None:
+            raise InvalidInput(self._unavailable_reason)
+        spec = SmbClusterSpec(
+            volume=self.volume.currentText(),
+            addresses=split_addresses(self.addresses.text()),
+            nodes=tuple(name for name, choice in self.nodes.items() if choice.isChecked()),
+            name=self.name.text().strip(),
+            workgroup=self.workgroup.text().strip(),
+        )
+        if not spec.nodes:
+            raise InvalidInput(_("Select at least one node."))
+        return plan_set_up_smb(self.facts, spec)

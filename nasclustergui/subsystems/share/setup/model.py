@@ -1,0 +1,167 @@
+"""What the user asks of the setup, and what it knows about the nodes."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from ipaddress import IPv4Address, IPv4Interface
+from pathlib import PurePosixPath
+
+from nasclustergui.core.profile import Profile
+from nasclustergui.machines.firewall.model import FirewallFacts
+from nasclustergui.machines.packages import PackageFacts
+from nasclustergui.subsystems.share.model import ShareState
+
+DEFAULT_NAME = "NAS"
+DEFAULT_WORKGROUP = "WORKGROUP"
+# A node's earlier configuration is in the first directory during the setup, and in the second one after it.
+UNFINISHED_BACKUP = "/var/lib/nascluster/samba-before-ctdb.unfinished"
+BACKUP = "/var/lib/nascluster/samba-before-ctdb"
+
+
+@dataclass(frozen=True)
+class SmbClusterSpec:
+    """A cluster of Samba servers. Empty values stand for the existing cluster's, or for the defaults.
+
+    Attributes:
+        volume: The GlusterFS volume that holds the cluster lock.
+        addresses: The floating addresses, with or without their prefix length.
+        name: The NetBIOS name that all nodes share.
+    """
+
+    volume: str = ""
+    addresses: tuple[str, ...] = ()
+    nodes: tuple[str, ...] = ()
+    name: str = ""
+    workgroup: str = ""
+
+
+@dataclass(frozen=True)
+class VolumeFacts:
+    """A GlusterFS volume. `tolerates_failure` says whether it stays writable without any one of its bricks."""
+
+    is_started: bool = True
+    tolerates_failure: bool = True
+    options: Mapping[str, str] = field(default_factory=dict)
+
+
+@dataclass(frozen=True)
+class SambaFacts:
+    """A node's Samba configuration. `settings` are the parameters of [global] that differ from the defaults."""
+
+    is_configured: bool = False
+    is_valid: bool = True
+    settings: Mapping[str, str] = field(default_factory=dict)
+    shares: tuple[str, ...] = ()
+    users: tuple[str, ...] = ()
+    has_share_acls: bool = False
+
+
+@dataclass(frozen=True)
+class CtdbFacts:
+    """A node's CTDB configuration.
+
+    Attributes:
+        node_lines: The lines of the nodes file. A removed node stays as a comment, because lines are node numbers.
+        is_managed: Whether this application wrote it.
+        is_unfinished: Whether a setup was interrupted on the node.
+    """
+
+    node_lines: tuple[str, ...] = ()
+    addresses: tuple[str, ...] = ()
+    cluster_lock: str = ""
+    is_managed: bool = False
+    is_unfinished: bool = False
+
+    @property
+    def private_addresses(self) -> tuple[str, ...]:
+        return tuple(line for line in self.node_lines if not line.startswith("#"))
+
+
+@dataclass(frozen=True)
+class SmbNodeFacts:
+    """What was found on one node.
+
+    Attributes:
+        address: Its private address, at which the other CTDB nodes reach it.
+        interfaces: The network interface of each permanent IPv4 address.
+        held_addresses: All of its addresses, including floating ones.
+        vfs_packages: What it must install for Samba's module glusterfs_fuse.
+        smb_listeners: The programs that listen on port 445.
+        mounted_volumes: The volumes that have an enabled mount service.
+        samba_group_options: The volume options that GlusterFS's group "samba" sets.
+    """
+
+    name: str
+    address: str
+    interfaces: Mapping[IPv4Interface, str]
+    packages: PackageFacts
+    firewall: FirewallFacts = field(default_factory=FirewallFacts)
+    held_addresses: tuple[str, ...] = ()
+    vfs_packages: tuple[str, ...] = ()
+    allows_realtime: bool = True
+    smb_listeners: tuple[str, ...] = ()
+    active_units: tuple[str, ...] = ()
+    enabled_units: tuple[str, ...] = ()
+    volumes: Mapping[str, VolumeFacts] = field(default_factory=dict)
+    mounted_volumes: tuple[str, ...] = ()
+    samba_group_options: tuple[str, ...] = ()
+    user_ids: Mapping[str, str] = field(default_factory=dict)
+    samba: SambaFacts = field(default_factory=SambaFacts)
+    ctdb: CtdbFacts = field(default_factory=CtdbFacts)
+
+    @property
+    def is_member(self) -> bool:
+        """Whether it is a completely configured node of a CTDB cluster."""
+        return bool(self.ctdb.private_addresses) and not self.ctdb.is_unfinished
+
+    def own_address_near(self, address: IPv4Address) -> IPv4Interface | None:
+        """Return its permanent address in the same network."""
+        return next((own for own in self.interfaces if address in own.network), None)
+
+
+@dataclass(frozen=True)
+class SmbSetupFacts:
+    """The input of the setup's plan.
+
+    Attributes:
+        errors: Why each of the other nodes could not be read.
+        central_name: The NetBIOS name in the central configuration, like `central_workgroup`.
+        state: The shares and accounts of all readable nodes, if there is a CTDB cluster.
+    """
+
+    profile: Profile
+    nodes: Mapping[str, SmbNodeFacts]
+    errors: Mapping[str, str] = field(default_factory=dict)
+    central_name: str = ""
+    central_workgroup: str = ""
+    state: ShareState | None = None
+
+    @property
+    def members(self) -> tuple[SmbNodeFacts, ...]:
+        """The nodes of the existing CTDB cluster, running ones first."""
+        members = (node for node in self.nodes.values() if node.is_member)
+        return tuple(sorted(members, key=lambda node: "ctdb" not in node.active_units))
+
+    @property
+    def volumes(self) -> Mapping[str, VolumeFacts]:
+        return {name: volume for node in self.nodes.values() for name, volume in node.volumes.items()}
+
+    @property
+    def defaults(self) -> SmbClusterSpec:
+        """The existing cluster, or else the suggestion for a new one."""
+        if self.members:
+            member = self.members[0]
+            return SmbClusterSpec(
+                volume=PurePosixPath(member.ctdb.cluster_lock).parent.parent.name if member.ctdb.is_managed else "",
+                addresses=member.ctdb.addresses,
+                nodes=tuple(node.name for node in self.members),
+                name=member.samba.settings.get("netbios name", member.name.upper()),
+                workgroup=member.samba.settings.get("workgroup", DEFAULT_WORKGROUP),
+            )
+        workgroups = (node.samba.settings.get("workgroup") for node in self.nodes.values())
+        return SmbClusterSpec(
+            nodes=(*(node.name for node in self.nodes.values() if node.volumes), *self.errors),
+            name=self.central_name or DEFAULT_NAME,
+            workgroup=self.central_workgroup or next(filter(None, workgroups), DEFAULT_WORKGROUP),
+        )

@@ -1,0 +1,127 @@
+"""Plan clustered SMB, or further nodes for it. No I/O."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator, Sequence
+from dataclasses import asdict, replace
+
+from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
+from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.plan import Plan, Step, in_parallel
+from nasclustergui.core.recipe import replannable
+from nasclustergui.machines.firewall.model import PortRule
+from nasclustergui.machines.firewall.steps import firewall_steps, firewall_warnings
+from nasclustergui.machines.packages import install_step
+from nasclustergui.machines.service_catalog import SAMBA
+from nasclustergui.subsystem import LifecycleSteps
+from nasclustergui.subsystems.share.mounts import mount_steps, unmount_command
+from nasclustergui.subsystems.share.setup import steps, validation
+from nasclustergui.subsystems.share.setup.consequences import setup_consequences
+from nasclustergui.subsystems.share.setup.model import BACKUP, SmbClusterSpec, SmbNodeFacts, SmbSetupFacts
+from nasclustergui.subsystems.share.volume_options import volume_options_step, with_options_undo
+
+
+@replannable
+def plan_set_up_smb(facts: SmbSetupFacts, spec: SmbClusterSpec) -> Plan:
+    """Plan what is missing. Raises AlreadyInEffect, NameTaken or InvalidInput."""
+    setup = smb_setup_steps(facts, spec)
+    if not setup.steps:
+        nodes = summarize_names(facts.defaults.nodes)
+        raise AlreadyInEffect(_("{service} is already set up on {nodes}.").format(service=SAMBA.title, nodes=nodes))
+    changed_nodes = dict.fromkeys(step.node for step in setup.steps if step.node)
+    volume_settings = () if facts.members else (f"gluster/{spec.volume}/settings",)
+    return Plan(
+        title=_("Add nodes to clustered SMB") if facts.members else _("Set up clustered SMB"),
+        cluster=facts.profile.name,
+        steps=setup.steps,
+        consequences=setup.consequences,
+        undo=_("Each node keeps its earlier configuration in {path}.").format(path=BACKUP),
+        cancel_effect=_("Samba's earlier configuration is restored. Packages and firewall rules stay."),
+        touches=("share", *volume_settings, *(f"node/{name}/system" for name in changed_nodes)),
+        icon="plus",
+        rollback=True,
+    )
+
+
+def smb_setup_steps(facts: SmbSetupFacts, requested: SmbClusterSpec) -> LifecycleSteps:
+    """Return the steps that are still needed. Raises InvalidInput."""
+    spec = replace(facts.defaults, **{name: value for name, value in asdict(requested).items() if value})
+    joining = [node for node in _selected_nodes(facts, spec) if not node.is_member]
+    all_nodes = (*facts.members, *joining)
+    profile_steps = [steps.profile_step(node.name) for node in all_nodes if node.name not in facts.profile.share.nodes]
+    if facts.members:
+        validation.check_same_cluster(facts.defaults, spec)
+        if not joining:
+            return LifecycleSteps(tuple(profile_steps))
+        validation.check_can_grow(facts, joining)
+    validation.check_spec(facts, spec)
+    for node in joining:
+        validation.check_node(node, spec)
+    consequences = list(setup_consequences(facts, spec, joining))
+    for node in all_nodes:
+        consequences += firewall_warnings(node.name, node.firewall, _port_rules(node, all_nodes))
+    return LifecycleSteps(
+        steps=(*_preparation_steps(facts, spec, joining), *_cluster_steps(facts, spec, joining), *profile_steps),
+        consequences=tuple(sorted(consequences, key=lambda consequence: -consequence.severity)),
+    )
+
+
+def _selected_nodes(facts: SmbSetupFacts, spec: SmbClusterSpec) -> Iterator[SmbNodeFacts]:
+    # Without a member in sight, an unreachable share node may belong to a cluster that a new one would collide with.
+    required = spec.nodes if facts.members else (*spec.nodes, *facts.profile.share.nodes)
+    for name in required:
+        if name not in facts.nodes:
+            unknown = _("The profile has no node “{node}”.").format(node=name)
+            raise InvalidInput(facts.errors.get(name, unknown), field="nodes")
+    return (node for name, node in facts.nodes.items() if name in spec.nodes or node.ctdb.is_unfinished)
+
+
+def _port_rules(node: SmbNodeFacts, all_nodes: Sequence[SmbNodeFacts]) -> tuple[PortRule, ...]:
+    if node.is_member:
+        return SAMBA.peer_rules([other.address for other in all_nodes if not other.is_member])
+    return SAMBA.port_rules([other.address for other in all_nodes])
+
+
+def _preparation_steps(facts: SmbSetupFacts, spec: SmbClusterSpec, joining: Sequence[SmbNodeFacts]) -> Iterator[Step]:
+    """Yield the steps that interrupt no client."""
+    first = joining[0]
+    all_nodes = (*facts.members, *joining)
+    if not any(node.ctdb.private_addresses for node in all_nodes):
+        yield steps.address_check_step(first.name, spec)
+    installation: list[Step] = []
+    for node in all_nodes:
+        if not node.is_member and (missing := (*node.packages.missing(SAMBA.packages), *node.vfs_packages)):
+            installation.append(install_step(node.name, missing))
+        installation += firewall_steps(node.name, node.firewall, _port_rules(node, all_nodes))
+    yield from in_parallel(_("Prepare the nodes"), installation)
+    if not facts.members:
+        options = volume_options_step(spec.volume, first.name)
+        yield with_options_undo(options, spec.volume, facts.volumes[spec.volume].options, first.samba_group_options)
+    yield from _mount_steps(facts, spec, joining)
+    yield steps.lock_directory_step(first.name, spec.volume)
+
+
+def _mount_steps(facts: SmbSetupFacts, spec: SmbClusterSpec, joining: Sequence[SmbNodeFacts]) -> Iterator[Step]:
+    """Mount the volume of the cluster lock, and all volumes that the members mount."""
+    wanted = {spec.volume, *(volume for member in facts.members for volume in member.mounted_volumes)}
+    for volume in sorted(wanted.intersection(facts.volumes)):
+        for step in mount_steps(volume, [node.name for node in joining]):
+            was_mounted = volume in facts.nodes[step.node].mounted_volumes
+            yield replace(
+                step,
+                undo=None if was_mounted else unmount_command(volume),
+                postconditions=step.postconditions if facts.volumes[volume].is_started else (),
+            )
+
+
+def _cluster_steps(facts: SmbSetupFacts, spec: SmbClusterSpec, joining: Sequence[SmbNodeFacts]) -> Iterator[Step]:
+    node_lines = list(facts.members[0].ctdb.node_lines) if facts.members else []
+    node_lines += [node.address for node in joining if node.address not in node_lines]
+    names = [node.name for node in joining]
+    conversion = (step for node in joining for step in steps.conversion_steps(node, spec, node_lines))
+    yield from in_parallel(_("Configure CTDB"), conversion)
+    yield from steps.node_list_steps(facts.members, node_lines)
+    yield from in_parallel(_("Start the services"), map(steps.start_step, names))
+    yield from in_parallel(_("Wait until CTDB is healthy"), (steps.health_step(name, spec) for name in names))
+    yield from (steps.import_step(node.name) for node in joining if node.samba.is_configured)
+    yield from in_parallel(_("Record what has been set up"), map(steps.completion_step, names))

@@ -1,0 +1,147 @@
+"""Read the facts for the setup of clustered SMB. Nothing is changed."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import replace
+from functools import partial
+from ipaddress import IPv4Interface
+
+from nasclustergui.core.errors import InvalidInput, NasError
+from nasclustergui.core.job import Job
+from nasclustergui.core.parallel import gather
+from nasclustergui.core.profile import NodeService, with_service_nodes
+from nasclustergui.core.resources import compact_script
+from nasclustergui.machines.addresses import permanent_addresses
+from nasclustergui.machines.firewall.facts import read_firewall
+from nasclustergui.machines.packages import read_packages
+from nasclustergui.machines.scripts import require_tagged_lines, shell
+from nasclustergui.machines.service_catalog import SAMBA
+from nasclustergui.remote.node import Node, run_checked
+from nasclustergui.session.session import Session
+from nasclustergui.subsystem import Cluster
+from nasclustergui.subsystems.share.read import READ_TIMEOUT, SambaReader
+from nasclustergui.subsystems.share.setup.model import (
+    UNFINISHED_BACKUP,
+    CtdbFacts,
+    SambaFacts,
+    SmbNodeFacts,
+    SmbSetupFacts,
+    VolumeFacts,
+)
+
+Tags = Mapping[str, Sequence[str]]
+_CENTRAL_PREFIX = "/cluster/config/smb/"
+_SSH_ADDRESS = replace(shell('set -- $SSH_CONNECTION; echo "$3"'), root=False)  # sudo would hide the variable
+_VFS_PACKAGE = "samba-vfs-glusterfs"
+_OLDER_VFS_PACKAGES = {"debian-12": "samba-vfs-modules", "ubuntu-24.04": "samba-vfs-modules-extra"}
+
+
+def read_facts_for_plan(session: Session, job: Job) -> SmbSetupFacts:
+    """Read the nodes and the central configuration. The session reads them again before the plan runs."""
+    if session.profile.recording_notice:
+        raise InvalidInput(session.profile.recording_notice)
+    session.plan_input_readers[SmbSetupFacts] = lambda _old, replanner: read_facts_for_plan(session, replanner.job)
+    facts = read_smb_facts(session, job)
+    if cluster_store(session.profile) is None:
+        return facts
+
+    def central_value(key: str) -> str:
+        entry = session.key_value_store().get(_CENTRAL_PREFIX + key, job=job)
+        return entry.text.strip() if entry else ""
+
+    return replace(facts, central_name=central_value("netbios_name"), central_workgroup=central_value("workgroup"))
+
+
+def read_smb_facts(cluster: Cluster, job: Job) -> SmbSetupFacts:
+    results = gather({name: partial(_read_node, cluster.nodes[name]) for name in cluster.nodes}, job)
+    facts = SmbSetupFacts(
+        profile=cluster.profile,
+        nodes={name: result for name, result in results.items() if not isinstance(result, NasError)},
+        errors={name: str(result) for name, result in results.items() if isinstance(result, NasError)},
+    )
+    if not facts.members:
+        return facts
+    profile = with_service_nodes(cluster.profile, NodeService.SHARE, [node.name for node in facts.members])
+    return replace(facts, state=SambaReader(cluster.nodes).read(profile, job, READ_TIMEOUT))
+
+
+def _read_node(node: Node, job: Job) -> SmbNodeFacts:
+    command = shell(compact_script("share", "setup_facts.sh"), UNFINISHED_BACKUP, timeout=90.0)
+    tags = require_tagged_lines(node.name, node.run(replace(command, recorded=False), job))
+    lines = tags.get("interface", [])
+    ctdb = _parse_ctdb(tags)
+    held = tuple(line.split()[3].partition("/")[0] for line in lines)
+    permanent = permanent_addresses(lines)
+    ssh_address = run_checked(node, _SSH_ADDRESS, job).stdout.strip()
+    candidates = (
+        *(address for address in ctdb.private_addresses if address in held),
+        *(address for address in permanent if address == ssh_address),
+        *permanent,
+        ssh_address,
+    )
+    return SmbNodeFacts(
+        name=node.name,
+        address=candidates[0],
+        interfaces={
+            IPv4Interface(address): interface
+            for _index, interface, family, address, *_flags in map(str.split, lines)
+            if family == "inet" and address.partition("/")[0] in permanent
+        },
+        packages=read_packages(node, SAMBA.packages, job),
+        firewall=read_firewall(node, job),
+        held_addresses=held,
+        vfs_packages=() if "module" in tags else (_OLDER_VFS_PACKAGES.get(tags.get("system", [""])[0], _VFS_PACKAGE),),
+        allows_realtime="realtime" in tags,
+        smb_listeners=tuple(tags.get("listener", ())),
+        active_units=tuple(tags.get("active", ())),
+        enabled_units=tuple(tags.get("enabled", ())),
+        volumes=_parse_volumes(tags.get("volume", ())),
+        mounted_volumes=tuple(sorted(tags.get("mount", ()))),
+        samba_group_options=tuple(tags.get("group-option", ())),
+        user_ids=_parse_pairs(tags.get("user", ()), ":"),
+        samba=_parse_samba(tags),
+        ctdb=ctdb,
+    )
+
+
+def _parse_pairs(lines: Sequence[str], separator: str) -> dict[str, str]:
+    pairs = (line.partition(separator) for line in lines)
+    return {key.strip(): value.strip() for key, _separator, value in pairs}
+
+
+def _parse_volumes(lines: Sequence[str]) -> dict[str, VolumeFacts]:
+    """Parse the lines of glusterd's info files, each preceded by the name of its volume."""
+    infos: dict[str, dict[str, str]] = {}
+    for name_and_key, value in _parse_pairs(lines, "=").items():
+        name, _blank, key = name_and_key.partition(" ")
+        infos.setdefault(name, {})[key] = value
+    return {
+        name: VolumeFacts(
+            is_started=info.get("status") == "1",
+            tolerates_failure=int(info.get("replica_count", 1)) > 2 or int(info.get("redundancy_count", 0)) > 0,
+            options={key: value for key, value in info.items() if "." in key},
+        )
+        for name, info in infos.items()
+    }
+
+
+def _parse_samba(tags: Tags) -> SambaFacts:
+    return SambaFacts(
+        is_configured="configured" in tags,
+        is_valid="invalid" not in tags,
+        settings=_parse_pairs(tags.get("setting", ()), "="),
+        shares=tuple(name for name in tags.get("section", ()) if name not in ("global", "printers", "print$")),
+        users=tuple(sorted(tags.get("samba-user", ()))),
+        has_share_acls="share-acl" in tags,
+    )
+
+
+def _parse_ctdb(tags: Tags) -> CtdbFacts:
+    return CtdbFacts(
+        node_lines=tuple(tags.get("ctdb-node", ())),
+        addresses=tuple(line.split()[0] for line in tags.get("public-address", ())),
+        cluster_lock=tags.get("lock", [""])[0],
+        is_managed="managed" in tags,
+        is_unfinished="unfinished" in tags,
+    )

@@ -1,0 +1,129 @@
+"""Reject a setup that would not work, or that would damage an existing Samba server. All raise InvalidInput."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from ipaddress import IPv4Address, IPv4Interface
+
+from nasclustergui.core.errors import InvalidInput, NameTaken
+from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.share.model import ShareNode, is_enabled
+from nasclustergui.subsystems.share.setup.model import SmbClusterSpec, SmbNodeFacts, SmbSetupFacts
+
+MAX_ADDRESSES = 64
+_NETBIOS_NAME = re.compile(r"[A-Za-z0-9][A-Za-z0-9_.-]{0,14}")
+
+
+def split_addresses(text: str) -> tuple[str, ...]:
+    return tuple(re.findall(r"[^\s,;]+", text))
+
+
+def parse_addresses(texts: Sequence[str]) -> tuple[IPv4Address, ...]:
+    """Parse the floating addresses, and drop their prefix lengths."""
+    if not 0 < len(texts) <= MAX_ADDRESSES:
+        raise InvalidInput(_("Enter 1 to {limit} floating addresses.").format(limit=MAX_ADDRESSES), field="addresses")
+    addresses = []
+    for text in texts:
+        try:
+            address = IPv4Interface(text).ip
+        except ValueError:
+            raise InvalidInput(_("“{value}” is not an IPv4 address.").format(value=text), field="addresses") from None
+        if address in addresses:
+            raise InvalidInput(_("“{value}” is listed twice.").format(value=text), field="addresses")
+        addresses.append(address)
+    return tuple(addresses)
+
+
+def check_spec(facts: SmbSetupFacts, spec: SmbClusterSpec) -> None:
+    """Check what does not depend on a single node."""
+    if not spec.volume:
+        raise InvalidInput(_("Select a volume for the cluster lock."), field="volume")
+    if spec.volume not in facts.volumes or not facts.volumes[spec.volume].is_started:
+        raise InvalidInput(_("There is no started volume named {name}.").format(name=spec.volume), field="volume")
+    for field, name in (("name", spec.name), ("workgroup", spec.workgroup)):
+        if not _NETBIOS_NAME.fullmatch(name):
+            hint = _("Use up to 15 letters from A to Z, digits, hyphens, underscores and dots.")
+            raise InvalidInput(_("“{name}” is not a NetBIOS name.").format(name=name), field=field, hint=hint)
+    for address in parse_addresses(spec.addresses):
+        for node in facts.nodes.values():
+            if str(address) in node.held_addresses and not _is_public_address(node, address):
+                text = _("{address} is in use on {node}.").format(address=address, node=node.name)
+                raise InvalidInput(text, field="addresses", hint=_("Choose an unused address."))
+
+
+def _is_public_address(node: SmbNodeFacts, address: IPv4Address) -> bool:
+    return any(entry.startswith(f"{address}/") for entry in node.ctdb.addresses)
+
+
+def check_same_cluster(existing: SmbClusterSpec, spec: SmbClusterSpec) -> None:
+    def identity(cluster: SmbClusterSpec) -> tuple[object, ...]:
+        addresses = {address.partition("/")[0] for address in cluster.addresses}
+        return cluster.volume, addresses, cluster.name.upper(), cluster.workgroup.upper()
+
+    if identity(existing) != identity(spec):
+        hint = _("To add nodes, give only their names.")
+        raise NameTaken(_("Clustered SMB is already set up with other settings."), hint=hint)
+
+
+def check_can_grow(facts: SmbSetupFacts, joining: Sequence[SmbNodeFacts]) -> None:
+    """Check that the nodes file can be changed on all members, which must agree on it."""
+    first = facts.members[0]
+    if not first.ctdb.is_managed:
+        hint = _("Add nodes in the way that the others were set up.")
+        raise InvalidInput(_("CTDB was not set up by this application."), field="nodes", hint=hint)
+    available = {node.address for node in (*facts.members, *joining)}
+    if missing := [address for address in first.ctdb.private_addresses if address not in available]:
+        text = _("These CTDB nodes are unreachable or not set up: {nodes}.").format(nodes=", ".join(missing))
+        raise InvalidInput(text, field="nodes")
+    if "ctdb" not in first.active_units or not first.samba.is_valid:
+        raise InvalidInput(_("CTDB must be running before nodes can be added."), field="nodes")
+    if any(member.address not in first.ctdb.private_addresses for member in facts.members):
+        raise InvalidInput(_("The nodes belong to different CTDB clusters."), field="nodes")
+
+
+def check_node(node: SmbNodeFacts, spec: SmbClusterSpec) -> None:
+    """Check a node that is to be added."""
+    if spec.volume not in node.volumes:
+        text = _("{node} is not in the pool of volume {volume}.").format(node=node.name, volume=spec.volume)
+        raise InvalidInput(text, field="nodes")
+    for text in spec.addresses:
+        _check_network(node, text)
+    if programs := sorted(set(node.smb_listeners) - {"smbd"}):
+        text = _("{program} uses port 445 on {node}.").format(program=programs[0], node=node.name)
+        raise InvalidInput(text, field="nodes", hint=_("Clustered SMB needs that port, and no load balancer."))
+    if node.packages.manager != "apt":
+        raise InvalidInput(_("{node} has no apt, which this setup needs.").format(node=node.name), field="nodes")
+    if not node.ctdb.is_unfinished and (reason := _samba_obstacle(node)):
+        text = _("Samba on {node} cannot be converted.").format(node=node.name)
+        raise InvalidInput(text, field="nodes", hint=reason)
+
+
+def _check_network(node: SmbNodeFacts, text: str) -> None:
+    address = IPv4Interface(text)
+    own = node.own_address_near(address.ip)
+    if (
+        own is None
+        or address.ip in (own.network.network_address, own.network.broadcast_address)
+        or ("/" in text and address.network != own.network)
+    ):
+        networks = ", ".join(str(interface.network) for interface in node.interfaces)
+        message = _("{address} is not a host address in a network of {node} ({networks}).")
+        raise InvalidInput(message.format(address=text, node=node.name, networks=networks), field="addresses")
+
+
+def _samba_obstacle(node: SmbNodeFacts) -> str:
+    settings = node.samba.settings
+    if not node.samba.is_valid:
+        return _("“testparm” rejects its configuration.")
+    if domain := ShareNode(node.name, settings=settings).domain:
+        return _("It would lose its membership of the domain {domain}.").format(domain=domain)
+    if is_enabled(settings.get("bind interfaces only", "")):
+        return _("With “bind interfaces only”, it would not listen on the floating addresses.")
+    if settings.get("config backend") == "registry":
+        return _("With “config backend = registry”, it ignores smb.conf.")
+    if node.samba.has_share_acls:
+        return _("It would lose the share permissions that “sharesec --view-all” lists.")
+    if node.smb_listeners and "smbd" not in node.active_units:
+        return _("It was not started by smbd.service.")
+    return ""

@@ -1,0 +1,22 @@
+# shellcheck shell=sh
+# Hands Samba over to CTDB. Arguments: the backup directory, and "keep" or "replace" for the present smb.conf.
+# Standard input is appended to smb.conf.
+set -e
+systemctl stop ctdb
+for unit in smbd nmbd winbind; do
+  ! systemctl cat $unit >/dev/null 2>&1 || systemctl disable --now $unit
+done
+# Databases of an earlier CTDB cluster could win over the current ones.
+find /var/lib/ctdb/persistent -type f -exec mv --backup=numbered -t "$1" {} +
+{
+  # Samba must know that it is clustered before it opens the registry.
+  [ "$2" = replace ] || sed '/^\s*include\s*=\s*registry\s*$/I i\   clustering = yes' "$1/smb.conf"
+  printf '\n\n'
+  cat
+} >"$1/smb.conf.clustered"
+cat "$1/smb.conf.clustered" >/etc/samba/smb.conf
+for script in 00.ctdb 01.reclock 10.interface 50.samba; do
+  ctdb event script enable legacy $script
+done
+! grep -qw nmbd "$1/active" || ctdb event script enable legacy 48.netbios
+! grep -qw winbind "$1/active" || ctdb event script enable legacy 49.winbind

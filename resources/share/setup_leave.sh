@@ -1,0 +1,13 @@
+# shellcheck shell=sh
+# Stops serving shares on a node that leaves. The argument is the backup from before the setup, which may be missing.
+set -e
+systemctl disable --now ctdb smbd
+for file in /etc/ctdb/nodes /etc/ctdb/public_addresses; do
+  [ ! -e $file ] || mv $file $file.removed
+done
+if [ -f "$1/smb.conf" ]; then
+  cp --backup=numbered /etc/samba/smb.conf /etc/samba/smb.conf.removed
+  cat "$1/smb.conf" >/etc/samba/smb.conf
+fi
+rm -f /etc/systemd/system/ctdb.service.d/nascluster.conf
+systemctl daemon-reload
