@@ -6,7 +6,7 @@ from functools import partial
 
 from PySide6.QtWidgets import QWidget
 
-from nasclustergui.cluster.add_service.flow import INSTALL_ACTION
+from nasclustergui.cluster.add_service.flow import INSTALL_ACTION, SMB_SETUP_ACTION
 from nasclustergui.cluster.add_service.services import INSTALLERS
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
@@ -71,6 +71,11 @@ class ServicesDialog(SmallDialog):
             install = button(_("Install…"), small=True, on_click=partial(self._install, service))
             self.install_buttons[entry.id] = install
             layout.addWidget(install)
+        elif entry.subsystem_id == "share":
+            set_up = button(_("Set up…"), small=True, on_click=self.accept)
+            set_up.clicked.connect(lambda: self._window.action_requested.emit(SMB_SETUP_ACTION))
+            self.install_buttons[entry.id] = set_up
+            layout.addWidget(set_up)
         return box(layout)
 
     def _install(self, service: str) -> None:

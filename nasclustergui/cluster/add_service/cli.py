@@ -21,6 +21,8 @@ def add_service(session: Session, options: Namespace) -> Exit:
     if options.service.lower() == "grafana":  # It is not in the nodes' package sources
         hint = _("Use “monitoring grafana setup”, which has options for the source of the package.")
         raise InvalidInput(_("Debian has no package of Grafana."), field="service", hint=hint)
+    if options.service.lower() in ("smb", "samba", "ctdb"):
+        raise InvalidInput(_("Use “share setup”, which has options for the volume and the addresses."), field="service")
     binary = LocalFile(options.binary, options.sha256) if options.binary or options.sha256 else None
     read = partial(read_service_facts, session, options.service, options.nodes, binary=binary)
     facts = run_job(Job("read", quiet=True), read)

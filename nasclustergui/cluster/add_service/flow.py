@@ -10,6 +10,7 @@ from nasclustergui.ui.jobs.runner import Jobs
 from nasclustergui.ui.pages.flow import Flow
 
 INSTALL_ACTION = "service.install"
+SMB_SETUP_ACTION = "share.setup"
 
 
 class AddServiceFlow(Flow):
@@ -23,6 +24,11 @@ class AddServiceFlow(Flow):
 
     def run_action(self, action: str) -> bool:
         verb, _colon, subject = action.partition(":")
+        if verb == SMB_SETUP_ACTION:
+            from nasclustergui.subsystems.share.setup.dialog import SmbSetupDialog
+
+            self._open(SmbSetupDialog(self._session.profile, self._reader, self._window))
+            return True
         if verb != INSTALL_ACTION:
             return False
         from nasclustergui.cluster.add_service.dialog import InstallServiceDialog

@@ -66,6 +66,7 @@ class ServicesDescription:
     Attributes:
         volume: The name of a first replica 3 volume, or "" for none.
         virtual_ip: The address of the web UI and API load balancers, such as "10.0.0.100/24", or "" for none.
+        smb_addresses: The floating addresses of clustered SMB, which is not set up without any.
     """
 
     volume: str = ""
@@ -73,6 +74,7 @@ class ServicesDescription:
     swarm: bool = False
     prometheus: bool = False
     logs: bool = False
+    smb_addresses: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True)

@@ -34,7 +34,14 @@ KEY_TYPES: Mapping[str, Mapping[str, type]] = {
     "": {"name": str, "environment": Environment, "location": str, "time_servers": tuple},
     "ssh": {"user": str, "port": int, "identity_files": tuple, "known_hosts": str, "config": str, "agent": bool},
     "storage": {"network": str, "thin_lvm": bool},
-    "services": {"volume": str, "virtual_ip": str, "swarm": bool, "prometheus": bool, "logs": bool},
+    "services": {
+        "volume": str,
+        "virtual_ip": str,
+        "swarm": bool,
+        "prometheus": bool,
+        "logs": bool,
+        "smb_addresses": tuple,
+    },
     "nodes": {
         "name": str,
         "host": str,

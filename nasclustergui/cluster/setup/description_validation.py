@@ -14,6 +14,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import NodeRole
 from nasclustergui.core.profile_validation import is_host, profile_errors
 from nasclustergui.subsystems.gluster.names import check_volume_name
+from nasclustergui.subsystems.share.setup.validation import parse_addresses
 
 MIN_MACHINES = 3
 MAX_MACHINES = 100
@@ -126,6 +127,24 @@ def service_errors(description: ClusterDescription) -> Iterator[InvalidInput]:
         yield from _check_volume(description)
     if description.services.virtual_ip:
         yield from _check_virtual_ip(description)
+    if description.services.smb_addresses:
+        yield from _check_smb(description)
+
+
+def _check_smb(description: ClusterDescription) -> Iterator[InvalidInput]:
+    services = description.services
+    field = "services.smb_addresses"
+    if not services.volume:
+        yield InvalidInput(_("Clustered SMB needs the first volume."), field=field)
+    try:
+        addresses = parse_addresses(services.smb_addresses)
+    except InvalidInput as error:
+        yield InvalidInput(str(error), field=field)
+        return
+    taken = {address for machine in description.machines for address in (machine.host, machine.address)}
+    taken.add(services.virtual_ip.partition("/")[0])
+    for address in sorted(taken.intersection(map(str, addresses))):
+        yield _error(field, _("“{value}” is listed twice."), address, _("Choose an unused address."))
 
 
 def _check_volume(description: ClusterDescription) -> Iterator[InvalidInput]:

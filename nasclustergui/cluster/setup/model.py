@@ -17,6 +17,7 @@ from nasclustergui.subsystems.docker.model import DockerState
 from nasclustergui.subsystems.etcd.bootstrap.model import BootstrapFacts
 from nasclustergui.subsystems.logs.collect.model import LogCollectionState
 from nasclustergui.subsystems.monitoring.model import MonitoringState
+from nasclustergui.subsystems.share.setup.model import SmbSetupFacts
 
 PROFILE_DRIVER = "profile-merge"
 # On each node: one line for each `SetupPart` and each disk that is complete. Later runs leave these alone.
@@ -32,6 +33,7 @@ class SetupPart(StrEnum):
     SWARM = "swarm"
     PROMETHEUS = "prometheus"
     LOGS = "logs"
+    SMB = "smb"
 
 
 def chosen_parts(services: ServicesDescription, role: NodeRole) -> tuple[SetupPart, ...]:
@@ -43,6 +45,7 @@ def chosen_parts(services: ServicesDescription, role: NodeRole) -> tuple[SetupPa
         SetupPart.SWARM: services.swarm,
         SetupPart.PROMETHEUS: services.prometheus,
         SetupPart.LOGS: services.logs,
+        SetupPart.SMB: bool(services.smb_addresses) and role is not NodeRole.EDGE,
     }
     return tuple(part for part, is_chosen in choices.items() if is_chosen)
 
@@ -133,6 +136,7 @@ class SetupFacts:
     docker: DockerState | None = None
     monitoring: MonitoringState | None = None
     logs: LogCollectionState | None = None
+    smb: SmbSetupFacts | None = None
 
     @property
     def storage_machines(self) -> tuple[MachineFacts, ...]:

@@ -22,6 +22,7 @@ from nasclustergui.cluster.setup.steps.gluster import glusterd_steps, pool_steps
 from nasclustergui.cluster.setup.steps.monitoring import log_steps, prometheus_steps
 from nasclustergui.cluster.setup.steps.names import name_steps
 from nasclustergui.cluster.setup.steps.packages import package_steps
+from nasclustergui.cluster.setup.steps.smb import smb_steps
 from nasclustergui.cluster.setup.steps.swarm import docker_steps, swarm_steps
 from nasclustergui.cluster.setup.steps.time_sync import time_steps, time_warnings
 from nasclustergui.core.command import Command
@@ -57,7 +58,8 @@ def plan_setup(facts: SetupFacts) -> Plan:
         raise AlreadyInEffect(_("Cluster {name} has already been set up. Nothing was changed.").format(name=name))
     preparation = [step for machine in facts.machines for step in _machine_steps(facts, machine)]
     etcd = bootstrap_steps(facts.etcd) if facts.etcd else BootstrapSteps((), (), ())
-    services = [plan(facts) for plan in (volume_steps, balancer_steps, swarm_steps, prometheus_steps, log_steps)]
+    planners = (volume_steps, balancer_steps, swarm_steps, prometheus_steps, log_steps, smb_steps)
+    services = [plan(facts) for plan in planners]
     steps = (
         *_profile_steps(facts),
         *etcd.authority_steps,

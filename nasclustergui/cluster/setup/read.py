@@ -34,6 +34,7 @@ from nasclustergui.subsystems.etcd.bootstrap.model import EtcdNodeSpec
 from nasclustergui.subsystems.etcd.bootstrap.read import read_bootstrap_facts
 from nasclustergui.subsystems.logs.collect.read import read_log_collection
 from nasclustergui.subsystems.monitoring.subsystem import MONITORING
+from nasclustergui.subsystems.share.setup.read import read_smb_facts
 
 
 def read_setup_facts(
@@ -98,6 +99,7 @@ def _with_services(facts: SetupFacts, session: SetupSession, job: Job) -> SetupF
         SetupPart.SWARM: lambda inner: session.of(DOCKER).read(inner),
         SetupPart.PROMETHEUS: lambda inner: session.of(MONITORING).read(inner),
         SetupPart.LOGS: partial(read_log_collection, session.nodes),
+        SetupPart.SMB: partial(read_smb_facts, session),
     }
     session.expire()
     states = gather_or_raise({part: read for part, read in readers.items() if facts.pending(part)}, job)
@@ -109,4 +111,5 @@ def _with_services(facts: SetupFacts, session: SetupSession, job: Job) -> SetupF
         docker=states.get(SetupPart.SWARM),
         monitoring=states.get(SetupPart.PROMETHEUS),
         logs=states.get(SetupPart.LOGS),
+        smb=states.get(SetupPart.SMB),
     )

@@ -17,6 +17,9 @@ if TYPE_CHECKING:
 class ShareSubsystem(Subsystem["ShareState", "ShareManager"]):
     id = "share"
     name = "SMB/NFS"
+    lifecycle_steps = lazy_hook("lifecycle")
+    read_lifecycle_steps = lazy_hook("lifecycle")
+    pending_recovery = lazy_hook("lifecycle")
     problems = lazy_hook("health")
     events = lazy_hook("events")
     settings = lazy_hook("events")

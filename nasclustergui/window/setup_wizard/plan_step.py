@@ -63,6 +63,7 @@ def _summary(description: ClusterDescription) -> Iterator[tuple[str, str]]:
     yield _("Storage network"), description.storage.network
     yield _("First volume"), services.volume
     yield _("Virtual IP"), services.virtual_ip
+    yield _("Clustered SMB"), ", ".join(services.smb_addresses)
     optional = {
         _("Docker Swarm"): services.swarm,
         _("Prometheus"): services.prometheus,

@@ -12,6 +12,7 @@ from nasclustergui.cluster.setup.description_validation import REPLICA_COUNT, se
 from nasclustergui.cluster.setup.workflow import SetupInspection
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.share.setup.validation import split_addresses
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.parts import Field, col, label, row
 from nasclustergui.window.setup_wizard.step import WizardStep, mark_invalid_fields
@@ -27,22 +28,31 @@ class ServicesStep(WizardStep):
         self.suggests_volume = True
         self._prefix_length = ""
         self.volume_check = QCheckBox(_("First volume"))
+        self.smb_check = QCheckBox(_("Clustered SMB"))
         self.virtual_ip_check = QCheckBox(_("Virtual IP with load balancers"))
         self.swarm_check = QCheckBox(_("Docker Swarm"))
         self.prometheus_check = QCheckBox(_("Prometheus"))
         self.logs_check = QCheckBox(_("Log collection"))
         self.volume = QLineEdit()
+        self.smb_addresses = QLineEdit()
         self.virtual_ip = QLineEdit()
         self.time_servers = QLineEdit()
         volume = Field(_("Volume name"), self.volume)
+        smb = Field(_("Floating addresses"), self.smb_addresses)
         virtual_ip = Field(
             _("Address"), self.virtual_ip, _("An alert stays open until your web UI answers on port 8080 of a node.")
         )
         time_servers = Field(_("Time servers"), self.time_servers, _("If empty, those of the distribution are used."))
-        self._fields = {"services.volume": volume, "services.virtual_ip": virtual_ip, "time_servers": time_servers}
+        self._fields = {
+            "services.volume": volume,
+            "services.smb_addresses": smb,
+            "services.virtual_ip": virtual_ip,
+            "time_servers": time_servers,
+        }
         self.compose(
             _("GlusterFS, etcd and time synchronization are always set up. All of these can also be added later."),
             self._option(self.volume_check, _("Keeps 3 copies of every file, on different machines."), volume),
+            self._option(self.smb_check, _("Serves Windows shares at addresses that move if a node fails."), smb),
             self._option(
                 self.virtual_ip_check,
                 _("One address for your web UI and API that moves to another manager if one fails."),
@@ -54,7 +64,7 @@ class ServicesStep(WizardStep):
             time_servers,
             None,
         )
-        for editor in (self.volume, self.virtual_ip, self.time_servers):
+        for editor in (self.volume, self.smb_addresses, self.virtual_ip, self.time_servers):
             editor.textChanged.connect(self.edited)
 
     def _option(self, check: QCheckBox, explanation: str, field: Field | None = None) -> QLayout:
@@ -75,6 +85,8 @@ class ServicesStep(WizardStep):
             self.volume_check.setChecked(True)
             self.suggests_volume = False
         self.volume.setText(services.volume or DEFAULT_VOLUME)
+        self.smb_check.setChecked(bool(services.smb_addresses))
+        self.smb_addresses.setText(", ".join(services.smb_addresses))
         self.virtual_ip_check.setChecked(bool(services.virtual_ip))
         self.virtual_ip.setText(services.virtual_ip)
         self.swarm_check.setChecked(services.swarm)
@@ -84,6 +96,7 @@ class ServicesStep(WizardStep):
         manager = inspection.report.machines[description.managers[0].name]
         if address := manager.own_address(manager.address):
             self.virtual_ip.setPlaceholderText(_("An unused address in {network}").format(network=address.network))
+            self.smb_addresses.setPlaceholderText(_("Unused addresses in {network}").format(network=address.network))
             self._prefix_length = address.network.partition("/")[2]
 
     def apply_to(self, description: ClusterDescription) -> ClusterDescription:
@@ -96,6 +109,7 @@ class ServicesStep(WizardStep):
             swarm=self.swarm_check.isChecked(),
             prometheus=self.prometheus_check.isChecked(),
             logs=self.logs_check.isChecked(),
+            smb_addresses=split_addresses(self.smb_addresses.text()) if self.smb_check.isChecked() else (),
         )
         return replace(
             description, services=services, time_servers=tuple(self.time_servers.text().replace(",", " ").split())
@@ -107,5 +121,7 @@ class ServicesStep(WizardStep):
             errors.append(InvalidInput(_("Enter a name for the volume.")))
         if self.virtual_ip_check.isChecked() and not description.services.virtual_ip:
             errors.append(InvalidInput(_("Enter the virtual IP.")))
+        if self.smb_check.isChecked() and not description.services.smb_addresses:
+            errors.append(InvalidInput(_("Enter the floating addresses.")))
         mark_invalid_fields(self._fields, errors)
         return errors

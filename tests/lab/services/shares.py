@@ -81,16 +81,23 @@ class Shares(Service):
         script = f"""
             echo '{FSTAB_LINE}' >> /etc/fstab
             mount {MOUNT_POINT}
-            useradd --uid 2001 --no-create-home --shell /usr/sbin/nologin {SMB_USER}
             install -d -m 700 {MOUNT_POINT}/.ctdb
-            install -d -o {SMB_USER} -g {SMB_USER} {MOUNT_POINT}/{SHARE}
             ctdb event script enable legacy 50.samba
             systemctl enable --now --no-block ctdb"""
         for n in spec.joined_numbers:
             in_node(spec, n, "sh", "-ec", script)
         wait_for_ctdb(spec)
-        in_node(spec, 1, "sh", "-c", "cat > /tmp/share.conf && net conf import /tmp/share.conf", text=SHARE_CONF)
-        in_node(spec, 1, "smbpasswd", "-s", "-a", SMB_USER, text=f"{SMB_PASSWORD}\n" * 2)
+        create_share(spec)
+
+
+def create_share(spec: Spec) -> None:
+    """Add the user and the share to a running CTDB cluster."""
+    useradd = f"id {SMB_USER} || useradd --uid 2001 --no-create-home --shell /usr/sbin/nologin {SMB_USER}"
+    for n in spec.joined_numbers:
+        in_node(spec, n, "sh", "-c", useradd)
+    in_node(spec, 1, "install", "-d", "-o", SMB_USER, "-g", SMB_USER, f"{MOUNT_POINT}/{SHARE}")
+    in_node(spec, 1, "sh", "-c", f"cat > /tmp/share.conf && net conf import /tmp/share.conf {SHARE}", text=SHARE_CONF)
+    in_node(spec, 1, "smbpasswd", "-s", "-a", SMB_USER, text=f"{SMB_PASSWORD}\n" * 2)
 
 
 def create_volume(spec: Spec) -> None:

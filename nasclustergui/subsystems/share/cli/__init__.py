@@ -5,10 +5,11 @@ from __future__ import annotations
 import argparse
 
 from nasclustergui.console.commands import CommandGroup, add_common_options
-from nasclustergui.subsystems.share.cli import smb_arguments
+from nasclustergui.subsystems.share.cli import setup_arguments, smb_arguments
 
 
 def add(parser: argparse.ArgumentParser) -> None:
     subparsers = parser.add_subparsers(dest="kind", required=True, metavar="COMMAND")
     commands = CommandGroup(subparsers, "nasclustergui.subsystems.share", add_common_options)
+    setup_arguments.add_commands(commands)
     smb_arguments.add_commands(commands)

@@ -7,7 +7,9 @@ from nasclustergui.core.i18n import _
 
 
 def add_commands(commands: CommandGroup) -> None:
-    setup = commands.add_command("setup", _("set up clustered SMB, or add nodes to it"), "setup.cli:set_up", change=True)
+    setup = commands.add_command(
+        "setup", _("set up clustered SMB, or add nodes to it"), "setup.cli:set_up", change=True
+    )
     setup.add_argument("nodes", nargs="*", metavar="NODE", help=_("nodes that serve shares (default: the whole pool)"))
     setup.add_argument("--volume", default="", help=_("GlusterFS volume for the cluster lock"))
     setup.add_argument("--address", action="append", default=[], help=_("floating IPv4 address; can be repeated"))

@@ -12,6 +12,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather
 from nasclustergui.core.profile import NodeService, with_service_nodes
 from nasclustergui.core.resources import compact_script
+from nasclustergui.core.store_kind import cluster_store
 from nasclustergui.machines.addresses import permanent_addresses
 from nasclustergui.machines.firewall.facts import read_firewall
 from nasclustergui.machines.packages import read_packages
@@ -62,7 +63,7 @@ def read_smb_facts(cluster: Cluster, job: Job) -> SmbSetupFacts:
     )
     if not facts.members:
         return facts
-    profile = with_service_nodes(cluster.profile, NodeService.SHARE, [node.name for node in facts.members])
+    profile = with_service_nodes(cluster.profile, NodeService.SHARE, list(facts.nodes))
     return replace(facts, state=SambaReader(cluster.nodes).read(profile, job, READ_TIMEOUT))
 
 

@@ -1,0 +1,112 @@
+"""Set up clustered SMB in a lab, and write to it as a client while nodes fail."""
+
+from __future__ import annotations
+
+import itertools
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+from tempfile import mkdtemp
+
+from tests.lab.cluster import Lab
+from tests.lab.procs import wait_until
+from tests.lab.program import PROGRAM
+from tests.lab.services.shares import FLOATING_ADDRESSES, SHARE, SMB_PASSWORD, SMB_USER, VOLUME, wait_for_ctdb
+from tests.lab.shell import Completed
+
+SETUP = ("share", "setup", "--volume", VOLUME, "--address", ",".join(FLOATING_ADDRESSES))
+WRITE_SECONDS = 10  # after which the client gives up a connection
+
+
+def run_app(lab: Lab, *words: str, status: int = 0) -> str:
+    """Run the command line, check its exit status and return its output."""
+    result = lab.hub(*PROGRAM, "--cluster", str(lab.profile_path), *words, check=False, timeout=1200)
+    output = result.stdout + result.stderr
+    assert result.returncode == status, output[-4000:]
+    return output
+
+
+def smbclient(lab: Lab, address: str, commands: str, *, share: str = SHARE, seconds: int = 120) -> Completed:
+    argv = ("smbclient", f"//{address}/{share}", f"--user={SMB_USER}%{SMB_PASSWORD}", f"--command={commands}")
+    return lab.hub("timeout", str(seconds), *argv, check=False, timeout=seconds + 60)
+
+
+def leader(lab: Lab) -> int:
+    """Return the lab's number of CTDB's leader. CTDB counts from 0."""
+    return int(lab.exec(1, "ctdb", "leader").stdout) + 1
+
+
+def floating_addresses_on(lab: Lab, n: int) -> list[str]:
+    return [address for address in lab.exec(n, "hostname", "-I").stdout.split() if address in FLOATING_ADDRESSES]
+
+
+def wait_for_floating_address(lab: Lab, n: int) -> str:
+    assert wait_until(lambda: bool(floating_addresses_on(lab, n)), 120, pause=1)
+    return floating_addresses_on(lab, n)[0]
+
+
+class WritingClient:
+    """Opens a new connection every second and writes one file, for the duration of a `with` block."""
+
+    def __init__(self, lab: Lab, address: str) -> None:
+        self._lab = lab
+        self._address = address
+        self._folder = Path(mkdtemp(dir=lab.paths.root))
+        self._acknowledged_at: dict[Path, float] = {}
+        self._stopped = threading.Event()
+        self._thread = threading.Thread(target=self._run)
+
+    def __enter__(self) -> WritingClient:
+        self._thread.start()
+        return self
+
+    def __exit__(self, *_exception: object) -> None:
+        self._stopped.set()
+        self._thread.join()
+
+    def _run(self) -> None:
+        numbers = itertools.count()
+        with ThreadPoolExecutor(WRITE_SECONDS + 1) as pool:
+            while not self._stopped.wait(1):
+                pool.submit(self._write, self._folder / f"{self._folder.name}-{next(numbers)}")
+
+    def _write(self, file: Path) -> None:
+        file.write_text(file.name * 4096)
+        if smbclient(self._lab, self._address, f"put {file} {file.name}", seconds=WRITE_SECONDS).returncode == 0:
+            self._acknowledged_at[file] = time.monotonic()
+
+    def wait_for_writes(self, count: int = WRITE_SECONDS + 1) -> None:
+        """Wait for further acknowledged files. By default, at least one of them was started after this call."""
+        wanted = len(self._acknowledged_at) + count
+        assert wait_until(lambda: len(self._acknowledged_at) >= wanted, 300, pause=0.2), "the share does not work"
+
+    def longest_outage(self) -> float:
+        """Return the longest time between two acknowledged files, in seconds."""
+        return max(later - earlier for earlier, later in itertools.pairwise(sorted(self._acknowledged_at.values())))
+
+    def lost_files(self) -> list[str]:
+        """Return the acknowledged files that are now missing or different."""
+        copies = Path(mkdtemp(dir=self._folder))
+        smbclient(self._lab, self._address, f"lcd {copies}; prompt; mget {self._folder.name}-*")
+        contents = {copy.name: copy.read_text() for copy in copies.iterdir()}
+        return [file.name for file in self._acknowledged_at if contents.get(file.name) != file.read_text()]
+
+
+def write_through_silent_death(lab: Lab, n: int) -> WritingClient:
+    """Write to an address of node `n` until the share works without it. The node stays off."""
+    with WritingClient(lab, wait_for_floating_address(lab, n)) as client:
+        client.wait_for_writes(3)
+        lab.unplug(n)  # first, or the kernel would close the node's connections
+        lab.poweroff(n)
+        client.wait_for_writes()
+    return client
+
+
+def revive(lab: Lab, n: int) -> None:
+    """Boot a node after its silent death, and wait until it is healthy and its brick has caught up."""
+    lab.plug(n)
+    lab.poweron(n)
+    wait_for_ctdb(lab.spec, n)
+    heal = f"gluster volume heal {VOLUME}; gluster volume heal {VOLUME} info"
+    assert wait_until(lambda: lab.sh(n, heal, check=False).stdout.count("entries: 0") == 3, 180, pause=2)

@@ -1,0 +1,100 @@
+"""A NAS with a Samba of its own becomes a CTDB cluster, which loses, reboots, gains and removes nodes."""
+
+from __future__ import annotations
+
+import pytest
+
+from nasclustergui.local.profiles import load_profile
+from tests.lab.cluster import Lab
+from tests.lab.services.shares import MOUNT_POINT, SMB_PASSWORD, SMB_USER, VOLUME, create_share, wait_for_ctdb
+from tests.lab.smb_cluster import (
+    SETUP,
+    WritingClient,
+    leader,
+    revive,
+    run_app,
+    smbclient,
+    wait_for_floating_address,
+    write_through_silent_death,
+)
+
+pytestmark = pytest.mark.lab
+LAB = {"nodes": 4, "joined": 3, "disks": 1, "shares_installed": True}
+OWN_CONFIG = "[global]\nworkgroup = OFFICE\ninclude = registry\n[Büro scans]\npath = /srv\ncomment = no final newline"
+
+
+@pytest.fixture(scope="module")
+def standalone(cluster: Lab) -> Lab:
+    """node2 serves a share from smb.conf and one from the registry."""
+    cluster.exec(2, "tee", "/etc/samba/smb.conf", text=OWN_CONFIG)
+    cluster.sh(2, f"useradd --uid 2001 {SMB_USER} && net conf addshare archive /srv && systemctl enable --now smbd")
+    cluster.exec(2, "smbpasswd", "-s", "-a", SMB_USER, text=f"{SMB_PASSWORD}\n" * 2)
+    return cluster
+
+
+@pytest.fixture(scope="module")
+def clustered(standalone: Lab) -> Lab:
+    output = run_app(standalone, *SETUP, "--yes")
+    assert "Büro scans" in output
+    assert_own_shares_work(standalone)
+    create_share(standalone.spec)
+    return standalone
+
+
+def assert_own_shares_work(lab: Lab) -> None:
+    for share in ("Büro scans", "archive"):
+        result = smbclient(lab, lab.address(2), "ls", share=share)
+        assert result.returncode == 0, result.stdout + result.stderr
+
+
+def test_address_of_another_machine_is_refused(standalone: Lab) -> None:
+    words = ("share", "setup", "--volume", VOLUME, "--address", standalone.address(4), "--yes")
+    assert "10.77.0.14 is already in use" in run_app(standalone, *words, status=1)
+
+
+@pytest.mark.long
+def test_failed_setup_restores_samba_and_the_volume(standalone: Lab) -> None:
+    lab = standalone
+    volume_before = sorted(lab.exec(1, "gluster", "volume", "info").stdout.splitlines())
+    lab.exec(3, "chmod", "-x", "/usr/sbin/ctdbd")
+    try:
+        run_app(lab, *SETUP, "--yes", status=1)
+    finally:
+        lab.exec(3, "chmod", "+x", "/usr/sbin/ctdbd")
+    assert lab.exec(2, "cat", "/etc/samba/smb.conf").stdout == OWN_CONFIG
+    assert_own_shares_work(lab)
+    assert sorted(lab.exec(1, "gluster", "volume", "info").stdout.splitlines()) == volume_before
+    for n in (1, 2, 3):
+        lab.sh(n, f"! test -e /etc/ctdb/nodes && ! systemctl is-active ctdb && ! mountpoint {MOUNT_POINT}")
+        assert lab.exec(n, "stat", "-c", "%a", MOUNT_POINT).stdout == "0\n"
+
+
+def test_every_node_serves_and_a_second_run_changes_nothing(clustered: Lab) -> None:
+    for n in (1, 2, 3):
+        assert smbclient(clustered, wait_for_floating_address(clustered, n), f"mkdir node{n}").returncode == 0
+        assert clustered.exec(n, "testparm", "-s", "--parameter-name=workgroup").stdout == "OFFICE\n"
+    assert clustered.exec(1, "ls", f"{MOUNT_POINT}/team").stdout.split() == ["node1", "node2", "node3"]
+    assert load_profile(clustered.profile_path).share.nodes == ("node1", "node2", "node3")
+    assert "already set up" in run_app(clustered, *SETUP, "--yes", "--ensure")
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("is_leader", [True, False])
+def test_silent_death_loses_no_acknowledged_file(clustered: Lab, is_leader: bool) -> None:
+    n = leader(clustered) if is_leader else leader(clustered) % 3 + 1
+    client = write_through_silent_death(clustered, n)
+    print("OUTAGE", client.longest_outage())
+    revive(clustered, n)
+    assert client.lost_files() == []
+
+
+@pytest.mark.long
+def test_rolling_reboot_moves_the_addresses_first_and_loses_no_file(clustered: Lab) -> None:
+    with WritingClient(clustered, wait_for_floating_address(clustered, 1)) as client:
+        client.wait_for_writes(3)
+        output = run_app(clustered, "node", "maintain", "--all", "--reboot", "--yes")
+        client.wait_for_writes(3)
+    print("OUTAGE", client.longest_outage())
+    assert all(f"Move the floating addresses away from node{n}" in output for n in (1, 2, 3))
+    wait_for_ctdb(clustered.spec)
+    assert client.lost_files() == []
