@@ -5,9 +5,15 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Sequence
 
+# Filters addresses, or the lines of `ip -o addr`. Unlike `floating_addresses`, it finds those of CTDB in any subnet.
+WITHOUT_CTDB_ADDRESSES = """awk -F '[ \\t/]+' '
+BEGIN { while ((getline < "/etc/ctdb/public_addresses") > 0) floating[$1 ? $1 : $2] }
+!((NF > 1 ? $4 : $1) in floating)'"""
+OWN_ADDRESSES = f"hostname -I 2>/dev/null | tr ' ' '\\n' | {WITHOUT_CTDB_ADDRESSES} | xargs"
 # Prints a line "@interface …" for each address, except those of container bridges, which are alike on all nodes.
 LIST_INTERFACES = (
-    "ip -o addr show scope global | grep -vE '^[0-9]+: (docker|br-[0-9a-f]{12})' | sed 's/^/@interface /'\n"
+    f"ip -o addr show scope global | {WITHOUT_CTDB_ADDRESSES} | "
+    "grep -vE '^[0-9]+: (docker|br-[0-9a-f]{12})' | sed 's/^/@interface /'\n"
 )
 
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from nasclustergui.local.profiles import load_profile
+from nasclustergui.machines.addresses import OWN_ADDRESSES
 from tests.lab.cluster import Lab
 from tests.lab.services.shares import MOUNT_POINT, SMB_PASSWORD, SMB_USER, VOLUME, create_share, wait_for_ctdb
 from tests.lab.smb_cluster import (
@@ -34,8 +35,8 @@ def standalone(cluster: Lab) -> Lab:
 
 @pytest.fixture(scope="module")
 def clustered(standalone: Lab) -> Lab:
-    output = run_app(standalone, *SETUP, "--yes")
-    assert "Büro scans" in output
+    assert "Büro scans" in run_app(standalone, *SETUP, "--dry-run")
+    run_app(standalone, *SETUP, "--yes")
     assert_own_shares_work(standalone)
     create_share(standalone.spec)
     return standalone
@@ -73,6 +74,7 @@ def test_every_node_serves_and_a_second_run_changes_nothing(clustered: Lab) -> N
     for n in (1, 2, 3):
         assert smbclient(clustered, wait_for_floating_address(clustered, n), f"mkdir node{n}").returncode == 0
         assert clustered.exec(n, "testparm", "-s", "--parameter-name=workgroup").stdout == "OFFICE\n"
+        assert clustered.sh(n, OWN_ADDRESSES).stdout.split() == [clustered.address(n)]
     assert clustered.exec(1, "ls", f"{MOUNT_POINT}/team").stdout.split() == ["node1", "node2", "node3"]
     assert load_profile(clustered.profile_path).share.nodes == ("node1", "node2", "node3")
     assert "already set up" in run_app(clustered, *SETUP, "--yes", "--ensure")
@@ -92,9 +94,29 @@ def test_silent_death_loses_no_acknowledged_file(clustered: Lab, is_leader: bool
 def test_rolling_reboot_moves_the_addresses_first_and_loses_no_file(clustered: Lab) -> None:
     with WritingClient(clustered, wait_for_floating_address(clustered, 1)) as client:
         client.wait_for_writes(3)
-        output = run_app(clustered, "node", "maintain", "--all", "--reboot", "--yes")
+        output = run_app(clustered, "node", "maintain", "all", "--reboot", "--yes")
         client.wait_for_writes(3)
     print("OUTAGE", client.longest_outage())
     assert all(f"Move the floating addresses away from node{n}" in output for n in (1, 2, 3))
     wait_for_ctdb(clustered.spec)
     assert client.lost_files() == []
+
+
+@pytest.mark.long
+@pytest.mark.parametrize("is_dead", [False, True])
+def test_node_joins_and_leaves(clustered: Lab, is_dead: bool) -> None:
+    lab = clustered
+    fingerprint = lab.sh(4, "ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub").stdout.split()[1]
+    run_app(lab, "node", "add", "node4", lab.address(4), "--fingerprint", fingerprint)
+    pki = lab.paths.pki
+    run_app(lab, "node", "join", "node4", "--ca-cert", str(pki / "ca.crt"), "--ca-key", str(pki / "ca.key"), "--yes")
+    assert smbclient(lab, lab.address(4), "put /etc/hostname joined").returncode == 0
+    assert "node4" in load_profile(lab.profile_path).share.nodes
+    if is_dead:
+        lab.poweroff(4)
+    run_app(lab, "node", "remove", "node4", "--yes", "--confirm", "node4")
+    wait_for_ctdb(lab.spec)
+    assert lab.address(4) not in lab.exec(2, "ctdb", "status").stdout
+    assert "node4" not in load_profile(lab.profile_path).share.nodes
+    if not is_dead:
+        lab.sh(4, f"! pgrep smbd && ! mountpoint {MOUNT_POINT} && ! grep clustering /etc/samba/smb.conf")

@@ -10,16 +10,17 @@ from collections.abc import Iterable, Sequence
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.command import Command, Result, check_result
 from nasclustergui.core.job import Job
+from nasclustergui.machines.addresses import OWN_ADDRESSES
 from nasclustergui.machines.joining.model import ClockOffset, MachineInspection, PortStatus
 from nasclustergui.machines.scripts import require_tagged_lines, shell, unexpected_output_error
 from nasclustergui.remote.node import Node
 
+_ADDRESSES_SCRIPT = f'echo "@addresses $({OWN_ADDRESSES})"\n'
 MACHINE_SCRIPT = r"""echo "@hostname $(uname -n)"
 echo "@kernel $(uname -r)"
 echo "@machine-id $(cat /etc/machine-id 2>/dev/null)"
 echo "@system $(. /etc/os-release 2>/dev/null; echo "$PRETTY_NAME")"
 echo "@release $(. /etc/os-release 2>/dev/null; echo "$VERSION_ID")"
-echo "@addresses $(hostname -I 2>/dev/null)"
 sed -n 's/^\(.*\) # nascluster$/@host \1/p' /etc/hosts
 echo "@ntp $(timedatectl show -p NTPSynchronized --value 2>/dev/null)"
 echo "@gluster $(gluster --version 2>/dev/null | sed -n '1s/^glusterfs //p')"
@@ -91,7 +92,7 @@ CLOCK_TRIES = 3  # the fastest round trip is the most accurate
 
 def read_join_facts(node: Node, files: Iterable[str], job: Job) -> MachineInspection:
     """Read the machine's facts, including which of `files` exist."""
-    return parse_join_facts(node.name, node.run(shell(MACHINE_SCRIPT, *files), job))
+    return parse_join_facts(node.name, node.run(shell(_ADDRESSES_SCRIPT + MACHINE_SCRIPT, *files), job))
 
 
 def measure_clock(node: Node, job: Job) -> ClockOffset:

@@ -11,6 +11,7 @@ from collections.abc import Iterable, Sequence
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import UnexpectedOutput
 from nasclustergui.core.i18n import _
+from nasclustergui.machines.addresses import WITHOUT_CTDB_ADDRESSES
 from nasclustergui.machines.heartbeat.files import SETTINGS_PATH
 from nasclustergui.subsystems.etcd.node_roles.model import CertificateFiles, EtcdInstallation, FileOwnership
 from nasclustergui.subsystems.etcd.node_roles.settings import (
@@ -43,12 +44,12 @@ part directory; printf '%s\n' "$dir"
 part data; ls -A -- "$dir" 2> /dev/null
 while [ ! -d "$dir" ] && [ "$dir" != / ]; do dir=$(dirname -- "$dir"); done
 part space; df -P -B1 -- "$dir" 2> /dev/null | tail -n 1
-part addresses; ip -o addr show scope global 2> /dev/null
+part addresses; ip -o addr show scope global 2> /dev/null | WITHOUT_CTDB_ADDRESSES
 part heartbeat # its settings may hold a password: only these two lines
 grep -hE '^(NODE_ROLE|ETCDCTL_ENDPOINTS)=' "$3" 2> /dev/null
 part tools; command -v perl
 exit 0
-"""
+""".replace("WITHOUT_CTDB_ADDRESSES", WITHOUT_CTDB_ADDRESSES)
 
 _READ_FILES_SCRIPT = r"""
 user=$1; shift
