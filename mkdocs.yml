@@ -55,6 +55,7 @@ nav:
           - user/storage/ceph.md
           - user/storage/ceph-operations.md
       - Client access:
+          - user/client-access/clustered-smb.md
           - user/client-access/clients.md
           - user/client-access/load-balancers.md
       - Containers:
@@ -133,6 +134,7 @@ nav:
           - de/storage/ceph.md
           - de/storage/ceph-operations.md
       - Client-Zugriff:
+          - de/client-access/clustered-smb.md
           - de/client-access/clients.md
           - de/client-access/load-balancers.md
       - Container:
@@ -193,6 +195,7 @@ nav:
           - design/discovery.md
           - design/docker.md
           - design/drbd.md
+          - design/smb-cluster.md
           - design/etcd.md
           - design/gluster-facts.md
           - design/gluster.md

@@ -35,5 +35,6 @@ if [ -f /etc/samba/smb.conf ]; then
     timeout 20 sharesec --view-all 2>/dev/null | grep '^ACL:' | grep -vx 'ACL:S-1-1-0:ALLOWED/0x0/FULL' | tag share-acl
   fi
 fi
-cut -d: -f1,3 /etc/passwd | tag user
+cut -d: -f1,3,4 /etc/passwd | grep -E ':[0-9]+:[0-9]+$' | tag user
+cut -d: -f1,3,4 /etc/group | grep -E ':[0-9]+:' | tag group
 echo @end

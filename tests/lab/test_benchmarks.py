@@ -10,7 +10,7 @@ from tests.lab.requirements import require_lab, require_programs
 from tests.lab.services.k3s import KUBERNETES
 
 pytestmark = pytest.mark.lab
-SLOW_TO_START = ("ceph", "drbd", "k3s_lab", "setup")
+SLOW_TO_START = ("ceph", "drbd", "k3s_lab", "setup", "smb_failover")
 BENCHMARKS = [
     pytest.param(name, marks=pytest.mark.long if name in SLOW_TO_START else ()) for name in names() if needs_lab(name)
 ]

@@ -21,7 +21,7 @@ from tests.lab.smb_cluster import (
 
 pytestmark = pytest.mark.lab
 LAB = {"nodes": 4, "joined": 3, "disks": 1, "shares_installed": True}
-OWN_CONFIG = "[global]\nworkgroup = OFFICE\ninclude = registry\n[Büro scans]\npath = /srv\ncomment = no final newline"
+OWN_CONFIG = "[global]\nworkgroup = OLD\ninclude = registry\n[Büro scans]\npath = /srv\ncomment = no final newline"
 
 
 @pytest.fixture(scope="module")
@@ -35,6 +35,7 @@ def standalone(cluster: Lab) -> Lab:
 
 @pytest.fixture(scope="module")
 def clustered(standalone: Lab) -> Lab:
+    run_app(standalone, "etcd", "put", "/cluster/config/smb/workgroup", "OFFICE", "--yes")
     assert "Büro scans" in run_app(standalone, *SETUP, "--dry-run")
     run_app(standalone, *SETUP, "--yes")
     assert_own_shares_work(standalone)
@@ -85,7 +86,6 @@ def test_every_node_serves_and_a_second_run_changes_nothing(clustered: Lab) -> N
 def test_silent_death_loses_no_acknowledged_file(clustered: Lab, is_leader: bool) -> None:
     n = leader(clustered) if is_leader else leader(clustered) % 3 + 1
     client = write_through_silent_death(clustered, n)
-    print("OUTAGE", client.longest_outage())
     revive(clustered, n)
     assert client.lost_files() == []
 

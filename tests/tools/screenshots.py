@@ -76,6 +76,7 @@ SOURCES = {
     "roles-promote": "lab-roles-promote",
     "roles-refused": "lab-roles-refused",
     "scaling": "scaling",
+    "smb-setup": "smb-setup",
     "snapshots": "lab-snapshots-scheduled",
     "snapshots-restore": "lab-snapshots-restore",
     "split-brain": "split-brain-preview",

@@ -78,6 +78,7 @@ MODULE_TOPICS = {
     "subsystems.monitoring.page.receivers": "receivers",
     "subsystems.monitoring.dialogs.rules": "alerts#alert-rules",
     "subsystems.scaling": "scaling",
+    "subsystems.share.setup": "clustered-smb",
     "subsystems.terminal": "terminal",
     "ui.dialogs.errors": "troubleshooting",
     "ui.plans.dialog": "index#changing-something",

@@ -17,8 +17,8 @@ def setup_consequences(
 ) -> Iterator[Consequence]:
     if running := [node.name for node in joining if "smbd" in node.active_units]:
         title = _("Samba restarts on {nodes}").format(nodes=summarize_names(running))
-        text = _("Its clients are disconnected for about a minute. Its NetBIOS name becomes {name}.")
-        yield Consequence(Severity.WARN, title, text.format(name=spec.name))
+        text = _("Its clients are disconnected for about a minute. It becomes {name} in the workgroup {workgroup}.")
+        yield Consequence(Severity.WARN, title, text.format(name=spec.name, workgroup=spec.workgroup))
     if shares := [f"{node.name}: {', '.join(node.samba.shares)}" for node in joining if node.samba.shares]:
         text = _("{shares}. Their files do not fail over, so use the node's own address for them.")
         yield Consequence(Severity.INFO, _("Existing shares are kept"), text.format(shares="; ".join(shares)))
@@ -47,6 +47,6 @@ def _user_consequences(facts: SmbSetupFacts, joining: Sequence[SmbNodeFacts]) ->
         title = _("Only one password remains for {users}").format(users=summarize_names(repeated))
         text = _("It is taken from the first of these nodes that has the user: {nodes}.")
         yield Consequence(Severity.WARN, title, text.format(nodes=", ".join(node.name for node in databases)))
-    if uneven := [user for user in users if len({node.user_ids.get(user) for node in databases}) > 1]:
+    if uneven := [user for user in users if len({node.user_id(user) for node in databases}) > 1]:
         title = _("Not on all nodes with the same ID: {users}").format(users=summarize_names(uneven))
         yield Consequence(Severity.WARN, title, _("Correct this before they use the floating addresses."))

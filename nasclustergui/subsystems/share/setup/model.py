@@ -10,7 +10,7 @@ from pathlib import PurePosixPath
 from nasclustergui.core.profile import Profile
 from nasclustergui.machines.firewall.model import FirewallFacts
 from nasclustergui.machines.packages import PackageFacts
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.model import LocalGroup, LocalUser, ShareNode, ShareState
 
 DEFAULT_NAME = "NAS"
 DEFAULT_WORKGROUP = "WORKGROUP"
@@ -106,7 +106,8 @@ class SmbNodeFacts:
     volumes: Mapping[str, VolumeFacts] = field(default_factory=dict)
     mounted_volumes: tuple[str, ...] = ()
     samba_group_options: tuple[str, ...] = ()
-    user_ids: Mapping[str, str] = field(default_factory=dict)
+    users: tuple[LocalUser, ...] = ()
+    groups: tuple[LocalGroup, ...] = ()
     samba: SambaFacts = field(default_factory=SambaFacts)
     ctdb: CtdbFacts = field(default_factory=CtdbFacts)
 
@@ -114,6 +115,13 @@ class SmbNodeFacts:
     def is_member(self) -> bool:
         """Whether it is a completely configured node of a CTDB cluster."""
         return bool(self.ctdb.private_addresses) and not self.ctdb.is_unfinished
+
+    @property
+    def share_node(self) -> ShareNode:
+        return ShareNode(self.name, settings=self.samba.settings, users=self.users, groups=self.groups)
+
+    def user_id(self, name: str) -> int | None:
+        return next((user.uid for user in self.users if user.name == name), None)
 
     def own_address_near(self, address: IPv4Address) -> IPv4Interface | None:
         """Return its permanent address in the same network."""
@@ -127,7 +135,7 @@ class SmbSetupFacts:
     Attributes:
         errors: Why each of the other nodes could not be read.
         central_name: The NetBIOS name in the central configuration, like `central_workgroup`.
-        state: The shares and accounts of all readable nodes, if there is a CTDB cluster.
+        state: The shares and accounts of the existing CTDB cluster.
     """
 
     profile: Profile

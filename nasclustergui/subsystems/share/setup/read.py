@@ -21,6 +21,7 @@ from nasclustergui.machines.service_catalog import SAMBA
 from nasclustergui.remote.node import Node, run_checked
 from nasclustergui.session.session import Session
 from nasclustergui.subsystem import Cluster
+from nasclustergui.subsystems.share.model import LocalGroup, LocalUser
 from nasclustergui.subsystems.share.read import READ_TIMEOUT, SambaReader
 from nasclustergui.subsystems.share.setup.model import (
     UNFINISHED_BACKUP,
@@ -63,7 +64,7 @@ def read_smb_facts(cluster: Cluster, job: Job) -> SmbSetupFacts:
     )
     if not facts.members:
         return facts
-    profile = with_service_nodes(cluster.profile, NodeService.SHARE, list(facts.nodes))
+    profile = with_service_nodes(cluster.profile, NodeService.SHARE, [node.name for node in facts.members])
     return replace(facts, state=SambaReader(cluster.nodes).read(profile, job, READ_TIMEOUT))
 
 
@@ -100,21 +101,32 @@ def _read_node(node: Node, job: Job) -> SmbNodeFacts:
         volumes=_parse_volumes(tags.get("volume", ())),
         mounted_volumes=tuple(sorted(tags.get("mount", ()))),
         samba_group_options=tuple(tags.get("group-option", ())),
-        user_ids=_parse_pairs(tags.get("user", ()), ":"),
+        users=tuple(map(_parse_user, tags.get("user", ()))),
+        groups=tuple(map(_parse_group, tags.get("group", ()))),
         samba=_parse_samba(tags),
         ctdb=ctdb,
     )
 
 
-def _parse_pairs(lines: Sequence[str], separator: str) -> dict[str, str]:
-    pairs = (line.partition(separator) for line in lines)
+def _parse_user(line: str) -> LocalUser:
+    name, uid, gid = line.split(":")
+    return LocalUser(name, int(uid), int(gid))
+
+
+def _parse_group(line: str) -> LocalGroup:
+    name, gid, members = line.split(":")
+    return LocalGroup(name, int(gid), tuple(filter(None, members.split(","))))
+
+
+def _parse_pairs(lines: Sequence[str]) -> dict[str, str]:
+    pairs = (line.partition("=") for line in lines)
     return {key.strip(): value.strip() for key, _separator, value in pairs}
 
 
 def _parse_volumes(lines: Sequence[str]) -> dict[str, VolumeFacts]:
     """Parse the lines of glusterd's info files, each preceded by the name of its volume."""
     infos: dict[str, dict[str, str]] = {}
-    for name_and_key, value in _parse_pairs(lines, "=").items():
+    for name_and_key, value in _parse_pairs(lines).items():
         name, _blank, key = name_and_key.partition(" ")
         infos.setdefault(name, {})[key] = value
     return {
@@ -131,7 +143,7 @@ def _parse_samba(tags: Tags) -> SambaFacts:
     return SambaFacts(
         is_configured="configured" in tags,
         is_valid="invalid" not in tags,
-        settings=_parse_pairs(tags.get("setting", ()), "="),
+        settings=_parse_pairs(tags.get("setting", ())),
         shares=tuple(name for name in tags.get("section", ()) if name not in ("global", "printers", "print$")),
         users=tuple(sorted(tags.get("samba-user", ()))),
         has_share_acls="share-acl" in tags,

@@ -8,7 +8,7 @@ from ipaddress import IPv4Address, IPv4Interface
 
 from nasclustergui.core.errors import InvalidInput, NameTaken
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.share.model import ShareNode, is_enabled
+from nasclustergui.subsystems.share.model import is_enabled
 from nasclustergui.subsystems.share.setup.model import SmbClusterSpec, SmbNodeFacts, SmbSetupFacts
 
 MAX_ADDRESSES = 64
@@ -116,7 +116,7 @@ def _samba_obstacle(node: SmbNodeFacts) -> str:
     settings = node.samba.settings
     if not node.samba.is_valid:
         return _("“testparm” rejects its configuration.")
-    if domain := ShareNode(node.name, settings=settings).domain:
+    if domain := node.share_node.domain:
         return _("It would lose its membership of the domain {domain}.").format(domain=domain)
     if is_enabled(settings.get("bind interfaces only", "")):
         return _("With “bind interfaces only”, it would not listen on the floating addresses.")
