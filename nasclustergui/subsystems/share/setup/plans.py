@@ -18,6 +18,7 @@ from nasclustergui.subsystems.share.mounts import mount_steps, unmount_command
 from nasclustergui.subsystems.share.setup import steps, validation
 from nasclustergui.subsystems.share.setup.consequences import setup_consequences
 from nasclustergui.subsystems.share.setup.model import BACKUP, SmbClusterSpec, SmbNodeFacts, SmbSetupFacts
+from nasclustergui.subsystems.share.users.steps import copy_accounts_steps
 from nasclustergui.subsystems.share.volume_options import volume_options_step, with_options_undo
 
 
@@ -97,6 +98,8 @@ def _preparation_steps(facts: SmbSetupFacts, spec: SmbClusterSpec, joining: Sequ
     if not facts.members:
         options = volume_options_step(spec.volume, first.name)
         yield with_options_undo(options, spec.volume, facts.volumes[spec.volume].options, first.samba_group_options)
+    if facts.state is not None:
+        yield from (step for node in joining for step in copy_accounts_steps(facts.state, node.share_node))
     yield from _mount_steps(facts, spec, joining)
     yield steps.lock_directory_step(first.name, spec.volume)
 
