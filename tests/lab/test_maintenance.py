@@ -17,11 +17,10 @@ import pytest
 
 from nasclustergui.console.exit_codes import Exit
 from tests.lab.cluster import Lab
-from tests.lab.inside import hub_command, node_command
-from tests.lab.paths import LabError
+from tests.lab.inside import node_command
 from tests.lab.procs import wait_until
 from tests.lab.program import PROGRAM
-from tests.lab.shell import Completed
+from tests.lab.rolling_maintenance import boot_id, maintain, start_maintenance
 
 pytestmark = pytest.mark.lab
 LAB = {"nodes": 5, "disks": 1, "disk_mb": 400, "docker": 3, "swarm": True, "balancers": 2}
@@ -65,30 +64,6 @@ def writing(lab: Lab) -> Iterator[dict[str, object]]:
     with subprocess.Popen(words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as process:
         yield report
         report.update(json.loads(process.communicate(timeout=60)[0]))
-
-
-def maintain(lab: Lab, *words: str, check: bool = True) -> Completed:
-    words = ("--cluster", str(lab.profile_path), "node", "maintain", *words, "--yes", "--wait-lock", "60")
-    done = lab.hub(*PROGRAM, *words, check=False, timeout=500)
-    assert done.returncode == 0 or not check, done.stdout + done.stderr
-    return done
-
-
-@contextmanager
-def start_maintenance(lab: Lab, *words: str) -> Iterator[subprocess.Popen[str]]:
-    """Start `node maintain` as a background process."""
-    argv = (*PROGRAM, "--cluster", str(lab.profile_path), "node", "maintain", *words, "--yes", "--wait-lock", "60")
-    out = {"stdout": subprocess.PIPE, "stderr": subprocess.STDOUT}
-    with subprocess.Popen(hub_command(lab.paths, argv), text=True, **out) as process:  # type: ignore[call-overload]
-        yield process
-
-
-def boot_id(lab: Lab, n: int) -> str:
-    """Return the node's boot ID, or "" while it is down."""
-    try:
-        return lab.exec(n, "cat", "/proc/sys/kernel/random/boot_id", check=False).stdout
-    except LabError:
-        return ""
 
 
 def leftover_markers(lab: Lab) -> list[str]:

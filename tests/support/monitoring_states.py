@@ -91,6 +91,7 @@ def _central_node_with(**fields: Any) -> MonitoringState:
 
 
 PROBLEM_STATES = {
+    "settings are left on the workstation": replace(healthy_monitoring(), has_unshared_settings=True),
     "the existing Prometheus cannot be read": replace(
         healthy_monitoring(), external_server="metrics:443", external_error="The password was rejected."
     ),

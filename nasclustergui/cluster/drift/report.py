@@ -9,6 +9,7 @@ from functools import partial
 from typing import Any, NamedTuple
 
 from nasclustergui.cluster.drift import node_settings
+from nasclustergui.cluster.drift.local_settings import read_local_settings_drift
 from nasclustergui.cluster.drift.node_settings import not_compared_drift
 from nasclustergui.cluster.drift.recording import RecordedDrift, record_drift, replay_drift
 from nasclustergui.cluster.reboot.drift import unit_drifts
@@ -104,6 +105,7 @@ def _comparisons(session: Session, state: ClusterState) -> Iterator[_Comparison]
         yield _Comparison(subsystem.id, subsystem.name, partial(_subsystem_drift, session, state, subsystem))
     yield _Comparison("nodes", _("Nodes"), lambda job: tuple(node_settings.read_node_drift(session, job)))
     if session.playback is None:
+        yield _Comparison("settings", _("Settings on this workstation"), partial(read_local_settings_drift, session))
         for node in state.nodes.nodes:
             if node.online:
                 name = _("Units on {node}").format(node=node.name)

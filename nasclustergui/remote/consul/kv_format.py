@@ -51,6 +51,12 @@ def require_writable_key(key: str | bytes) -> None:
         raise _invalid_key(key)
 
 
+def require_storable_key(key: str | bytes) -> None:
+    """Like `require_writable_key`, but allow "//" within the key, as in settings that are named after a path."""
+    if not is_addressable(re.sub(rb"(?<=[^/])/+", b"/", to_bytes(key))):
+        raise _invalid_key(key)
+
+
 def _invalid_key(key: str | bytes) -> InvalidInput:
     hint = _("Use a UTF-8 path such as /folder/name, without “//” and without “.” or “..” as a part.")
     return InvalidInput(_("Consul cannot store the key {key}.").format(key=printable(key)), field="key", hint=hint)

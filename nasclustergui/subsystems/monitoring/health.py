@@ -59,6 +59,8 @@ def problems(state: MonitoringState, unreachable: Collection[str]) -> Iterator[P
             action=Action("monitoring.targets", subject="", label=_("Show targets")),
             subject="monitoring",
         )
+    if state.has_unshared_settings:
+        yield _unshared_settings_problem(state)
     yield from delivery_problems(state)
     for node_state in state.nodes:
         if not node_state.unreachable and node_state.node not in unreachable:
@@ -151,6 +153,19 @@ def _is_stopped(node_state: MonitoringNode, name: str) -> bool:
     """
     component = node_state.component(name)
     return node_state.component(ALERTMANAGER).managed and component.managed and not component.running
+
+
+def _unshared_settings_problem(state: MonitoringState) -> Problem:
+    text = _("Alert rules, silences and receivers are now read from {store}.")
+    return Problem(
+        key="monitoring/unshared-settings",
+        severity=Severity.WARN,
+        title=_("The alert settings on this workstation are no longer in effect"),
+        text=text.format(store=state.store.label),
+        todo=(_("Adopt or discard them on the Drift page."),),
+        action=Action("page", subject="drift", label=_("Show drift")),
+        subject="monitoring",
+    )
 
 
 def delivery_problems(state: MonitoringState) -> Iterator[Problem]:

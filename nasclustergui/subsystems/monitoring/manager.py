@@ -390,6 +390,7 @@ class MonitoringManager(Manager[MonitoringState]):
         state = replace(self._state, is_shared=store is not None, store=store or self._state.store)
         try:
             texts = shared_settings.read(self._cluster, KEY_PREFIX, job)
+            unshared = shared_settings.read_local(self._cluster.profile.name, KEY_PREFIX) if store else {}
         except NasError as error:
             return replace(
                 state,
@@ -408,6 +409,7 @@ class MonitoringManager(Manager[MonitoringState]):
             acknowledgements=tuple(acknowledgements.values()),
             receivers=webhooks.conceal_urls(receivers.get("alertmanager", NO_RECEIVERS)),
             store_error="",
+            has_unshared_settings=bool(unshared),
             invalid_keys=tuple(
                 KEY_PREFIX + name for name in (*invalid_rules, *invalid_silences, *invalid_acks, *invalid_receivers)
             ),

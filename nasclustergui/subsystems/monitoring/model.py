@@ -344,6 +344,7 @@ class MonitoringState:
         invalid_keys: Keys of stored settings that cannot be parsed.
         external_server: The name of the existing server in the profile, if any.
         external_error: Why that server could not be read.
+        has_unshared_settings: Whether this workstation still has settings from before the cluster had a store.
     """
 
     nodes: tuple[MonitoringNode, ...] = ()
@@ -363,6 +364,7 @@ class MonitoringState:
     external_server: str = ""
     external_error: str = ""
     store: StoreKind = StoreKind.ETCD
+    has_unshared_settings: bool = False
 
     @property
     def has_prometheus(self) -> bool:

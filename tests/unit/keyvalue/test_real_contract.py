@@ -100,7 +100,7 @@ class Mirror:
         wait_for(is_current, PATIENCE)
 
 
-@pytest.mark.parametrize("name", ["plain", "a b?c=d&e#f%2F+", "Größe/日本", "folder/", ".hidden"])
+@pytest.mark.parametrize("name", ["plain", "a b?c=d&e#f%2F+", "Größe/日本", "folder/", ".hidden", "disk//dev/sda"])
 def test_keys_and_values_are_stored_exactly(store: KeyValueStore, name: str) -> None:
     key = f"/exact/{name}"
     assert store.get(key) is None

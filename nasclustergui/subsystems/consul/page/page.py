@@ -9,10 +9,13 @@ from PySide6.QtCore import Signal
 from PySide6.QtGui import QHideEvent, QShowEvent
 from PySide6.QtWidgets import QComboBox, QWidget
 
+from nasclustergui.core.cluster_lock import LockStatus
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.events import Problem
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
+from nasclustergui.core.store_kind import StoreKind, cluster_store
+from nasclustergui.keyvalue.cluster_lock.view import ClusterLockStatus
 from nasclustergui.subsystems.consul import wording
 from nasclustergui.subsystems.consul.manager import ConsulManager
 from nasclustergui.subsystems.consul.model import ConsulState, TokenAccess
@@ -68,6 +71,9 @@ class ConsulPage(ServicePage):
             for table in (ServicesTable, NodesTable, ServersTable, SessionsTable)
         }
         self.connect_sections(*self.tables.values())
+        self._has_cluster_lock = cluster_store(profile) is StoreKind.CONSUL
+        self.cluster_lock = ClusterLockStatus(lambda: self.command.emit("operation.break"))
+        self.tables[ConsulTab.SESSIONS].add_header(self.cluster_lock)
         self.banner = ProblemBanner()
         self.banner.action_requested.connect(self.command)
         tabs = [Tab(tab, title, self.tables[tab]) for tab, title in tab_titles().items()]
@@ -99,6 +105,9 @@ class ConsulPage(ServicePage):
         super().set_problems(problems)
         general = (problem for problem in problems if not problem.key.startswith(_PROBLEMS_WITHOUT_BANNER))
         self.banner.show_problem(next(general, None))
+
+    def set_lock(self, view: LockStatus) -> None:
+        self.cluster_lock.set_view(view)
 
     def create_new(self) -> None:
         if self.register_button.isEnabled():
@@ -186,6 +195,7 @@ class ConsulPage(ServicePage):
     # ---- Display
 
     def _update_view(self) -> None:
+        self.cluster_lock.setVisible(self._has_cluster_lock and not self.datacenter)
         state, error = self._readings[self.datacenter]
         if error is not None:
             self.set_subtitle(_("API unavailable"))

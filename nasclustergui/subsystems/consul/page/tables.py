@@ -6,6 +6,8 @@ from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
 
+from PySide6.QtWidgets import QBoxLayout, QWidget
+
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
@@ -53,6 +55,13 @@ class ConsulTable(ActionTable):
 
     def build_rows(self, state: ConsulState, stale: bool) -> list[Row]:
         raise NotImplementedError
+
+    def add_header(self, widget: QWidget) -> None:
+        """Show a widget above the table, also while that is empty."""
+        layout = self.layout()
+        assert isinstance(layout, QBoxLayout)
+        layout.insertWidget(0, widget)
+        layout.setStretch(1, 1)
 
     def clear(self) -> None:
         """Forget the rows, which belong to another datacenter."""
