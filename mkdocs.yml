@@ -74,6 +74,7 @@ nav:
           - user/configuration/coordination.md
           - user/configuration/access-control.md
           - user/configuration/certificates.md
+          - user/configuration/cluster-store.md
       - Monitoring:
           - user/monitoring/prometheus.md
           - user/monitoring/existing-servers.md
@@ -153,6 +154,7 @@ nav:
           - de/configuration/coordination.md
           - de/configuration/access-control.md
           - de/configuration/certificates.md
+          - de/configuration/cluster-store.md
       - Überwachung:
           - de/monitoring/prometheus.md
           - de/monitoring/existing-servers.md
@@ -197,6 +199,7 @@ nav:
           - design/drbd.md
           - design/smb-cluster.md
           - design/etcd.md
+          - design/key-value.md
           - design/gluster-facts.md
           - design/gluster.md
           - design/impact.md
