@@ -1,6 +1,6 @@
-"""When a service gets more tasks or fewer: the engine on the nodes decides by this, and the app tells what would be.
+"""Decide how many replicas a service should have. Used by the engine on the nodes and by the application's preview.
 
-Pure, and made of Python's own library alone. A policy is a mapping with the names of the app's `Policy`.
+Pure functions that need only the standard library. A policy is a `ScalingPolicy` in its stored form.
 """
 
 from __future__ import annotations
@@ -11,25 +11,30 @@ from itertools import pairwise
 from typing import Any, NamedTuple
 
 HOUR = 3600.0
-AGAIN = 60.0  # seconds after which a change is tried again that Docker refused or somebody took back
+RETRY_SECONDS = 60.0  # seconds before a change that failed or was reverted is tried again
 
 
 class Change(NamedTuple):
-    """An earlier decision about the service. `observed`: nothing came of it."""
+    """An earlier change of the replica count. `only_observed` means that it was recorded but not applied."""
 
     at: float
     before: int
     after: int
-    observed: bool = False
+    only_observed: bool = False
 
 
-class Verdict(NamedTuple):
-    """How many tasks there shall be, and why.
+class Evaluation(NamedTuple):
+    """The result of evaluating a policy. The field names and codes are stored, so they cannot change.
 
     Attributes:
-        why: "high", "low", "minimum", "maximum" change something; nothing does "fine", "soon" (not for long enough),
-            "cooldown", "flap" (with fewer tasks it would soon need more), "full", "least", "told", "off", "blind".
-        value, limit: what was measured, and what it was compared with. seconds: for so long, or still to wait.
+        after: The replica count that the service should have.
+        why: The reason for a change: "high", "low", "minimum" or "maximum". Or the reason for none: "fine" (within the
+            thresholds), "soon" (not beyond one for long enough), "cooldown", "flap" (fewer replicas would exceed the
+            upper threshold), "full" (at the maximum), "least" (at the minimum), "told" (already recorded), "off"
+            (scaled to zero) or "blind" (no measurements).
+        value: The measured value.
+        limit: The threshold that it was compared with.
+        seconds: How long the threshold has been crossed, or how long there is still to wait.
     """
 
     after: int
@@ -41,90 +46,110 @@ class Verdict(NamedTuple):
 
 def decide(
     policy: Mapping[str, Any],
-    past: Sequence[tuple[float, float]],
-    tasks: int,
+    history: Sequence[tuple[float, float]],
+    replicas: int,
     changes: Sequence[Change],
     now: float,
-    gap: float = 30.0,
-) -> Verdict:
-    """`past`: (Unix time, value), oldest first; what lies further apart than `gap` seconds tells nothing together.
+    max_gap: float = 30.0,
+) -> Evaluation:
+    """Evaluate a policy, taking the cooldown after earlier changes into account.
 
-    `tasks`: what the service has now. `changes`: its newest ones, oldest first.
+    Args:
+        history: The (Unix time, value) measurements, oldest first.
+        replicas: The current replica count.
+        changes: The service's recent changes, oldest first.
+        max_gap: Measurements that are more seconds apart do not count as continuous.
     """
-    wish = _wish(policy, past, tasks, now, gap)
-    if not policy["observe"]:  # nothing came of those from when it only observed: they hold nothing up
-        changes = [change for change in changes if not change.observed]
-    if wish.after == tasks or not changes:
-        return wish
+    desired = _evaluate_load(policy, history, replicas, now, max_gap)
+    if not policy["observe"]:  # decisions from observe mode start no cooldown
+        changes = [change for change in changes if not change.only_observed]
+    if desired.after == replicas or not changes:
+        return desired
     last = changes[-1]
-    quiet = abs(now - last.at)  # whoever decided may have another clock
-    if (last.before, last.after) == (tasks, wish.after) and quiet < (HOUR if last.observed else AGAIN):
-        return wish._replace(after=tasks, why="told")
-    if wish.why in ("minimum", "maximum"):
-        return wish
-    wait = policy["cooldown"]
-    if wish.after < tasks:  # too many tasks cost little: the more it went to and fro, the longer they stay
-        wait *= 2 ** min(_turns([change for change in changes if now - change.at < HOUR]), 3)
-    return wish if quiet >= wait else wish._replace(after=tasks, why="cooldown", seconds=wait - quiet)
+    elapsed = abs(now - last.at)  # the previous leader's clock may differ
+    if (last.before, last.after) == (replicas, desired.after) and elapsed < (
+        HOUR if last.only_observed else RETRY_SECONDS
+    ):
+        return desired._replace(after=replicas, why="told")
+    if desired.why in ("minimum", "maximum"):
+        return desired
+    cooldown = policy["cooldown"]
+    if desired.after < replicas:  # spare replicas cost little, so keep them longer after flapping
+        cooldown *= 2 ** min(_count_reversals([change for change in changes if now - change.at < HOUR]), 3)
+    return (
+        desired if elapsed >= cooldown else desired._replace(after=replicas, why="cooldown", seconds=cooldown - elapsed)
+    )
 
 
-def bounds(policy: Mapping[str, Any], now: float) -> tuple[int, int]:
-    """The fewest and the most tasks at that time, by this machine's clock."""
-    there = time.localtime(now)
-    minute, yesterday = there.tm_hour * 60 + there.tm_min, (there.tm_wday - 1) % 7
-    for hours in policy["hours"]:
-        days, begins, ends = hours["days"], hours["begins"], hours["ends"]
-        over_night = ends <= begins
-        today = there.tm_wday in days and begins <= minute and (over_night or minute < ends)
-        if today or (over_night and yesterday in days and minute < ends):
-            return hours["minimum"], hours["maximum"]
+def replica_limits(policy: Mapping[str, Any], now: float) -> tuple[int, int]:
+    """Return the minimum and maximum replica count at that time, in this machine's time zone."""
+    local_time = time.localtime(now)
+    minute = local_time.tm_hour * 60 + local_time.tm_min
+    yesterday = (local_time.tm_wday - 1) % 7
+    for period in policy["hours"]:
+        days = period["days"]
+        begins = period["begins"]
+        ends = period["ends"]
+        is_overnight = ends <= begins
+        today = local_time.tm_wday in days and begins <= minute and (is_overnight or minute < ends)
+        if today or (is_overnight and yesterday in days and minute < ends):
+            return period["minimum"], period["maximum"]
     return policy["minimum"], policy["maximum"]
 
 
-def _wish(
-    policy: Mapping[str, Any], past: Sequence[tuple[float, float]], tasks: int, now: float, gap: float
-) -> Verdict:
-    """As if nothing had been changed before."""
-    if tasks == 0:
-        return Verdict(0, "off")  # somebody stopped it, and that holds
-    fewest, most = bounds(policy, now)
-    if tasks < fewest:
-        return Verdict(fewest, "minimum", tasks, fewest)
-    if tasks > most:
-        return Verdict(max(most, fewest), "maximum", tasks, most)
-    if not past or now - past[-1][0] > gap:
-        return Verdict(tasks, "blind")
-    value, high, low = past[-1][1], policy["high"], policy["low"]
+def _evaluate_load(
+    policy: Mapping[str, Any], history: Sequence[tuple[float, float]], replicas: int, now: float, max_gap: float
+) -> Evaluation:
+    """Evaluate a policy without regard to earlier changes."""
+    if replicas == 0:
+        return Evaluation(0, "off")  # it was stopped on purpose
+    minimum, maximum = replica_limits(policy, now)
+    if replicas < minimum:
+        return Evaluation(minimum, "minimum", replicas, minimum)
+    if replicas > maximum:
+        return Evaluation(max(maximum, minimum), "maximum", replicas, maximum)
+    if not history or now - history[-1][0] > max_gap:
+        return Evaluation(replicas, "blind")
+    value = history[-1][1]
+    high = policy["high"]
+    low = policy["low"]
     if low <= value <= high:
-        return Verdict(tasks, "fine", value, high)
+        return Evaluation(replicas, "fine", value, high)
     above = value > high
     limit = high if above else low
-    held = _held(past, limit, above, gap, policy["seconds"])
-    if held < policy["seconds"]:
-        return Verdict(tasks, "soon", value, limit, policy["seconds"] - held)
+    duration = _seconds_beyond(history, limit, above=above, max_gap=max_gap, required=policy["seconds"])
+    if duration < policy["seconds"]:
+        return Evaluation(replicas, "soon", value, limit, policy["seconds"] - duration)
     if above:
-        after = min(tasks + policy["step"], most)
-        return Verdict(after, "high" if after > tasks else "full", value, limit, held)
-    after = max(tasks - policy["step"], fewest)
-    enough = int(value * tasks / high) + 1 if high > 0 else tasks  # with fewer it would be above the other limit
-    if after < tasks <= enough:
-        return Verdict(tasks, "flap", value * tasks / after, high, held)
-    after = max(after, enough)
-    return Verdict(after, "low", value, limit, held) if after < tasks else Verdict(tasks, "least", value, limit, held)
+        after = min(replicas + policy["step"], maximum)
+        return Evaluation(after, "high" if after > replicas else "full", value, limit, duration)
+    after = max(replicas - policy["step"], minimum)
+    needed = int(value * replicas / high) + 1 if high > 0 else replicas  # to stay below the upper threshold
+    if after < replicas <= needed:
+        return Evaluation(replicas, "flap", value * replicas / after, high, duration)
+    after = max(after, needed)
+    return (
+        Evaluation(after, "low", value, limit, duration)
+        if after < replicas
+        else Evaluation(replicas, "least", value, limit, duration)
+    )
 
 
-def _held(past: Sequence[tuple[float, float]], limit: float, above: bool, gap: float, enough: float) -> float:
-    """For how many seconds it has been beyond the limit without a break; counted until there are enough."""
-    newest = since = past[-1][0]
-    for at, value in reversed(past):
-        if since - at > gap or (value <= limit if above else value >= limit):
+def _seconds_beyond(
+    history: Sequence[tuple[float, float]], limit: float, *, above: bool, max_gap: float, required: float
+) -> float:
+    """Return how long the value has been continuously beyond the limit. Counting stops at `required`."""
+    newest = history[-1][0]
+    since = newest
+    for at, value in reversed(history):
+        if since - at > max_gap or (value <= limit if above else value >= limit):
             break
         since = at
-        if newest - since >= enough:
+        if newest - since >= required:
             break
     return newest - since
 
 
-def _turns(changes: Sequence[Change]) -> int:
-    ways = [change.after > change.before for change in changes]
-    return sum(one is not other for one, other in pairwise(ways))
+def _count_reversals(changes: Sequence[Change]) -> int:
+    directions = [change.after > change.before for change in changes]
+    return sum(earlier != later for earlier, later in pairwise(directions))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 from types import SimpleNamespace
 from typing import Any
 
@@ -16,6 +17,7 @@ from nasclustergui.machines.heartbeat.model import HeartbeatStatus
 from nasclustergui.subsystems.gluster.peers.model import NodeConfig
 from tests.recorded.joining import LOGIN, NODES, inspection, machine, verdict
 from tests.support.node_removal_states import PROFILE, drained, leaving
+from tests.unit.cluster.membership.test_join_consul import consul_inspection
 from tests.unit.cluster.membership.test_leave import drain_facts
 
 
@@ -36,6 +38,9 @@ def examples() -> Iterator[Plan]:
     joined = inspection(heartbeat=HeartbeatStatus(version=1), machine=machine("node5", added_host_names=NODES))
     yield plan_remove_heartbeat(joined, "lab")
     yield plan_undo_join(joined, "lab")
+
+    yield prepare_join(session, verdict(consul_inspection()), LOGIN, Job("plan"))
+    yield plan_remove_heartbeat(replace(consul_inspection(), heartbeat=HeartbeatStatus(version=1)), "lab")
 
     yield plan_drain(drain_facts(), "new fans", "anna@desk", "lab")
     yield plan_undrain(drain_facts(etcd=drained("node3")), "lab")

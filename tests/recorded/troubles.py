@@ -9,6 +9,7 @@ from typing import Any
 
 from nasclustergui.core.errors import ServiceDown, StoreError
 from nasclustergui.core.metrics import FileSystem, Sample
+from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.keyvalue.nodes.model import Drain, Registration
 from nasclustergui.machines.details.model import (
     BlockDevice,
@@ -81,7 +82,8 @@ def _scaling() -> dict[str, ScalingState]:
         "nobody can go by a policy": now,
         "no engine leads": replace(now, engines=tuple(each._replace(is_leader=False) for each in now.engines)),
         "no engine running": replace(now, engines=idle),
-        "scaling status is unavailable": replace(now, etcd_error="No endpoint answers.", invalid_keys=("policies/a",)),
+        "scaling engines use the former store": replace(now, store=StoreKind.CONSUL),
+        "scaling status is unavailable": replace(now, store_error="No endpoint answers.", invalid_keys=("policies/a",)),
         "a node of the Swarm has no engine": replace(
             now, engines=(*now.engines, ScalingEngine("node4", in_swarm=True))
         ),
@@ -261,5 +263,8 @@ def _etcd() -> Iterator[tuple[str, ClusterState]]:
     yield "a node is drained", etcd(drains={"node2": Drain("node2")})
     yield (
         "a maintenance was interrupted",
-        etcd(pending_maintenance={"node2": Drain("node2", "anna@desk", 1000.0, "Reboot node2")}),
+        etcd(
+            stray_heartbeats=("node1",),
+            pending_maintenance={"node2": Drain("node2", "anna@desk", 1000.0, "Reboot node2")},
+        ),
     )

@@ -82,7 +82,9 @@ class NodeFlow(Flow):
         self._open(dialog)
 
     def on_plan_ended(self, job: Job, plan: Plan, error: Exception | None) -> None:
-        """After a future manager has joined, offer to promote it."""
+        """After a future manager has joined, offer to promote it to an etcd member."""
+        if self._session.profile.consul.nodes and not self._session.profile.etcd.endpoints:
+            return
         node = self._joins.get(plan.title, "")
         profile_node = self._session.profile.node(node)
         if error is None and not job.cancelled and profile_node is not None and profile_node.role == NodeRole.MANAGER:

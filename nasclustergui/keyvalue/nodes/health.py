@@ -12,7 +12,12 @@ from nasclustergui.keyvalue.nodes.model import Drain, NodeRecords
 
 
 def node_problems(records: NodeRecords) -> tuple[Problem, ...]:
-    return (*_registration_problems(records), *_drain_problems(records), *_maintenance_problems(records))
+    return (
+        *_registration_problems(records),
+        *_stray_heartbeat_problems(records),
+        *_drain_problems(records),
+        *_maintenance_problems(records),
+    )
 
 
 def _registration_problems(records: NodeRecords) -> Iterator[Problem]:
@@ -56,6 +61,19 @@ def _registration_problems(records: NodeRecords) -> Iterator[Problem]:
             action=action,
             subject=name,
             explained_by=name,  # not shown separately while this node is unreachable
+        )
+
+
+def _stray_heartbeat_problems(records: NodeRecords) -> Iterator[Problem]:
+    if nodes := records.stray_heartbeats:
+        title = _("Heartbeats still go to {store}: {nodes}")
+        yield Problem(
+            key=f"{records.store}/stray-heartbeats",
+            severity=Severity.WARN,
+            title=title.format(store=records.store.label, nodes=summarize_names(nodes)),
+            text=_("The cluster has switched to the other store, in which these nodes are not registered."),
+            todo=(_("Update the heartbeat service on each of them."),),
+            action=Action("node.heartbeat", nodes[0], _("Heartbeat service…")),
         )
 
 

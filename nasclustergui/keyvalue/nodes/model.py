@@ -47,6 +47,7 @@ class NodeRecords:
         last_roles: The role with which each node was last registered.
         drains: By node, as last read.
         pending_maintenance: By node, as last read. It has the format of a drain.
+        stray_heartbeats: The nodes that still register here although the cluster has switched to the other store.
     """
 
     store: StoreKind
@@ -59,6 +60,7 @@ class NodeRecords:
     last_roles: Mapping[str, str] = field(default_factory=dict)
     drains: Mapping[str, Drain] = field(default_factory=dict)
     pending_maintenance: Mapping[str, Drain] = field(default_factory=dict)
+    stray_heartbeats: tuple[str, ...] = ()
 
     @property
     def registered_nodes(self) -> frozenset[str]:

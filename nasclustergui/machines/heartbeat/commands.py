@@ -1,19 +1,19 @@
 """Commands and plan steps that inspect, install and remove the heartbeat service.
 
-The heartbeat is a systemd service on each node that keeps the node registered in etcd, with keys bound to a lease.
-A step's `follow` names what the etcd driver waits for after the command.
+The heartbeat is a systemd service on each node that keeps the node registered in etcd or Consul, under a lease.
+A step's `follow` names what the store's driver waits for after the command.
 """
 
 from __future__ import annotations
 
 import re
 import shlex
-from collections.abc import Iterable, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
 from hashlib import sha256
 
-from nasclustergui.core.command import Command, Result
+from nasclustergui.core.command import Command, Result, Secret
 from nasclustergui.core.errors import NasError, UnexpectedOutput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
@@ -26,6 +26,7 @@ from nasclustergui.core.postcondition import (
     unit_is_active,
     unit_is_enabled,
 )
+from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.machines.heartbeat import files
 from nasclustergui.machines.heartbeat.files import SCRIPT_PATH, SETTINGS_PATH, UNIT, UNIT_PATH
 from nasclustergui.machines.heartbeat.model import HeartbeatLogin, HeartbeatSettings, HeartbeatStatus
@@ -33,6 +34,7 @@ from nasclustergui.machines.scripts import parse_tagged_lines, shell
 from nasclustergui.remote.node import Node, Nodes
 
 PASSWORD_VARIABLE = "ETCDCTL_PASSWORD"
+TOKEN_VARIABLE = "CONSUL_HTTP_TOKEN"
 _AUTH_ERROR = re.compile(r"etcdserver: (?:authentication failed[^\"\n]*|permission denied|user name is empty)")
 
 # The password is filtered out and never leaves the node. Times are in UTC, because local times can be ambiguous.
@@ -52,6 +54,11 @@ if [ -e "$settings" ]; then
 fi
 journalctl -u "$name" -n 8 -o cat --no-pager -q 2>/dev/null | sed 's/^/@log /'
 echo "@end"
+"""
+# Precedes STATUS_SCRIPT, whose own digests are then ignored. The token never leaves the node.
+CONSUL_STATUS_SCRIPT = r"""echo "@digests $(sha256sum "$5" "$1" "$2" 2>/dev/null | cut -d' ' -f1 | tr '\n' ' ')"
+grep -sE '^[A-Z_]+=' "$6" | grep -v '^CONSUL_HTTP_TOKEN=' | sed 's/^/@setting /'
+grep -qs '^CONSUL_HTTP_TOKEN=' "$6" && echo "@password yes"
 """
 
 # The previous file is kept as FILE.old until the next write, for undo. The final rename makes the change atomic.
@@ -82,8 +89,18 @@ timeout 20 etcdctl --command-timeout=12s get --prefix --keys-only --limit=1 "/cl
 
 
 STATUS = shell(STATUS_SCRIPT, SCRIPT_PATH, UNIT_PATH, SETTINGS_PATH, UNIT, timeout=15.0)
+CONSUL_STATUS = shell(
+    CONSUL_STATUS_SCRIPT + STATUS_SCRIPT,
+    files.CONSUL_SCRIPT_PATH,
+    UNIT_PATH,
+    SETTINGS_PATH,
+    UNIT,
+    files.STORE_MODULE_PATH,
+    files.CONSUL_LOGIN_PATH,
+    timeout=15.0,
+)
 START = Command(("sh", "-c", START_SCRIPT))  # enable and (re)start, so that new files take effect
-STOP = Command(("systemctl", "disable", "--now", UNIT))  # disable and stop; the service deletes its own etcd keys
+STOP = Command(("systemctl", "disable", "--now", UNIT))  # disable and stop; the service deletes its own keys
 ENABLE = Command(("systemctl", "enable", "--now", UNIT))  # enable and start with the existing files
 REMOVE = Command(("sh", "-c", REMOVE_SCRIPT))  # delete the script, unit and settings
 
@@ -101,8 +118,12 @@ def write_settings(settings: HeartbeatSettings) -> Command:
 
 def settings_text(settings: HeartbeatSettings) -> str:
     """Return the settings file in shell syntax, without the password."""
-    lines = (f"{name}={shlex.quote(value)}" for name, value in settings_values(settings).items())
-    return "# Written by NAS Cluster GUI for /usr/local/lib/nascluster/heartbeat.sh\n" + "\n".join(lines) + "\n"
+    script = SCRIPT_PATH if settings.store is StoreKind.ETCD else files.CONSUL_SCRIPT_PATH
+    return f"# Written by NAS Cluster GUI for {script}\n{_assignments(settings_values(settings))}"
+
+
+def _assignments(values: Mapping[str, str]) -> str:
+    return "".join(f"{name}={shlex.quote(value)}\n" for name, value in values.items())
 
 
 def settings_values(settings: HeartbeatSettings) -> dict[str, str]:
@@ -113,6 +134,7 @@ def settings_values(settings: HeartbeatSettings) -> dict[str, str]:
         "NODE_IP": settings.ip,
         "NODE_ROLE": settings.role,
         "HEARTBEAT_TTL": str(settings.ttl),
+        "HEARTBEAT_STORE": "" if settings.store is StoreKind.ETCD else settings.store.value,
         "ETCDCTL_ENDPOINTS": ",".join(settings.endpoints),
         "ETCDCTL_CACERT": login.ca,
         "ETCDCTL_CERT": login.cert,
@@ -170,7 +192,8 @@ def requires_user(login_error: str) -> bool:
 
 def read_heartbeat(node: Node, job: Job) -> HeartbeatStatus:
     """Read the status of the heartbeat service. Raises NodeError or UnexpectedOutput."""
-    return parse_status(node.name, node.run(STATUS, job))
+    status = parse_status(node.name, node.run(STATUS, job))
+    return status if status.store is StoreKind.ETCD else parse_status(node.name, node.run(CONSUL_STATUS, job))
 
 
 def read_heartbeats(nodes: Nodes, names: Iterable[str], job: Job) -> dict[str, HeartbeatStatus | NasError]:
@@ -214,42 +237,79 @@ def install_steps(node: str, settings: HeartbeatSettings, status: HeartbeatStatu
 
     `ca` is etcd's CA certificate in PEM format, if the node doesn't have it yet.
     """
-    steps = []
-    if not status.files_up_to_date and not status.is_newer:
-        steps += [
-            verified_write_step(
-                node, title=_("Install the heartbeat script"), path=SCRIPT_PATH, text=files.script_text(), mode="755"
-            ),
-            verified_write_step(node, _("Install the heartbeat's systemd unit"), UNIT_PATH, files.unit_text()),
-        ]
+    steps: list[Step] = []
+    if status.store is not settings.store or not (status.files_up_to_date or status.is_newer):
+        steps += _program_steps(node, settings.store)
     if ca:
         steps.append(verified_write_step(node, _("Install etcd's CA certificate"), files.CA_PATH, ca))
     step = write_step(
         node, _("Write the heartbeat settings (readable by root only)"), SETTINGS_PATH, write_settings(settings)
     )
     steps.append(step.verified_by(_file_has_content(SETTINGS_PATH, settings_text(settings), password_follows=True)))
-    return (*steps, start_step(node, status.running))
+    return (*steps, start_step(node, status.running, settings.store))
 
 
-def start_step(node: str, was_running: bool = False) -> Step:
-    """Return the step that starts the service and waits until the node's keys are in etcd."""
+def _program_steps(node: str, store: StoreKind) -> Iterator[Step]:
+    if store is StoreKind.CONSUL:
+        for path, text in files.consul_files().items():
+            yield verified_write_step(node, _("Write {file}").format(file=path.rpartition("/")[2]), path, text)
+    else:
+        yield verified_write_step(node, _("Install the heartbeat script"), SCRIPT_PATH, files.script_text(), mode="755")
+        yield verified_write_step(node, _("Install the heartbeat's systemd unit"), UNIT_PATH, files.unit_text())
+
+
+def write_consul_login_step(node: str, values: Mapping[str, str], token: Secret | None, *, keep_token: bool) -> Step:
+    """Return the step that writes how the node's services reach Consul. The token is passed on standard input."""
+    path = files.CONSUL_LOGIN_PATH
+    text = f"# Written by NAS Cluster GUI for its services on this node\n{_assignments(values)}"
+    script = WRITE_SCRIPT.replace(PASSWORD_VARIABLE, TOKEN_VARIABLE)
+    secret = token.quoted(f"{TOKEN_VARIABLE}=") if token else None
+    command = shell(script, path, "600", "keep" if keep_token else "", stdin=text.encode(), secret=secret)
+    step = write_step(node, _("Write the Consul login (readable by root only)"), path, command)
+    return step.verified_by(_file_has_content(path, text, password_follows=True))
+
+
+def delete_consul_login_step(node: str) -> Step:
+    path = files.CONSUL_LOGIN_PATH
+    command = Command(("rm", "-f", "--", path, f"{path}.old"))
+    step = Step(
+        title=_("Delete the Consul login"),
+        node=node,
+        command=command,
+        driver="nodes",
+        risk=Risk.CAUTION,
+        undo_text=_("Undo: reinstall the heartbeat"),
+    )
+    return step.verified_by(command_succeeds(_("The Consul login is deleted"), Command(("test", "!", "-e", path))))
+
+
+def start_step(node: str, was_running: bool = False, store: StoreKind = StoreKind.ETCD) -> Step:
+    """Return the step that starts the service and waits until the node's keys are in the store."""
     title = _("Start the heartbeat and wait until {node} is registered").format(node=node)
     undo_text, undo = (_("The heartbeat keeps running"), None) if was_running else (_("Undo: stop it"), STOP)
-    step = Step(title=title, node=node, command=START, driver="etcd", risk=Risk.SAFE, undo_text=undo_text, undo=undo)
+    step = Step(
+        title=title, node=node, command=START, driver=store.value, risk=Risk.SAFE, undo_text=undo_text, undo=undo
+    )
     step = replace(step, follow="node_registered", args={"name": node})
-    registered = observed_by_follow(_("{node} is registered in etcd").format(node=node))
+    registered = observed_by_follow(_("{node} is registered in {store}").format(node=node, store=store.label))
     return step.verified_by(
         registered, unit_is_active(UNIT), unit_is_enabled(UNIT), undo=[_is_stopped()] if undo else []
     )
 
 
-def removal_steps(node: str) -> tuple[Step, ...]:
+def removal_steps(node: str, store: StoreKind = StoreKind.ETCD) -> tuple[Step, ...]:
     stop_title = _("Stop the heartbeat on {node}").format(node=node)
     undo_text = _("Undo: start it")
     delete_title = _("Delete the heartbeat's script, unit and settings")
     reinstall_text = _("Undo: reinstall the heartbeat")
     stop_step = Step(
-        title=stop_title, node=node, command=STOP, driver="etcd", risk=Risk.CAUTION, undo_text=undo_text, undo=ENABLE
+        title=stop_title,
+        node=node,
+        command=STOP,
+        driver=store.value,
+        risk=Risk.CAUTION,
+        undo_text=undo_text,
+        undo=ENABLE,
     )
     stop_step = replace(stop_step, follow="node_unregistered", args={"name": node})
     unregistered = observed_by_follow(_("{node} is no longer registered").format(node=node))

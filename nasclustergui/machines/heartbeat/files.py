@@ -1,6 +1,6 @@
 """The files that make up the heartbeat on a node: script, systemd unit and settings.
 
-The heartbeat is a service that keeps the node registered in etcd for as long as it is up.
+The heartbeat is a service that keeps the node registered in etcd or Consul for as long as it is up.
 """
 
 from __future__ import annotations
@@ -10,12 +10,16 @@ import re
 from functools import cache
 
 from nasclustergui.core.resources import resource, resource_text
+from nasclustergui.core.store_kind import StoreKind
 
 RESOURCES = resource("heartbeat")
 UNIT = "nascluster-heartbeat"
 SCRIPT_PATH = "/usr/local/lib/nascluster/heartbeat.sh"
 UNIT_PATH = f"/etc/systemd/system/{UNIT}.service"
 SETTINGS_PATH = "/etc/nascluster/heartbeat.env"
+CONSUL_SCRIPT_PATH = "/usr/local/lib/nascluster/heartbeat.py"
+STORE_MODULE_PATH = "/usr/local/lib/nascluster/cluster_store.py"
+CONSUL_LOGIN_PATH = "/etc/nascluster/consul.env"  # shared by all of the application's services on the node
 CA_PATH = "/etc/nascluster/etcd-ca.crt"
 # Stored next to the heartbeat's settings, so that they are removed with it.
 CERTIFICATE_PATH = "/etc/nascluster/etcd-client.crt"
@@ -33,10 +37,24 @@ def unit_text() -> str:
     return resource_text("heartbeat", f"{UNIT}.service")
 
 
+def store_module_text() -> str:
+    """Return the Python module through which services on the nodes use etcd or Consul."""
+    return resource_text("cluster_store", "cluster_store.py")
+
+
+def consul_files() -> dict[str, str]:
+    """Return the files of the heartbeat for Consul, as path → content."""
+    return {
+        STORE_MODULE_PATH: store_module_text(),
+        CONSUL_SCRIPT_PATH: resource_text("heartbeat", "heartbeat.py"),
+        UNIT_PATH: resource_text("heartbeat", f"{UNIT}-consul.service"),
+    }
+
+
 @cache
-def version() -> int:
+def version(store: StoreKind = StoreKind.ETCD) -> int:
     """Return the version of the bundled script, which is given in its second line."""
-    match = _VERSION_PATTERN.search(script_text())
+    match = _VERSION_PATTERN.search(script_text() if store is StoreKind.ETCD else consul_files()[CONSUL_SCRIPT_PATH])
     assert match is not None
     return int(match[1])
 
@@ -49,6 +67,7 @@ def digests() -> tuple[str, str]:
 
 
 def are_up_to_date(installed: tuple[str, ...]) -> bool:
-    """Return whether the digests of a node's script and unit are those of the bundled version."""
+    """Return whether the digests of a node's files are those of the bundled version."""
     script, unit = digests()
-    return installed in ((script, unit), (_EQUIVALENT_SCRIPTS.get(version(), script), unit))
+    for_consul = tuple(hashlib.sha256(text.encode()).hexdigest() for text in consul_files().values())
+    return installed in (for_consul, (script, unit), (_EQUIVALENT_SCRIPTS.get(version(), script), unit))

@@ -1,4 +1,4 @@
-"""Settings and status of a node's heartbeat, the service that keeps the node registered in etcd."""
+"""Settings and status of a node's heartbeat, the service that keeps the node registered in etcd or Consul."""
 
 from __future__ import annotations
 
@@ -6,19 +6,22 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 
 from nasclustergui.core.command import Secret
+from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.stored import stored_as
 from nasclustergui.machines.heartbeat.files import version
 
-TTL = 30  # seconds until etcd drops a silent node; the heartbeat renews the lease every TTL / 3
+HEARTBEAT_ROLE = "heartbeat"  # the etcd role of the heartbeats' users, whose logins other node services share
+TTL = 30  # seconds until the store drops a silent node; the heartbeat renews the lease every TTL / 3
 
 
 @dataclass(frozen=True)
 class HeartbeatLogin:
-    """The heartbeat's etcd credentials: certificate paths on the node, plus a user if certificates are not enough.
+    """The heartbeat's credentials. For etcd: certificate paths on the node, plus a user if those are not enough.
 
     Attributes:
         password: None if there is no user, or if `keep_password` is set.
         keep_password: Keep the password that is already stored on the node.
+        token: For Consul, an existing ACL token to use instead of creating one.
     """
 
     ca: str = ""
@@ -27,6 +30,7 @@ class HeartbeatLogin:
     user: str = ""
     password: Secret | None = field(default=None, repr=False)
     keep_password: bool = False
+    token: Secret | None = field(default=None, repr=False)
 
 
 @dataclass(frozen=True)
@@ -42,6 +46,7 @@ class HeartbeatSettings:
     endpoints: tuple[str, ...]
     login: HeartbeatLogin = field(default_factory=HeartbeatLogin)
     ttl: int = TTL
+    store: StoreKind = StoreKind.ETCD
 
 
 @stored_as(files_up_to_date="current", settings="values")
@@ -57,7 +62,7 @@ class HeartbeatStatus:
         since: Unix time of its last start, or None if it is not running.
         restarts: How often systemd has restarted it.
         settings: Its settings by name, without the password.
-        has_password: Whether the settings include a password.
+        has_password: Whether the settings include a password or token.
         log_lines: Its most recent log lines, oldest first.
     """
 
@@ -76,6 +81,11 @@ class HeartbeatStatus:
         return self.version is not None and bool(self.settings)
 
     @property
+    def store(self) -> StoreKind:
+        """The store that it was installed for."""
+        return StoreKind.CONSUL if self.settings.get("HEARTBEAT_STORE") == StoreKind.CONSUL else StoreKind.ETCD
+
+    @property
     def running(self) -> bool:
         """Whether the service is both active and enabled."""
         return self.active_state == "active" and self.enabled
@@ -88,11 +98,12 @@ class HeartbeatStatus:
     @property
     def is_newer(self) -> bool:
         """Whether it was installed by a newer version of the application."""
-        return self.version is not None and self.version > version()
+        return self.version is not None and self.version > version(self.store)
 
     @property
     def endpoints(self) -> tuple[str, ...]:
-        return tuple(url for url in self.settings.get("ETCDCTL_ENDPOINTS", "").split(",") if url)
+        variable = "ETCDCTL_ENDPOINTS" if self.store is StoreKind.ETCD else "CONSUL_HTTP_ADDR"
+        return tuple(url for url in self.settings.get(variable, "").split(",") if url)
 
     @property
     def login(self) -> HeartbeatLogin:

@@ -14,4 +14,5 @@ DRIVERS = DriverTables(
     "sessions.driver",
     "snapshots.driver",
     "coordination.driver",
+    "membership.driver",
 )

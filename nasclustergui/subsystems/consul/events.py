@@ -6,6 +6,7 @@ from collections.abc import Iterator
 
 from nasclustergui.core.events import Event, Severity
 from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.keyvalue.nodes.health import node_events
 from nasclustergui.subsystems.consul import wording
 from nasclustergui.subsystems.consul.model import SERVER_SERVICE, ConsulState
 
@@ -13,7 +14,12 @@ from nasclustergui.subsystems.consul.model import SERVER_SERVICE, ConsulState
 def events(before: ConsulState, state: ConsulState) -> tuple[Event, ...]:
     if before.access != state.access:  # Another token shows other entries, although nothing has happened.
         return ()
-    return (*_leader_events(before, state), *_member_events(before, state), *_service_events(before, state))
+    return (
+        *_leader_events(before, state),
+        *_member_events(before, state),
+        *_service_events(before, state),
+        *node_events(before.node_records, state.node_records, state.read_at),
+    )
 
 
 def _leader_events(before: ConsulState, state: ConsulState) -> Iterator[Event]:

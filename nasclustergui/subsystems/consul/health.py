@@ -8,6 +8,7 @@ from dataclasses import replace
 from nasclustergui.core.events import Action, Problem, Severity, Urgency
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.state_cache import cached_while_unchanged
+from nasclustergui.keyvalue.nodes.health import node_problems
 from nasclustergui.subsystems.consul import wording
 from nasclustergui.subsystems.consul.model import (
     SERF_CHECK,
@@ -25,7 +26,7 @@ MAX_OUTPUT_LENGTH = 200
 
 
 def problems(state: ConsulState, _unreachable: Collection[str]) -> tuple[Problem, ...]:
-    return _datacenter_problems(state)
+    return (*_datacenter_problems(state), *node_problems(state.node_records))
 
 
 @cached_while_unchanged

@@ -13,6 +13,8 @@ from nasclustergui.core.parallel import gather
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import Reader, Replanner
+from nasclustergui.core.store_kind import StoreKind
+from nasclustergui.keyvalue.nodes.model import NodeRecords
 from nasclustergui.keyvalue.transactions import verify_txn
 from nasclustergui.local.credentials import Credentials
 from nasclustergui.recording.states import recorded
@@ -24,6 +26,7 @@ from nasclustergui.remote.node import run_checked
 from nasclustergui.subsystem import Cluster, Manager
 from nasclustergui.subsystems.consul.coordination.stores import ConsulStores
 from nasclustergui.subsystems.consul.drivers import DRIVERS
+from nasclustergui.subsystems.consul.membership.records import read_node_records
 from nasclustergui.subsystems.consul.model import AclResource, ConsulCheck, ConsulSession, ConsulState, TokenAccess
 from nasclustergui.subsystems.consul.node_matching import with_profile_nodes
 from nasclustergui.subsystems.consul.read import DatacenterReader, read_access, read_agent_checks, read_locks
@@ -41,6 +44,7 @@ class ConsulManager(Manager[ConsulState]):
         self._client = client or cluster_client(lambda: cluster.profile, cluster.nodes)
         self.stores = ConsulStores(cluster, lambda: self.client)
         self._readers: dict[str, DatacenterReader] = {}
+        self._node_records = NodeRecords(StoreKind.CONSUL)
         self._node_addresses: dict[str, list[str]] = {}
 
     @property
@@ -69,7 +73,10 @@ class ConsulManager(Manager[ConsulState]):
 
     @recorded
     def _read(self, job: Job) -> ConsulState:
-        return self.read_datacenter("", job)
+        state = self.read_datacenter("", job)
+        records = read_node_records(self._node_records, state, self.cluster.profile, self.key_value_store(), job)
+        self._node_records = records
+        return replace(state, node_records=records)
 
     def read_datacenter(self, name: str, job: Job) -> ConsulState:
         """Read any datacenter, or the profile's own for "". The result is not recorded."""

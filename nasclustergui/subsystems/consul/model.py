@@ -3,9 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from enum import StrEnum
 from functools import cached_property
+
+from nasclustergui.core.store_kind import StoreKind
+from nasclustergui.keyvalue.nodes.model import NodeRecords
 
 SERF_CHECK = "serfHealth"
 NODE_MAINTENANCE_CHECK = "_node_maintenance"
@@ -221,6 +224,7 @@ class ConsulState:
         has_leader: If not, the instances, checks and sessions are the last that a server knew.
         bootstrap_expect: The number of servers with which the datacenter was set up, or 0.
         absent_agents: Nodes of the profile's Consul section that Consul does not know.
+        node_records: The heartbeats, drains and maintenance of the cluster's nodes.
     """
 
     datacenter: str = ""
@@ -235,6 +239,7 @@ class ConsulState:
     absent_agents: tuple[str, ...] = ()
     instances: tuple[ConsulInstance, ...] = ()
     sessions: tuple[ConsulSession, ...] = ()
+    node_records: NodeRecords = field(default_factory=lambda: NodeRecords(StoreKind.CONSUL))
     read_at: float = 0.0
 
     @cached_property

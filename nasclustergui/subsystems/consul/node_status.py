@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator
 
 from nasclustergui.core.i18n import _
-from nasclustergui.core.profile import Profile
+from nasclustergui.core.profile import NodeRole, Profile
+from nasclustergui.keyvalue.nodes.hooks import drain_components, drain_notes, missing_heartbeats, registered_roles
 from nasclustergui.machines.model import NodeState
-from nasclustergui.subsystem import NodeComponent
+from nasclustergui.subsystem import NodeComponent, Role
 from nasclustergui.subsystems.consul import wording
 from nasclustergui.subsystems.consul.model import ConsulState
 
@@ -40,6 +41,25 @@ def node_components(state: ConsulState, _profile: Profile) -> Iterator[NodeCompo
             blocker = _("{node} is a Consul server: remove it there first.").format(node=node.profile_node)
             component = component._replace(removal_blocker=blocker)
         yield component
+    yield from drain_components(state.node_records)
+
+
+def roles(state: ConsulState) -> dict[str, Role]:
+    """Return the registered roles, if the nodes register in Consul. A server that never did is a manager."""
+    if not state.node_records.expected_nodes:
+        return {}
+    servers = {server.profile_node: Role(NodeRole.MANAGER) for server in state.voters if server.profile_node}
+    leader = state.leader.profile_node if state.leader else ""
+    by_node = servers | registered_roles(state.node_records)
+    return {node: role._replace(is_leader=node == leader) for node, role in by_node.items()}
+
+
+def drained_nodes(state: ConsulState) -> dict[str, str]:
+    return drain_notes(state.node_records)
+
+
+def incomplete_nodes(state: ConsulState, _profile: Profile) -> dict[str, str]:
+    return missing_heartbeats(state.node_records)
 
 
 def online_nodes(state: ConsulState) -> frozenset[str]:

@@ -83,7 +83,8 @@ class EtcdManager:
         records, error = refresh_records(self._records, self._client, job, has_leader=bool(leader) or hidden)
         self._records = records
         if not self._holds_cluster_keys():
-            records = NodeRecords(StoreKind.ETCD, login_refused=records.login_refused)
+            stray = tuple(name for name in self._expected_nodes if name in records.registered_nodes)
+            records = NodeRecords(StoreKind.ETCD, stray_heartbeats=stray, login_refused=records.login_refused)
         hidden_leader = hidden and not leader and not (error is not None and _NO_LEADER in error.details)
         listed_alarms = self._alarm_cache.current(self.store, job) if hidden and (leader or hidden_leader) else ()
         alarms = _merge_alarms(statuses, listed_alarms, {member.id: member.label for member in members})
@@ -103,6 +104,7 @@ class EtcdManager:
             members_hidden=infos is None,
             alarms_hidden=hidden and self._alarm_cache.hidden,
             leader_requires_root=hidden_leader,
+            stray_heartbeats=records.stray_heartbeats,
         )
 
     def watch(self, on_change: Callable[[], None]) -> KeyWatch:

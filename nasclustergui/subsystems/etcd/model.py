@@ -127,6 +127,7 @@ class EtcdState:
     members_hidden: bool = False  # only root may list the members
     alarms_hidden: bool = False  # only root may list the alarms
     leader_requires_root: bool = False  # there is a leader, but only root may see which member it is
+    stray_heartbeats: tuple[str, ...] = ()  # see `NodeRecords`
 
     @property
     def leader(self) -> Member | None:
@@ -164,6 +165,7 @@ class EtcdState:
             last_roles=self.last_roles,
             drains=self.drains,
             pending_maintenance=self.pending_maintenance,
+            stray_heartbeats=self.stray_heartbeats,
         )
 
 

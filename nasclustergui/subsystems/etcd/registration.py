@@ -10,19 +10,20 @@ from collections.abc import Iterator
 from datetime import datetime
 
 from nasclustergui.core.command import Secret
-from nasclustergui.core.errors import NasError, StoreError
+from nasclustergui.core.errors import StoreError
 from nasclustergui.core.events import Event, Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
+from nasclustergui.keyvalue.nodes.driver import wait_registered, wait_unregistered
 from nasclustergui.keyvalue.nodes.model import NODES_PREFIX
+from nasclustergui.machines.heartbeat.model import HEARTBEAT_ROLE
 from nasclustergui.remote.etcd import users as etcd_users
 from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.remote.etcd.types import EventKind, WatchEvent
 from nasclustergui.subsystems.etcd.access import commands
-from nasclustergui.subsystems.etcd.store import Store, etcd_step, journal_tail, wait_until
+from nasclustergui.subsystems.etcd.store import Store, etcd_step
 
-HEARTBEAT_ROLE = "heartbeat"
 UsersAndRoles = tuple[frozenset[str], frozenset[str]]
 
 
@@ -116,45 +117,8 @@ def _last_heartbeat_at(client: EtcdClient, node: str, revision: int, job: Job) -
         raise
 
 
-REGISTER_TIMEOUT = 45.0  # seconds; the service retries every 2 s, and an offline member delays a try by 8 s
-UNREGISTER_TIMEOUT = 60.0  # a heartbeat that was killed stays registered until its lease expires
-
-
-def is_registered(store: Store, name: str, job: Job) -> bool:
-    """Return whether the node's heartbeat keys exist with a lease. Raises StoreError."""
-    listing = store.client.get_prefix(f"{NODES_PREFIX}{name}/", job=job)
-    return {"status", "last_heartbeat"} <= {kv.name.rpartition("/")[2] for kv in listing.items if kv.lease}
-
-
-def _wait_registered(store: Store, step: Step, job: Job) -> None:
-    name = step.args["name"]
-
-    def timeout_error(_why: str) -> NasError:
-        journal = journal_tail(store, step.node, unit="nascluster-heartbeat", lines=3, job=job)
-        hint = _("The service keeps retrying. Check its journal: journalctl -u nascluster-heartbeat")
-        if journal.strip():
-            hint = _("The service keeps retrying. Its last message: {log}").format(log=journal.strip().splitlines()[-1])
-        text = _("{node} did not register in etcd within {seconds} s.").format(node=name, seconds=int(REGISTER_TIMEOUT))
-        return NasError(text, hint=hint, details=journal)
-
-    waiting_text = _("Waiting for the heartbeat of {node}").format(node=name)
-    wait_until(lambda: "" if is_registered(store, name, job) else waiting_text, REGISTER_TIMEOUT, job, timeout_error)
-
-
-def _wait_unregistered(store: Store, step: Step, job: Job) -> None:
-    name = step.args["name"]
-
-    hint = _("Another process on that node, or on a node with the same name, keeps registering it.")
-    text = _("{node} is still registered in etcd, although its heartbeat was stopped.").format(node=name)
-    waiting_text = _("Waiting for the registration of {node} to expire").format(node=name)
-    timeout_error = NasError(text, hint=hint)
-    wait_until(
-        lambda: waiting_text if is_registered(store, name, job) else "",
-        UNREGISTER_TIMEOUT,
-        job,
-        lambda _why: timeout_error,
-    )
-
-
 # The functions that wait for the work that a step has started, selected by `Step.follow`.
-FOLLOWS = {"node_registered": _wait_registered, "node_unregistered": _wait_unregistered}
+FOLLOWS = {
+    "node_registered": lambda store, step, job: wait_registered(store.client, store.nodes, step, job),
+    "node_unregistered": lambda store, step, job: wait_unregistered(store.client, step, job),
+}

@@ -2,12 +2,10 @@
 
 from __future__ import annotations
 
-import time
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 
 from nasclustergui.core.command import Command, Result, Secret
-from nasclustergui.core.errors import NasError, StoreError
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.remote.etcd.client import EtcdClient
@@ -17,8 +15,6 @@ from nasclustergui.subsystems.etcd.commands.postconditions import postconditions
 from nasclustergui.subsystems.etcd.coordination.holdings import Holdings
 from nasclustergui.subsystems.etcd.keyspace import EtcdKeySpace
 from nasclustergui.subsystems.etcd.model import EtcdState
-
-POLL_INTERVAL = 0.5  # seconds
 
 
 @dataclass(frozen=True)
@@ -50,37 +46,6 @@ Precondition = Callable[[Store, Step, Job], str]
 
 # Waits until the operation that a step started has finished. Raises NasError if it fails.
 Follower = Callable[[Store, Step, Job], None]
-
-
-def wait_until(pending: Callable[[], str], seconds: float, job: Job, timeout_error: Callable[[str], NasError]) -> None:
-    """Poll until `pending` returns "" instead of a description of what is outstanding.
-
-    StoreErrors, such as a brief loss of the leader, are retried. After `seconds`, the error that `timeout_error` builds
-    from the last description is raised.
-    """
-    deadline = time.monotonic() + seconds
-    while True:
-        try:
-            outstanding = pending()
-        except StoreError as error:
-            if time.monotonic() > deadline:
-                raise
-            outstanding = str(error)
-        if not outstanding:
-            return
-        if time.monotonic() > deadline:
-            raise timeout_error(outstanding)
-        job.report(outstanding)
-        job.sleep(POLL_INTERVAL)
-
-
-def journal_tail(store: Store, node: str, unit: str, lines: int, job: Job) -> str:
-    """Return the last lines of a service's journal on a node, or the reason why it is unavailable."""
-    argv = ("journalctl", "-u", unit, "-n", str(lines), "-o", "cat", "--no-pager", "-q")
-    try:
-        return store.nodes[node].run(Command(argv, timeout=10.0), job).stdout
-    except NasError as error:
-        return str(error)
 
 
 DRIVER = "etcd"  # the ID of the subsystem that runs these steps

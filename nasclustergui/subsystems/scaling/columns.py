@@ -136,7 +136,7 @@ def _engine_badge(engine: ScalingEngine) -> tuple[str, str]:
     if not engine.running:
         return DisplayState.WARNING, _("Stopped")
     if not engine.reported_at:
-        return DisplayState.WARNING, _("Not reporting")  # It has not reported to etcd
+        return DisplayState.WARNING, _("Not reporting")
     if not engine.up_to_date:
         return DisplayState.INFO, _("Other version")
     if engine.is_leader:

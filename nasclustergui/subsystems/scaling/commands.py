@@ -10,6 +10,8 @@ from nasclustergui.core.command import Command, Result
 from nasclustergui.core.i18n import _
 from nasclustergui.core.postcondition import Postcondition, command_succeeds
 from nasclustergui.core.resources import resource_text
+from nasclustergui.core.store_kind import StoreKind
+from nasclustergui.machines.heartbeat.files import store_module_text
 from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
 from nasclustergui.subsystems.scaling.model import ScalingEngine
 
@@ -20,51 +22,61 @@ _VERSION_PATTERN = re.compile(r"^# nascluster-scaling (\d+)$", re.MULTILINE)
 
 # Prints "@TAG VALUE" lines for `parse_engine_status`. The engine logs in to etcd with the credentials of the node's
 # heartbeat service or with those of the local etcd member; see resources/scaling/nascluster-scaling.service.
-STATUS_SCRIPT = r"""folder=$1; unit=$2; name=$3; heartbeat=/etc/nascluster/heartbeat.env
+# Its login for Consul is also installed with the heartbeat.
+STATUS_SCRIPT = r"""folder=$1; unit=$2; name=$3; store=$4; heartbeat=/etc/nascluster/heartbeat.env
 last_words() { journalctl -u "$name" _COMM=python3 -n 1 -o cat --no-pager -q 2>/dev/null; }
 if [ -e "$folder/engine.py" ]; then
   echo "@version $(sed -n 's/^# nascluster-scaling //p' "$folder/engine.py" | head -n 1)"
-  echo "@digest $(cat "$folder/rules.py" "$folder/engine.py" "$unit" 2>/dev/null | sha256sum | cut -d' ' -f1)"
+  echo "@digest $(cd "$folder" && cat cluster_store.py rules.py engine.py "$unit" 2>/dev/null | sha256sum | cut -c1-64)"
+  grep -qs '^ExecStart=.*engine.py [^ ]* consul$' "$unit" && echo "@uses_consul"
   echo "@active $(systemctl is-active "$name" 2>/dev/null)"
   if systemctl is-active -q "$name"; then systemctl show -p StatusText --value "$name"; else last_words; fi |
     sed 's/^/@error /'
 fi
 echo "@swarm $(docker info --format '{{.Swarm.LocalNodeState}} {{.Swarm.ControlAvailable}}' 2>/dev/null)"
-for program in python3 etcdctl; do command -v "$program" >/dev/null || echo "@lacks $program"; done
-[ -e "$heartbeat" ] || grep -qs '^ETCD_ADVERTISE_CLIENT_URLS=.' /etc/default/etcd || echo "@lacks login"
-grep -Eqs "^ETCDCTL_USER='?heartbeat-" "$heartbeat" && echo "@own_user"
+command -v python3 >/dev/null || echo "@lacks python3"
+if [ "$store" = consul ]; then
+  [ -e /etc/nascluster/consul.env ] || echo "@lacks login"
+else
+  command -v etcdctl >/dev/null || echo "@lacks etcdctl"
+  grep -Eqs '^(ETCDCTL_ENDPOINTS|ETCD_ADVERTISE_CLIENT_URLS)=.' "$heartbeat" /etc/default/etcd || echo "@lacks login"
+  grep -Eqs "^ETCDCTL_USER='?heartbeat-" "$heartbeat" && echo "@own_user"
+fi
 echo "@end"
 """
-# The unit counts as started once etcd and Docker have responded; otherwise its last log line gives the reason.
+# The unit counts as started once the store and Docker have responded; otherwise its last log line gives the reason.
 START_SCRIPT = f"""systemctl daemon-reload && systemctl enable -q {UNIT} && systemctl restart {UNIT} && exit
 journalctl -u {UNIT} _COMM=python3 -n 1 -o cat --no-pager -q >&2; exit 1"""
 REMOVE_SCRIPT = f"rm -rf {UNIT_PATH} {UNIT_PATH}.old {INSTALL_DIR} && systemctl daemon-reload"
 
-READ_STATUS = shell(STATUS_SCRIPT, INSTALL_DIR, UNIT_PATH, UNIT, timeout=15.0)
 START = Command(("sh", "-c", START_SCRIPT), timeout=60.0)
-# The stopped engine's etcd keys disappear at once, and another engine becomes the leader
+# The stopped engine's keys disappear at once, and another engine becomes the leader
 STOP = Command(("systemctl", "disable", "--now", UNIT))
 ENABLE_AND_START = Command(("systemctl", "enable", "--now", UNIT), timeout=60.0)
 REMOVE = Command(("sh", "-c", REMOVE_SCRIPT))
 
 
-def engine_files(node: str) -> dict[str, str]:
+def status_command(store: StoreKind) -> Command:
+    return shell(STATUS_SCRIPT, INSTALL_DIR, UNIT_PATH, UNIT, store.value, timeout=15.0).as_read_only()
+
+
+def engine_files(node: str, store: StoreKind) -> dict[str, str]:
     """Return the engine's files for a node, as path → content."""
-    unit = resource_text("scaling", f"{UNIT}.service").replace("%NODE%", node)
+    unit = resource_text("scaling", f"{UNIT}.service").replace("%NODE%", node).replace("%STORE%", store)
     scripts = {f"{INSTALL_DIR}/{name}": resource_text("scaling", name) for name in ("rules.py", "engine.py")}
-    return scripts | {UNIT_PATH: unit}
+    return {f"{INSTALL_DIR}/cluster_store.py": store_module_text(), **scripts, UNIT_PATH: unit}
 
 
-def engine_digest(node: str) -> str:
+def engine_digest(node: str, store: StoreKind) -> str:
     """Return the SHA-256 of the concatenated engine files for that node."""
-    return sha256("".join(engine_files(node).values()).encode()).hexdigest()
+    return sha256("".join(engine_files(node, store).values()).encode()).hexdigest()
 
 
-def is_current(node: str) -> Postcondition:
+def is_current(node: str, store: StoreKind) -> Postcondition:
     """Require that the node has the engine that is shipped with the application."""
-    command = shell('cat -- "$@" | sha256sum | cut -c1-64', *engine_files(node))
+    command = shell('cat -- "$@" | sha256sum | cut -c1-64', *engine_files(node, store))
     return command_succeeds(
-        _("The scaling engine files match those of the application"), command, output=engine_digest(node)
+        _("The scaling engine files match those of the application"), command, output=engine_digest(node, store)
     )
 
 
@@ -88,8 +100,8 @@ def shipped_version() -> int:
     return int(match[1])
 
 
-def parse_engine_status(node: str, result: Result) -> ScalingEngine:
-    """Parse the output of `READ_STATUS`. Raises UnexpectedOutput."""
+def parse_engine_status(node: str, result: Result, store: StoreKind) -> ScalingEngine:
+    """Parse the output of `status_command`. Raises UnexpectedOutput."""
     if "swarm" not in (tags := parse_tagged_lines(result)):
         raise unexpected_output_error(node, result)
     first = {tag: values[0] for tag, values in tags.items()}
@@ -98,12 +110,13 @@ def parse_engine_status(node: str, result: Result) -> ScalingEngine:
     return ScalingEngine(
         node,
         int(number) if number.isdigit() else 0,
-        first.get("digest") == engine_digest(node),
+        first.get("digest") == engine_digest(node, store),
         first.get("active") == "active",
         is_manager=swarm[1:] == ["true"],
         in_swarm=swarm[:1] == ["active"],
         outside_swarm=swarm[:1] == ["inactive"],
         missing_prerequisites=tuple(tags.get("lacks", ())),
         uses_heartbeat_user="own_user" in tags,
+        store=StoreKind.CONSUL if "uses_consul" in tags else StoreKind.ETCD,
         error=first.get("error", ""),
     )

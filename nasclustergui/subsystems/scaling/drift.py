@@ -23,6 +23,8 @@ def drifts(state: ScalingState, _manager: object, _cluster: Cluster, _job: Job) 
         if engine.version and not engine.up_to_date and engine.version <= shipped_version():
             desired, installed = (version_text.format(number=n) for n in (shipped_version(), engine.version))
             installed = installed if installed != desired else _("modified manually")
+            if engine.store is not state.store:
+                installed = _("Still uses {store}").format(store=engine.store.label)
             running = "" if engine.running else _("Stopped")
             enforce = partial(plan_install_engine, state, (engine.node,))
             key = f"scaling/engine/{engine.node}"

@@ -6,6 +6,7 @@ from collections.abc import Collection, Iterator, Mapping
 
 from nasclustergui.core.events import Action, Event, Problem, Severity
 from nasclustergui.core.i18n import _, join_sentences
+from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.units import duration
 from nasclustergui.subsystems.scaling.model import ScalingDecision, ScalingEngine, ScalingState
 
@@ -41,16 +42,22 @@ class ClusterLoadTracker:
 
 def problems(state: ScalingState, unreachable: Collection[str]) -> Iterator[Problem]:
     """Yield the scaling problems. Nodes in `unreachable` are already reported elsewhere."""
-    if state.etcd_error and (state.policies or state.engines):
+    if state.store_error and (state.policies or state.engines):
         refresh = Action("scaling.read", subject="", label=_("Refresh"))
         yield Problem(
             key="scaling/read",
             severity=Severity.WARN,
             title=_("The scaling status is unknown"),
-            text=state.etcd_error,
+            text=state.store_error,
             todo=(),
             action=refresh,
         )
+    if stray := state.stray_engines:
+        title = _("The scaling engine still uses {store} on {nodes}")
+        title = title.format(store=stray[0].store.label, nodes=", ".join(engine.node for engine in stray))
+        text = _("It applies the old copy of the policies, and cannot be paused. Update the heartbeats first.")
+        action = Action("scaling.install", subject="", label=_("Reinstall…"))
+        yield Problem("scaling/store", Severity.WARN, title, text, action=action)
     enabled_policies = [item for item in state.policies if item.enabled]
     if (
         enabled_policies
@@ -143,9 +150,11 @@ def problems(state: ScalingState, unreachable: Collection[str]) -> Iterator[Prob
                 policy.service, _("Service {service} could not be scaled").format(service=policy.service), last.error
             )
     if state.invalid_keys:
-        title = _("Some scaling data in etcd cannot be parsed")
+        title = _("Some scaling data in {store} cannot be parsed").format(store=state.store.label)
         text = ", ".join(state.invalid_keys)
-        yield Problem("scaling/wrong", Severity.WARN, title, text, action=Action("page", "config", _("Show etcd")))
+        page = "config" if state.store is StoreKind.ETCD else "consul"
+        action = Action("page", page, _("Show {store}").format(store=state.store.label))
+        yield Problem("scaling/wrong", Severity.WARN, title, text, action=action)
     if state.at_capacity_since and state.read_at - state.at_capacity_since >= SUSTAINED_SECONDS:
         time = duration(round(state.read_at - state.at_capacity_since))
         title = _("All nodes are heavily loaded; consider adding one")

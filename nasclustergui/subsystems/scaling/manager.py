@@ -1,4 +1,4 @@
-"""Read policies, decisions and engine reports from etcd, and the engines' installation status from the nodes."""
+"""Read policies, decisions and engine reports from the store, and the engines' status from the nodes."""
 
 from __future__ import annotations
 
@@ -22,10 +22,12 @@ from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import Reader
+from nasclustergui.core.store_kind import StoreKind, require_cluster_store
+from nasclustergui.machines.heartbeat.model import HEARTBEAT_ROLE
 from nasclustergui.recording.states import recorded
-from nasclustergui.session.shared_settings import read as read_etcd_prefix
+from nasclustergui.session.shared_settings import read as read_shared_settings
 from nasclustergui.subsystem import Cluster, Manager
-from nasclustergui.subsystems.scaling.commands import READ_STATUS, parse_engine_status, shipped_version
+from nasclustergui.subsystems.scaling.commands import parse_engine_status, shipped_version, status_command
 from nasclustergui.subsystems.scaling.health import ClusterLoadTracker, decision_event
 from nasclustergui.subsystems.scaling.history import PolicyPreview, load_metric_history
 from nasclustergui.subsystems.scaling.model import (
@@ -39,16 +41,16 @@ from nasclustergui.subsystems.scaling.model import (
     ScalingState,
     ServiceUsage,
 )
-from nasclustergui.subsystems.scaling.plans import HEARTBEAT_ROLE, validate_policy
+from nasclustergui.subsystems.scaling.plans import validate_policy
 from nasclustergui.subsystems.scaling.rules import error_text, parse_decision, reason_text, simulate_policy
 
-ENGINE_POLL_INTERVAL = 30.0  # Seconds. Each reading costs a node 0.1 s of CPU, and etcd has the data that matters
+ENGINE_POLL_INTERVAL = 30.0  # Seconds. Each reading costs a node 0.1 s of CPU, and the store has the data that matters
 IDLE_POLL_INTERVAL = 600.0  # For clusters that have never used scaling
 PARSE_ERRORS = KeyError, TypeError, ValueError, AttributeError
 
 
 class ScalingManager(Manager[ScalingState]):
-    """Reads the scaling state. The steps of scaling plans run through the "nodes" and "etcd" drivers."""
+    """Reads the scaling state. The steps of scaling plans run through the drivers of the nodes and the store."""
 
     playback_fallback_state = ScalingState()
 
@@ -59,26 +61,29 @@ class ScalingManager(Manager[ScalingState]):
         self._load = ClusterLoadTracker()
         self._state = ScalingState()
 
+    @property
+    def _store(self) -> StoreKind:
+        return require_cluster_store(self._cluster.profile)
+
     @recorded
     def read(self, job: Job) -> ScalingState:
         """Read the current state.
 
-        If etcd is unavailable, return the last state with `etcd_error` set. The services keep running, but are not
-        scaled.
+        If the store is unavailable, return the last state with `store_error` set. Services then run without scaling.
         """
         try:
             self._state = self.read_or_raise(job)
         except NasError as error:
-            self._state = replace(self._state, etcd_error=error.with_hint)
+            self._state = replace(self._state, store_error=error.with_hint, store=self._store)
         return self._state
 
     def read_or_raise(self, job: Job) -> ScalingState:
-        """Read the current state. Raises NasError if etcd is unavailable, or Cancelled."""
-        texts = read_etcd_prefix(self._cluster, KEY_PREFIX, job)
+        """Read the current state. Raises NasError if the store is unavailable, or Cancelled."""
+        texts = read_shared_settings(self._cluster, KEY_PREFIX, job)
         if time.monotonic() >= self._next_node_read:
             results = gather({name: partial(self._read_engine, name) for name in self._cluster.nodes}, job).items()
             engines = (
-                item if isinstance(item, ScalingEngine) else ScalingEngine(name, error=str(item))
+                item if isinstance(item, ScalingEngine) else ScalingEngine(name, error=str(item), store=self._store)
                 for name, item in results
             )
             self._engines = tuple(engines)
@@ -86,7 +91,7 @@ class ScalingManager(Manager[ScalingState]):
             self._next_node_read = time.monotonic() + (ENGINE_POLL_INTERVAL if is_in_use else IDLE_POLL_INTERVAL)
         samples = {node.name: node.sample for node in self._cluster.machines.read().nodes if node.online}
         busy_since = self._load.update({name: item.cpu_percent for name, item in samples.items() if item}, wall_time())
-        return replace(build_state(texts, self._engines), at_capacity_since=busy_since)
+        return replace(build_state(texts, self._engines, self._store), at_capacity_since=busy_since)
 
     def expire(self) -> None:
         """Make the next `read` ask the nodes for their engine status again."""
@@ -119,7 +124,7 @@ class ScalingManager(Manager[ScalingState]):
         return _("etcd still lists that permission.") if is_granted else _("etcd does not list that permission.")
 
     def _read_engine(self, name: str, job: Job) -> ScalingEngine:
-        return parse_engine_status(name, self._cluster.nodes[name].run(READ_STATUS.as_read_only(), job))
+        return parse_engine_status(name, self._cluster.nodes[name].run(status_command(self._store), job), self._store)
 
     def plan_input_readers(self) -> Mapping[type, Reader]:
         """Return how to read a fresh `ScalingState`, from which a confirmed plan is rebuilt before it runs."""
@@ -131,8 +136,10 @@ class ScalingManager(Manager[ScalingState]):
         return {ScalingState: lambda _old, replanner: replanner.read_once(ScalingState, read_again)}
 
 
-def build_state(values: Mapping[str, str], engines: tuple[ScalingEngine, ...]) -> ScalingState:
-    """Build the state from the etcd values under `KEY_PREFIX` and the engine status read from the nodes."""
+def build_state(
+    values: Mapping[str, str], engines: tuple[ScalingEngine, ...], store: StoreKind = StoreKind.ETCD
+) -> ScalingState:
+    """Build the state from the values under `KEY_PREFIX` and the engine status read from the nodes."""
     policies: list[ScalingPolicy] = []
     decisions: list[ScalingDecision] = []
     invalid_keys: list[str] = []
@@ -162,11 +169,12 @@ def build_state(values: Mapping[str, str], engines: tuple[ScalingEngine, ...]) -
         pause=ScalingPause(pause.get("by", ""), pause.get("at", 0.0)) if "stopped" in values else None,
         invalid_keys=tuple(invalid_keys),
         read_at=wall_time(),
+        store=store,
     )
 
 
 def _with_report(engine: ScalingEngine, report: Mapping[str, Any]) -> ScalingEngine:
-    """Merge in the engine's report from etcd. It may be running even if its node is too busy to respond over SSH."""
+    """Merge in the engine's report. It may be running even if its node is too busy to respond over SSH."""
     with suppress(*PARSE_ERRORS):
         engine = engine._replace(reported_at=float(report["at"]))
         if engine.error and not engine.version:

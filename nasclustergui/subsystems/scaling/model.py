@@ -1,4 +1,4 @@
-"""Data types for scaling policies and their results, as stored in etcd under `KEY_PREFIX`.
+"""Data types for scaling policies and their results, as stored in etcd or Consul under `KEY_PREFIX`.
 
 The engine is the autoscaler for Swarm services, a systemd service on the nodes. `@stored_as(field="name")` gives the
 name under which a field is serialized.
@@ -9,6 +9,7 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import NamedTuple
 
+from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.stored import stored_as
 
 KEY_PREFIX = "/cluster/scaling/"  # The keys are documented in resources/scaling/engine.py
@@ -113,14 +114,15 @@ class ScalingEngine(NamedTuple):
         up_to_date: Whether the script is the one shipped with the application.
         running: Whether its systemd unit is active.
         is_leader: Whether it is the leader, which makes the decisions.
-        reported_at: Unix time of its last report to etcd; 0 for none.
+        reported_at: Unix time of its last report; 0 for none.
         is_manager: Whether the node is a Swarm manager. Only those can lead.
         in_swarm: Whether the node is in a swarm.
         outside_swarm: Whether the node has Docker but is not in a swarm.
-        missing_prerequisites: Missing prerequisites: "python3", "etcdctl" or an etcd "login".
+        missing_prerequisites: Missing prerequisites: "python3", "etcdctl" or "login".
         uses_heartbeat_user: Whether it logs in to etcd as the restricted user of the node's heartbeat service, whose
             role must be granted access to the engine's keys.
         error: Why the engine is not running or not working, or why the node is unreachable.
+        store: The store that it was installed for.
     """
 
     node: str
@@ -136,10 +138,11 @@ class ScalingEngine(NamedTuple):
     uses_heartbeat_user: bool = False
     peak_usage: PeakUsage = PeakUsage()
     error: str = ""
+    store: StoreKind = StoreKind.ETCD
 
     @property
     def is_failing(self) -> bool:
-        """Whether its unit is active but fails before it can report to etcd."""
+        """Whether its unit is active but fails before it can report."""
         return self.running and not self.reported_at and bool(self.error)
 
 
@@ -175,7 +178,7 @@ class ScalingPause(NamedTuple):
     usage="uses",
     pause="stopped",
     invalid_keys="wrong",
-    etcd_error="doubt",
+    store_error="doubt",
 )
 @dataclass(frozen=True)
 class ScalingState:
@@ -188,7 +191,8 @@ class ScalingState:
         usage: The resource usage of all services, sorted by name.
         at_capacity_since: Unix time since which all nodes have been at capacity; 0 if they are not.
         invalid_keys: Keys whose values cannot be parsed.
-        etcd_error: Why etcd could not be read.
+        store_error: Why the store could not be read.
+        store: The store that holds the cluster's keys.
     """
 
     engines: tuple[ScalingEngine, ...] = ()
@@ -199,8 +203,14 @@ class ScalingState:
     at_capacity_since: float = 0.0
     pause: ScalingPause | None = None
     invalid_keys: tuple[str, ...] = ()
-    etcd_error: str = ""
+    store_error: str = ""
     read_at: float = field(default=0.0, compare=False)
+    store: StoreKind = StoreKind.ETCD
+
+    @property
+    def stray_engines(self) -> list[ScalingEngine]:
+        """The engines that still use the store from which the cluster has switched."""
+        return [engine for engine in self.engines if engine.version and engine.store is not self.store]
 
     @property
     def leader(self) -> str:

@@ -12,8 +12,10 @@ from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition, unit_is_active, unit_is_enabled
 from nasclustergui.core.recipe import plan_time, replannable
+from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.machines.heartbeat.commands import write_step
-from nasclustergui.session.shared_settings import put as etcd_write_step
+from nasclustergui.machines.heartbeat.model import HEARTBEAT_ROLE
+from nasclustergui.session.shared_settings import put as put_setting
 from nasclustergui.subsystem import LifecycleEvent, LifecycleSteps
 from nasclustergui.subsystems.scaling import commands
 from nasclustergui.subsystems.scaling.model import KEY_PREFIX, ScalingEngine, ScalingPolicy, ScalingState
@@ -21,7 +23,6 @@ from nasclustergui.subsystems.scaling.rules import METRIC_NAMES, clamp_to_limits
 
 ICON = "trending-up"
 TOUCHES = ("scaling",)  # The resources that these plans change; plans that share one run one after the other
-HEARTBEAT_ROLE = "heartbeat"  # The etcd role of the nodes' heartbeat services, whose logins the engines share
 ROLE_PERMISSION = "role-permission"  # Name of the verifier in `ScalingManager`
 INFO = Severity.INFO
 WARN = Severity.WARN
@@ -42,7 +43,7 @@ def plan_save_policy(state: ScalingState, policy: ScalingPolicy, cluster: str) -
     return _single_step_plan(
         title,
         cluster,
-        etcd_write_step(title, _policy_key(policy.service), policy, before),
+        put_setting(title, _policy_key(policy.service), policy, before, store=state.store),
         *_policy_consequences(state, policy),
     )
 
@@ -83,14 +84,17 @@ def plan_delete_policy(state: ScalingState, service: str, cluster: str) -> Plan:
     title = _("Delete the scaling policy of {service}").format(service=service)
     consequence = Consequence(INFO, _("The service keeps its current number of replicas"))
     return _single_step_plan(
-        title, cluster, etcd_write_step(title, _policy_key(service), value=None, before=before), consequence
+        title,
+        cluster,
+        put_setting(title, _policy_key(service), value=None, before=before, store=state.store),
+        consequence,
     )
 
 
 def plan_pause_scaling(state: ScalingState, user: str, cluster: str) -> Plan:
     """Plan pausing all scaling until it is resumed.
 
-    As an emergency switch it waits neither for unresponsive nodes nor for other plans; its etcd transaction checks its
+    As an emergency switch it waits neither for unresponsive nodes nor for other plans; its transaction checks its
     own precondition.
     """
     if state.pause:
@@ -100,7 +104,10 @@ def plan_pause_scaling(state: ScalingState, user: str, cluster: str) -> Plan:
         INFO, _("All services keep their current number of replicas"), _("The scaling engines continue to measure.")
     )
     plan = _single_step_plan(
-        title, cluster, etcd_write_step(title, f"{KEY_PREFIX}stopped", {"by": user, "at": plan_time()}), consequence
+        title,
+        cluster,
+        put_setting(title, f"{KEY_PREFIX}stopped", {"by": user, "at": plan_time()}, store=state.store),
+        consequence,
     )
     return replace(plan, touches=(), takes_cluster_lock=False)
 
@@ -113,7 +120,10 @@ def plan_resume_scaling(state: ScalingState, cluster: str) -> Plan:
     before = {"by": state.pause.paused_by, "at": state.pause.paused_at}
     consequence = Consequence(INFO, _("The scaling engine applies all policies again"))
     return _single_step_plan(
-        title, cluster, etcd_write_step(title, f"{KEY_PREFIX}stopped", value=None, before=before), consequence
+        title,
+        cluster,
+        put_setting(title, f"{KEY_PREFIX}stopped", value=None, before=before, store=state.store),
+        consequence,
     )
 
 
@@ -173,15 +183,19 @@ def plan_install_engine(state: ScalingState, nodes: Sequence[str], cluster: str)
         hint = _("Create one on the Docker Swarm page.")
         raise InvalidInput(_("No node is in a swarm."), hint=hint, field="nodes")
     if not requested and state.engines:
-        _require_prerequisites(max(state.engines, key=lambda engine: engine.in_swarm))
+        _require_prerequisites(max(state.engines, key=lambda engine: engine.in_swarm), state.store)
     if not selected:
         raise AlreadyInEffect(_("The scaling engine is already running there."))
     for engine in selected:
-        _require_prerequisites(engine)
+        _require_prerequisites(engine, state.store)
     steps = [_permission_step("grant")] if any(engine.uses_heartbeat_user for engine in selected) else []
-    steps += [step for engine in selected for step in _install_steps(engine)]
-    running_after = [engine for engine in state.engines if engine.running or engine in selected]
-    consequences = [*_start_consequences(state)]
+    stray = state.stray_engines
+    steps += [_stop_step(engine) for engine in stray]  # otherwise each store would have a leader
+    steps += [step for engine in selected for step in _install_steps(engine, state.store)]
+    running_after = [
+        engine for engine in state.engines if (engine.running and engine not in stray) or engine in selected
+    ]
+    consequences = [*_store_switch_consequences(state), *_start_consequences(state)]
     if sum(engine.is_manager for engine in running_after) < 2:
         text = _("Nothing is scaled while that node is down. Install the scaling engine on all managers.")
         consequences.insert(0, Consequence(WARN, _("Fewer than two Swarm managers have a scaling engine"), text))
@@ -202,6 +216,18 @@ def plan_install_engine(state: ScalingState, nodes: Sequence[str], cluster: str)
     )
 
 
+def _store_switch_consequences(state: ScalingState) -> Iterator[Consequence]:
+    if not state.stray_engines:
+        return
+    if unknown := [engine.node for engine in state.engines if engine.error and not engine.version]:
+        title = _("Not checked: {nodes}").format(nodes=", ".join(unknown))
+        yield Consequence(
+            WARN, title, _("An engine there would keep applying the old policies until it is reinstalled.")
+        )
+    title = _("All engines that use {store} are stopped first").format(store=state.stray_engines[0].store.label)
+    yield Consequence(INFO, title, _("Otherwise two leaders would scale the same services."))
+
+
 def _start_consequences(state: ScalingState) -> Iterator[Consequence]:
     """Describe what starts to happen as soon as the first engine runs."""
     scaled = [policy.service for policy in state.policies if policy.enabled and not policy.observe_only]
@@ -218,21 +244,19 @@ def plan_remove_engine(state: ScalingState, nodes: Sequence[str], cluster: str) 
     selected = [engine for engine in state.engines if engine.version and (engine.node in nodes or not nodes)]
     if not selected:
         raise AlreadyInEffect(_("No scaling engine is installed."))
-    stop = _("Stop the scaling engine")
     delete = _("Delete the scaling engine's scripts and systemd unit")
     steps = []
     for engine in selected:
-        stopping = Step(
-            stop, engine.node, commands.STOP, "nodes", undo=commands.ENABLE_AND_START if engine.running else None
-        )
-        steps.append(stopping.verified_by(commands.is_stopped(), undo=[unit_is_active(commands.UNIT)]))
+        steps.append(_stop_step(engine))
         deleting = Step(
             delete, engine.node, commands.REMOVE, "nodes", undo_text=_("Undo: reinstall the scaling engine")
         )
         steps.append(deleting.verified_by(commands.is_removed()))
     consequences = [
         Consequence(
-            INFO, _("Policies and decisions remain in etcd"), _("A scaling engine that is installed later uses them.")
+            INFO,
+            _("Policies and decisions remain in {store}").format(store=state.store.label),
+            _("A scaling engine that is installed later uses them."),
         )
     ]
     if not any(engine.is_manager and engine.version for engine in state.engines if engine not in selected):
@@ -270,32 +294,44 @@ def lifecycle_steps(state: ScalingState, node: str, event: LifecycleEvent) -> Li
         and not target.version
         and {*target.missing_prerequisites} <= {"login"}
     )
-    if event == LifecycleEvent.JOIN and is_eligible and any(engine.running for engine in state.engines):
-        return LifecycleSteps(tuple(_install_steps(target)))
+    is_in_use = any(engine.running for engine in state.engines) and not state.stray_engines
+    if event == LifecycleEvent.JOIN and is_eligible and is_in_use:
+        return LifecycleSteps(tuple(_install_steps(target, state.store)))
     return LifecycleSteps()
 
 
-def _require_prerequisites(engine: ScalingEngine) -> None:
+def _require_prerequisites(engine: ScalingEngine, store: StoreKind) -> None:
     hints = {"python3": _("Install Python on the node."), "etcdctl": _("Install etcdctl on the node.")}
     if not engine.in_swarm:
         raise InvalidInput(_("{node} is not in a swarm.").format(node=engine.node), hint=engine.error, field="nodes")
     for prerequisite in engine.missing_prerequisites:
         text = _("The scaling engine cannot run on {node}.").format(node=engine.node)
-        hint = hints.get(prerequisite, _("The node has no etcd credentials. Install its heartbeat first."))
+        hint = hints.get(
+            prerequisite,
+            _("The node has no {store} credentials. Install its heartbeat first.").format(store=store.label),
+        )
         raise InvalidInput(text, hint=hint, field="nodes")
 
 
-def _install_steps(engine: ScalingEngine) -> list[Step]:
+def _stop_step(engine: ScalingEngine) -> Step:
+    undo = commands.ENABLE_AND_START if engine.running else None
+    step = Step(_("Stop the scaling engine"), engine.node, commands.STOP, "nodes", undo=undo)
+    return step.verified_by(commands.is_stopped(), undo=[unit_is_active(commands.UNIT)])
+
+
+def _install_steps(engine: ScalingEngine, store: StoreKind) -> list[Step]:
     node = engine.node
     steps = []
     if not engine.up_to_date:
-        for path, text in commands.engine_files(node).items():
+        for path, text in commands.engine_files(node, store).items():
             title = _("Write {file}").format(file=path.rpartition("/")[2])
             steps.append(write_step(node, title, path, text))
-    title = _("Start the scaling engine and wait until it has connected to etcd and Docker")
+    title = _("Start the scaling engine and wait until it has connected to {store} and Docker").format(
+        store=store.label
+    )
     undo = None if engine.running else commands.STOP
     start = Step(title, node, commands.START, "nodes", undo=undo)
-    running = commands.is_current(node), unit_is_active(commands.UNIT), unit_is_enabled(commands.UNIT)
+    running = commands.is_current(node, store), unit_is_active(commands.UNIT), unit_is_enabled(commands.UNIT)
     return [*steps, start.verified_by(*running, undo=[commands.is_stopped()])]
 
 

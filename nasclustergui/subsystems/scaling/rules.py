@@ -17,7 +17,7 @@ from nasclustergui.core.units import count, decimal, duration, percent
 from nasclustergui.subsystems.scaling.model import ScalingDecision, ScalingPolicy
 
 METRIC_NAMES = {"cpu": N_("CPU"), "memory": N_("memory"), "query": N_("the query")}
-# The keys are the codes that the engine on the nodes writes to etcd, so they cannot change.
+# The keys are the codes that the engine on the nodes stores, so they cannot change.
 REASON_TEXTS = {
     "high": N_("{metric} was at {value} for {time}, above {limit}"),
     "low": N_("{metric} was at {value} for {time}, below {limit}"),
@@ -77,7 +77,7 @@ def error_text(error: str) -> str:
 
 def clamp_to_limits(policy: ScalingPolicy, tasks: int, at: float) -> int:
     """Return the number of tasks after applying the policy's limits at that time, regardless of load."""
-    minimum, maximum = _engine_rules()["bounds"](to_plain(policy), at)
+    minimum, maximum = _engine_rules()["replica_limits"](to_plain(policy), at)
     return min(max(tasks, minimum), maximum) if tasks else 0
 
 
@@ -104,14 +104,14 @@ def simulate_policy(
     decisions: list[ScalingDecision] = []
     for at, value in points:
         samples.append((at, value * tasks / current_tasks if policy.metric == "cpu" and current_tasks else value))
-        verdict = decide(policy_data, samples, current_tasks, changes, at, max_gap)
-        if verdict.after != current_tasks:
-            record = {"metric": policy.metric, **verdict._asdict(), "number": len(decisions) + 1, "at": at, "by": ""}
+        evaluation = decide(policy_data, samples, current_tasks, changes, at, max_gap)
+        if evaluation.after != current_tasks:
+            record = {"metric": policy.metric, **evaluation._asdict(), "number": len(decisions) + 1, "at": at, "by": ""}
             decisions.append(
                 parse_decision(
                     record | {"service": policy.service, "before": current_tasks, "state": "done", "error": ""}
                 )
             )
-            changes.append(change_type(at, current_tasks, verdict.after))
-            current_tasks = verdict.after
+            changes.append(change_type(at, current_tasks, evaluation.after))
+            current_tasks = evaluation.after
     return tuple(decisions)

@@ -10,6 +10,7 @@ from nasclustergui.core.events import Event, Problem, Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan
 from nasclustergui.core.profile import Profile
+from nasclustergui.core.store_kind import cluster_store
 from nasclustergui.subsystem import Cluster, NodeComponent, Subsystem, lazy_hook
 from nasclustergui.subsystems.scaling import health
 from nasclustergui.subsystems.scaling.model import ScalingState
@@ -32,11 +33,11 @@ class Scaling(Subsystem[ScalingState, "ScalingManager"]):
         return ScalingManager(cluster)
 
     def absence_error(self, profile: Profile) -> InvalidInput | None:
-        """Return why scaling is unavailable, if it is: the engines need etcd to elect a leader."""
-        if profile.etcd.endpoints:
+        """Return why scaling is unavailable, if it is: the engines need a store to elect a leader."""
+        if cluster_store(profile):
             return None
-        hint = _("Install etcd, or add its endpoints in the cluster settings.")
-        return InvalidInput(_("Scaling requires etcd."), hint=hint)
+        hint = _("Install etcd with “Add service”, or add etcd or Consul in the cluster settings.")
+        return InvalidInput(_("Scaling requires etcd or Consul."), hint=hint)
 
     def problems(self, state: ScalingState, unreachable: Collection[str]) -> tuple[Problem, ...]:
         return tuple(health.problems(state, unreachable))

@@ -1,6 +1,6 @@
 """The commands `node preflight`, `add`, `join`, `undo-join` and `heartbeat …`.
 
-The heartbeat is a systemd service on each node that keeps the node's registration in etcd alive.
+The heartbeat is a systemd service on each node that keeps the node's registration in etcd or Consul alive.
 """
 
 from __future__ import annotations
@@ -37,8 +37,9 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import NodeProfile, with_node
 from nasclustergui.core.profile_validation import validate_profile
 from nasclustergui.core.prompts import LoginPrompt, PromptKind
+from nasclustergui.core.store_kind import StoreKind, require_cluster_store
 from nasclustergui.core.units import DASH, short_time
-from nasclustergui.keyvalue.nodes.model import Registration
+from nasclustergui.keyvalue.nodes.model import NodeRecords, Registration
 from nasclustergui.local.profile_edit import edit_profile_file
 from nasclustergui.local.secret_store import SecretStore, StoredCredentials
 from nasclustergui.machines.heartbeat.commands import read_heartbeats
@@ -46,8 +47,6 @@ from nasclustergui.machines.heartbeat.files import version
 from nasclustergui.machines.heartbeat.model import HeartbeatLogin, HeartbeatStatus
 from nasclustergui.remote.ssh.host_keys import console_command
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.etcd.model import EtcdState
-from nasclustergui.subsystems.etcd.subsystem import ETCD
 
 PLACEHOLDER_NAME = "new-node"
 Registrations = Mapping[str, Registration] | None  # None if they could not be read
@@ -131,21 +130,20 @@ def remove_heartbeat(session: Session, options: Namespace) -> Exit:
 def heartbeat_status(session: Session, options: Namespace) -> Exit:
     names = [preflight.profile_node(session, options.name).name] if options.name else list(session.nodes)
 
-    def read(job: Job) -> tuple[dict[str, HeartbeatStatus | NasError], EtcdState]:
-        return read_heartbeats(session.nodes, names, job), session.of(ETCD).read(job)
+    def read(job: Job) -> tuple[dict[str, HeartbeatStatus | NasError], NodeRecords]:
+        return read_heartbeats(session.nodes, names, job), session.managers()[store].read(job).node_records
 
-    if not session.has(ETCD):
-        raise InvalidInput(_("This cluster has no etcd."))
-    by_node, etcd = run_job(Job("heartbeats", quiet=True), read)
-    reason = etcd.registrations_error
-    registrations = None if reason else {item.name: item for item in etcd.registrations}
+    store = require_cluster_store(session.profile)
+    by_node, records = run_job(Job("heartbeats", quiet=True), read)
+    reason = records.error
+    registrations = None if reason else {item.name: item for item in records.registrations}
     if options.json:
         print_json([_heartbeat_data(name, by_node[name], registrations, reason) for name in names])
         return Exit.FAILED if reason else Exit.OK
     head = (_("Node"), _("Service"), _("Version"), _("Since"), _("Registered"), _("Last heartbeat"), _("Note"))
-    print_table([head, *(_heartbeat_row(name, by_node[name], registrations) for name in names)])
+    print_table([head, *(_heartbeat_row(name, by_node[name], registrations, store) for name in names)])
     if reason:
-        print_note(f"{reason} {etcd.registrations_hint}".strip())
+        print_note(f"{reason} {records.hint}".strip())
     return Exit.FAILED if reason else Exit.OK
 
 
@@ -208,6 +206,18 @@ def _inspect_node(session: Session, options: Namespace) -> JoinReport:
 
 
 def _heartbeat_login(report: JoinReport, options: Namespace) -> HeartbeatLogin:
+    if options.token_file and report.facts.consul is None:
+        raise InvalidInput(_("The cluster profile lists no Consul agents."), field="token-file")
+    token = read_password_file(options.token_file) if options.token_file else None
+    if not report.facts.consul_store:
+        return replace(_etcd_login(report, options), token=token)
+    etcd_options = ("etcd_user", "own_user", "password_file", "ca", "cert", "key", "ca_cert", "ca_key")
+    if any(getattr(options, name) for name in etcd_options):
+        raise InvalidInput(_("The etcd login options do not apply, because the cluster's keys are in Consul."))
+    return HeartbeatLogin(token=token)
+
+
+def _etcd_login(report: JoinReport, options: Namespace) -> HeartbeatLogin:
     """Return the heartbeat's login, with a newly issued certificate if the options name a CA or one is stored."""
     if not options.ca_cert and not options.ca_key:
         login = _login_on_node(report, options)
@@ -256,7 +266,7 @@ def _password(user: str, options: Namespace) -> Secret:
 
 def _print_report(report: JoinReport) -> None:
     for finding in report.findings:
-        print_line(f"{_finding_label(finding):<9} {check_title(finding.check)}: {finding.text}")
+        print_line(f"{_finding_label(finding):<9} {check_title(finding.check, report.facts.store)}: {finding.text}")
         hint = finding.planned_fix or finding.hint
         if hint:
             print_line(f"{'':<9}   {hint}")
@@ -292,7 +302,9 @@ def _report_data(report: JoinReport) -> dict[str, Any]:
     }
 
 
-def _heartbeat_row(name: str, heartbeat: HeartbeatStatus | NasError, registrations: Registrations) -> tuple[str, ...]:
+def _heartbeat_row(
+    name: str, heartbeat: HeartbeatStatus | NasError, registrations: Registrations, store: StoreKind
+) -> tuple[str, ...]:
     registration = registrations.get(name) if registrations is not None else None
     if registration:
         registered = f"{registration.role} {registration.status}"
@@ -306,10 +318,14 @@ def _heartbeat_row(name: str, heartbeat: HeartbeatStatus | NasError, registratio
     else:
         status_text = _("running") if heartbeat.running else heartbeat.active_state
     remark = (
-        _("outdated ({n} available)").format(n=version()) if heartbeat.is_outdated and not heartbeat.is_newer else ""
+        _("outdated ({n} available)").format(n=version(heartbeat.store))
+        if heartbeat.is_outdated and not heartbeat.is_newer
+        else ""
     )
     if registration and heartbeat.version is None:
         remark = _("registered by another service")
+    elif heartbeat.installed and heartbeat.store is not store:
+        remark = _("Still uses {store}").format(store=heartbeat.store.label)
     since = short_time(heartbeat.since) if heartbeat.since and heartbeat.running else DASH
     version_text = DASH if heartbeat.version is None else str(heartbeat.version)
     return (name, status_text, version_text, since, registered, last_heartbeat, remark)

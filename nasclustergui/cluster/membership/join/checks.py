@@ -2,7 +2,7 @@
 
 A machine that belongs to another GlusterFS pool or etcd cluster must leave it before it can join this one.
 
-The heartbeat is a systemd service on each node that keeps the node's registration in etcd alive. A manager is a node
+The heartbeat is a systemd service on each node that keeps the node's registration alive. A manager is a node
 that is also an etcd member.
 """
 
@@ -12,6 +12,7 @@ from collections import Counter
 from collections.abc import Callable, Iterator, Mapping
 from itertools import chain
 
+from nasclustergui.cluster.membership.join import consul as consul_heartbeat
 from nasclustergui.cluster.membership.join.model import JoinCheck, JoinFacts, JoinFinding
 from nasclustergui.cluster.membership.join.network_checks import check_names, check_ports
 from nasclustergui.core.events import Severity
@@ -82,10 +83,7 @@ def _check_clock(facts: JoinFacts, machine: MachineInspection) -> Iterator[JoinF
         text = _clock_skew_text(relative_to_nodes=bool(other_offsets), ahead=offset > 0).format(
             seconds=decimal(abs(offset), 1)
         )
-        hint = _(
-            "Files would get wrong timestamps and etcd would log warnings. "
-            "Set the clock and enable NTP (chrony or timesyncd)."
-        )
+        hint = _("Files would get wrong timestamps. Set the clock and enable NTP (chrony or timesyncd).")
         yield JoinFinding(
             JoinCheck.CLOCK, Severity.CRITICAL if skew >= CLOCK_SKEW_CRITICAL else Severity.WARN, text, hint
         )
@@ -188,6 +186,9 @@ def _check_etcd_version(facts: JoinFacts, version: str) -> Iterator[JoinFinding]
 
 
 def _check_glusterd(facts: JoinFacts, machine: MachineInspection) -> Iterator[JoinFinding]:
+    if not facts.has_gluster:
+        yield _ok(JoinCheck.GLUSTERD, _("Not needed in a cluster without GlusterFS"))
+        return
     if not facts.hosts_bricks:
         yield _ok(JoinCheck.GLUSTERD, _("An edge node hosts no bricks and does not join the pool"))
         return
@@ -215,30 +216,41 @@ def _check_glusterd(facts: JoinFacts, machine: MachineInspection) -> Iterator[Jo
         )
 
 
-def _check_etcd(facts: JoinFacts, machine: MachineInspection) -> Iterator[JoinFinding]:
-    if not facts.has_etcd:
-        yield JoinFinding(JoinCheck.ETCD, Severity.INFO, _("This cluster has no etcd, so the node is not registered"))
+def _check_store(facts: JoinFacts, machine: MachineInspection) -> Iterator[JoinFinding]:
+    if facts.store is None:
+        text = _("This cluster has no etcd or Consul, so the node is not registered")
+        yield JoinFinding(JoinCheck.ETCD, Severity.INFO, text)
         return
-    if facts.etcd is None or not facts.etcd.has_leader:
-        text = _("etcd is unavailable: {reason}").format(reason=facts.etcd_error or _("it has no leader"))
-        yield JoinFinding(JoinCheck.ETCD, Severity.CRITICAL, text, _("Join the machine once etcd responds again."))
+    consul = facts.consul_store
+    if obstacle := consul_heartbeat.find_obstacle(consul) if consul else _etcd_obstacle(facts, machine):
+        yield obstacle
         return
-    if not machine.versions.get("etcdctl"):
-        hint = _("Install the etcd-client package. The heartbeat needs it.")
-        yield JoinFinding(JoinCheck.ETCD, Severity.CRITICAL, _("etcdctl is not installed"), hint)
+    store = facts.store.label
+    if facts.is_heartbeat_active:
+        yield _ok(JoinCheck.ETCD, _("The heartbeat is already registered in {store}").format(store=store))
         return
-    heartbeat = facts.heartbeat
-    if heartbeat is not None and heartbeat.running and facts.registration is not None:
-        yield _ok(JoinCheck.ETCD, _("The heartbeat is already registered in etcd"))
-        return
-    if facts.registration is not None and not (heartbeat and heartbeat.running):
-        text = _("{name} is already registered in etcd by something else").format(name=facts.name)
+    if facts.registration is not None:
+        text = _("{name} is already registered in {store} by something else").format(name=facts.name, store=store)
         hint = _(
             "Another machine may be using this name, or a custom service registers it. "
             "The two would overwrite each other."
         )
         yield JoinFinding(JoinCheck.ETCD, Severity.WARN, text, hint)
-    yield from _check_login(facts)
+    if consul:
+        text = _("The machine's Consul agent is a member of datacenter {name}").format(name=consul.state.datacenter)
+        yield JoinFinding(JoinCheck.ETCD, Severity.OK, text, consul_heartbeat.token_note(facts, consul))
+    else:
+        yield from _check_login(facts)
+
+
+def _etcd_obstacle(facts: JoinFacts, machine: MachineInspection) -> JoinFinding | None:
+    if facts.etcd is None or not facts.etcd.has_leader:
+        text = _("etcd is unavailable: {reason}").format(reason=facts.etcd_error or _("it has no leader"))
+        return JoinFinding(JoinCheck.ETCD, Severity.CRITICAL, text, _("Join the machine once etcd responds again."))
+    if not machine.versions.get("etcdctl"):
+        hint = _("Install the etcd-client package. The heartbeat needs it.")
+        return JoinFinding(JoinCheck.ETCD, Severity.CRITICAL, _("etcdctl is not installed"), hint)
+    return None
 
 
 def missing_certificate_finding() -> JoinFinding:
@@ -285,7 +297,9 @@ def _check_login(facts: JoinFacts) -> Iterator[JoinFinding]:
 
 def _check_disks(facts: JoinFacts, _machine: MachineInspection) -> Iterator[JoinFinding]:
     suitable = [disk for disk in facts.disks if disk.mount and not disk.unusable_reason and not disk.warning]
-    if suitable:
+    if not facts.has_gluster:
+        yield _ok(JoinCheck.DISKS, _("Not needed in a cluster without GlusterFS"))
+    elif suitable:
         names = ", ".join(f"{disk.mount} ({size(disk.size)})" for disk in suitable[:4]) + (
             " …" if len(suitable) > 4 else ""
         )
@@ -431,7 +445,7 @@ def _check_old_heartbeat(facts: JoinFacts) -> Iterator[JoinFinding]:
     heartbeat = facts.heartbeat
     if heartbeat is None or not heartbeat.installed:
         return
-    foreign_endpoints = set(heartbeat.endpoints) - set(facts.endpoints)
+    foreign_endpoints = set(heartbeat.endpoints) - set(facts.heartbeat_endpoints)
     configured_name = heartbeat.settings.get("NODE_NAME", "")
     if configured_name != facts.name or (foreign_endpoints and len(foreign_endpoints) == len(heartbeat.endpoints)):
         text = _("A heartbeat service is already installed, for {name} at {endpoints}")
@@ -440,6 +454,8 @@ def _check_old_heartbeat(facts: JoinFacts) -> Iterator[JoinFinding]:
 
 
 def _check_old_bricks(facts: JoinFacts, machine: MachineInspection) -> Iterator[JoinFinding]:
+    if not facts.has_gluster:
+        return
     known = {
         brick.path
         for v in (facts.gluster.volumes if facts.gluster else ())
@@ -465,7 +481,7 @@ CHECK_FUNCTIONS: Mapping[JoinCheck, Callable[[JoinFacts, MachineInspection], Ite
     JoinCheck.VERSIONS: _check_versions,
     JoinCheck.PORTS: check_ports,
     JoinCheck.GLUSTERD: _check_glusterd,
-    JoinCheck.ETCD: _check_etcd,
+    JoinCheck.ETCD: _check_store,
     JoinCheck.DISKS: _check_disks,
     JoinCheck.LEFTOVERS: _check_leftovers,
 }

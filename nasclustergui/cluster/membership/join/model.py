@@ -13,11 +13,13 @@ from nasclustergui.core.errors import NodeError
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import NodeProfile, NodeRole
+from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.stored import stored_as
 from nasclustergui.keyvalue.nodes.model import Registration
 from nasclustergui.machines.heartbeat.model import HeartbeatLogin, HeartbeatStatus
 from nasclustergui.machines.joining.model import ClockOffset, MachineInspection, PortStatus
 from nasclustergui.subsystem import LifecycleSteps
+from nasclustergui.subsystems.consul.membership.model import ConsulNodeFacts
 from nasclustergui.subsystems.etcd.model import EtcdState, Member
 from nasclustergui.subsystems.gluster.model import GlusterState, Peer
 from nasclustergui.subsystems.gluster.peers.model import NodeConfig
@@ -34,12 +36,12 @@ class JoinCheck(StrEnum):
     VERSIONS = "versions"
     PORTS = "ports"
     GLUSTERD = "glusterd"
-    ETCD = "etcd"
+    ETCD = "etcd"  # the cluster's store, which may also be Consul
     DISKS = "disks"
     LEFTOVERS = "leftovers"  # data from an earlier cluster
 
 
-def check_title(check: JoinCheck) -> str:
+def check_title(check: JoinCheck, store: StoreKind | None = None) -> str:
     return {
         JoinCheck.SSH: _("SSH login"),
         JoinCheck.SUDO: _("Root access"),
@@ -49,7 +51,7 @@ def check_title(check: JoinCheck) -> str:
         JoinCheck.VERSIONS: _("Versions"),
         JoinCheck.PORTS: _("Ports"),
         JoinCheck.GLUSTERD: _("GlusterFS"),
-        JoinCheck.ETCD: _("etcd and heartbeat"),
+        JoinCheck.ETCD: _("Consul and heartbeat") if store is StoreKind.CONSUL else _("etcd and heartbeat"),
         JoinCheck.DISKS: _("Disks for bricks"),
         JoinCheck.LEFTOVERS: _("Old cluster data"),
     }[check]
@@ -95,7 +97,7 @@ class JoinFacts:
         machine: The system information of the machine.
         glusterd_config: The configuration that its glusterd has stored.
         connected_peers: The peers that its glusterd reports as connected.
-        heartbeat: The state of its heartbeat, the systemd service that keeps its registration in etcd alive.
+        heartbeat: The state of its heartbeat, the systemd service that keeps its registration alive.
         other_machines: The system information of the other nodes, by name.
         other_glusterd_configs: Their glusterd configuration, by name.
         clock_offsets: Each node's clock relative to this workstation, including the machine's own.
@@ -116,6 +118,8 @@ class JoinFacts:
         etcd_users: The etcd users and roles, or None if our login may not list (and so not create) them.
         certificate_required: Whether etcd requires client certificates.
         glusterd_enabled: Whether its glusterd starts at boot, or None if unknown.
+        has_gluster: Whether the cluster uses GlusterFS.
+        consul: What Consul knows about it, or None if the profile has no Consul.
     """
 
     node: NodeProfile
@@ -150,6 +154,38 @@ class JoinFacts:
     certificate_required: bool = False
     stored_authority: CertificateAuthority | None = None
     glusterd_enabled: bool | None = None
+    has_gluster: bool = True
+    consul: ConsulNodeFacts | None = None
+
+    @property
+    def consul_store(self) -> ConsulNodeFacts | None:
+        """`consul` if the cluster's own keys are in Consul, otherwise None."""
+        return self.consul if self.consul and self.consul.is_cluster_store else None
+
+    @property
+    def store(self) -> StoreKind | None:
+        """Where the node registers."""
+        if self.consul_store:
+            return StoreKind.CONSUL
+        return StoreKind.ETCD if self.has_etcd else None
+
+    @property
+    def heartbeat_endpoints(self) -> tuple[str, ...]:
+        """The URLs that its heartbeat should use."""
+        return (self.consul_store.agent_url,) if self.consul_store else self.endpoints
+
+    @property
+    def will_run_etcd(self) -> bool:
+        """Whether it is meant to be an etcd member. With only Consul, a manager is not."""
+        return self.role == NodeRole.MANAGER and (self.has_etcd or self.consul is None)
+
+    @property
+    def needs_promotion(self) -> bool:
+        return self.will_run_etcd and self.etcd_member is None
+
+    @property
+    def is_heartbeat_active(self) -> bool:
+        return self.heartbeat is not None and self.heartbeat.running and self.registration is not None
 
     @property
     def name(self) -> str:
@@ -157,8 +193,8 @@ class JoinFacts:
 
     @property
     def hosts_bricks(self) -> bool:
-        """False for edge nodes, which host no bricks and are therefore not peers."""
-        return self.role != NodeRole.EDGE
+        """Whether it is to be a peer of the pool. Edge nodes are not."""
+        return self.has_gluster and self.role != NodeRole.EDGE
 
     @property
     def peer(self) -> Peer | None:
@@ -190,8 +226,9 @@ class JoinFacts:
 
     @property
     def registration(self) -> Registration | None:
-        """The machine's leased registration in etcd."""
-        registrations = self.etcd.registrations if self.etcd else ()
+        """The machine's leased registration in the cluster's store."""
+        state = self.consul_store.state if self.consul_store else self.etcd
+        registrations = state.node_records.registrations if state else ()
         return next((registration for registration in registrations if registration.name == self.name), None)
 
 

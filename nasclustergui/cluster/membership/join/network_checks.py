@@ -96,7 +96,7 @@ def required_inbound_ports(facts: JoinFacts) -> list[int]:
     ports = [22]
     if facts.hosts_bricks:
         ports += [GLUSTERD_PORT, FIRST_BRICK_PORT]
-    if facts.role == NodeRole.MANAGER:  # a manager is an etcd member
+    if facts.will_run_etcd:
         ports += [ETCD_CLIENT_PORT, ETCD_PEER_PORT]
     return ports
 

@@ -3,7 +3,7 @@
 A plan contains only the steps that are still missing, so an interrupted join is resumed by checking and planning again.
 The node joins the GlusterFS pool and etcd in an order that is safe for both.
 
-The heartbeat is a systemd service on each node that keeps the node's registration in etcd alive. A manager is a node
+The heartbeat is a systemd service on each node that keeps the node's registration alive. A manager is a node
 that is also an etcd member. `lifecycle_steps` are what other subsystems add to the join, and a plan's `touches` are the
 resources that it locks.
 """
@@ -13,6 +13,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 
+from nasclustergui.cluster.membership.join import consul as consul_heartbeat
 from nasclustergui.cluster.membership.join import postconditions
 from nasclustergui.cluster.membership.join.checks import must_move_etcd_data, must_move_gluster_state
 from nasclustergui.cluster.membership.join.client_certificate import ClientCertificate
@@ -21,10 +22,11 @@ from nasclustergui.cluster.membership.join.network_checks import names_missing_o
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
-from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import unit_is_active, unit_is_enabled
 from nasclustergui.core.profile import NodeRole
+from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.machines.heartbeat import commands as heartbeat
 from nasclustergui.machines.heartbeat.files import version
 from nasclustergui.machines.heartbeat.model import HeartbeatLogin, HeartbeatSettings, HeartbeatStatus
@@ -49,9 +51,9 @@ def missing_parts(facts: JoinFacts) -> tuple[str, ...]:
         parts.append(_("not in the pool"))
     elif facts.hosts_bricks and facts.glusterd_enabled is False:
         parts.append(_("glusterd not enabled"))
-    if facts.has_etcd and not _is_heartbeat_active(facts):
+    if facts.store is not None and not facts.is_heartbeat_active:
         parts.append(_("no heartbeat"))
-    if facts.role == NodeRole.MANAGER and facts.etcd_member is None:
+    if facts.needs_promotion:
         parts.append(_("no etcd member"))
     return tuple(parts)
 
@@ -67,7 +69,7 @@ def plan_join(
     """Plan the steps that are still needed to join the node.
 
     Args:
-        login: The heartbeat's etcd login.
+        login: The heartbeat's login.
         timestamp: A suffix ("20240131-120000") for the names of directories that are moved aside.
         ca_pem: etcd's CA certificate in PEM format, copied to the node if it is missing.
         issued_certificate: The certificate and key to install at the login's paths.
@@ -81,9 +83,11 @@ def plan_join(
         raise InvalidInput(f"{facts.name}: {first.text}.", field="node", hint=first.hint)
     for problem in facts.lifecycle_steps.blockers:
         raise InvalidInput(problem.title, hint=problem.text, field="node")
+    discovery = consul_heartbeat.discovery_login(facts, login.token)
     steps = (
         *_preparation_steps(facts, timestamp),
         *_heartbeat_steps(facts, login, ca_pem, issued_certificate),
+        *discovery.steps,
         *_peer_steps(facts, cluster),
         *facts.lifecycle_steps.steps,
     )
@@ -97,7 +101,11 @@ def plan_join(
         steps=steps,
         consequences=tuple(
             sorted(
-                (*_join_consequences(report), *_certificate_consequences(facts, issued_certificate)),
+                (
+                    *_join_consequences(report),
+                    *discovery.consequences,
+                    *_certificate_consequences(facts, issued_certificate),
+                ),
                 key=lambda consequence: -consequence.severity,
             )
         ),
@@ -202,21 +210,20 @@ def node_step(
 
 def heartbeat_settings(facts: JoinFacts, login: HeartbeatLogin) -> HeartbeatSettings:
     """Return the heartbeat's settings. A future manager registers as a worker until it is an etcd member."""
-    role = NodeRole.WORKER if facts.role == NodeRole.MANAGER and facts.etcd_member is None else facts.role
+    role = NodeRole.WORKER if facts.needs_promotion else facts.role
     return HeartbeatSettings(name=facts.name, ip=facts.address, role=role, endpoints=facts.endpoints, login=login)
 
 
 def _heartbeat_steps(
     facts: JoinFacts, login: HeartbeatLogin, ca_pem: str, issued_certificate: ClientCertificate | None
 ) -> tuple[Step, ...]:
-    if not facts.has_etcd:
+    if facts.store is None:
         return ()
-    desired = heartbeat_settings(facts, login)
     installed = facts.heartbeat or HeartbeatStatus()
     if (
-        _is_heartbeat_active(facts)
+        facts.is_heartbeat_active
         and (installed.files_up_to_date or installed.is_newer)
-        and has_same_settings(installed, desired)
+        and _is_configured(facts, installed, login)
         and issued_certificate is None
     ):
         return ()
@@ -226,6 +233,8 @@ def _heartbeat_steps(
 def _install_steps(
     facts: JoinFacts, login: HeartbeatLogin, ca_pem: str, issued_certificate: ClientCertificate | None
 ) -> tuple[Step, ...]:
+    if facts.consul_store:
+        return consul_heartbeat.install_steps(facts, facts.consul_store, login.token)
     install = heartbeat.install_steps(
         facts.name,
         heartbeat_settings(facts, login),
@@ -271,8 +280,10 @@ def etcd_user_steps(facts: JoinFacts, login: HeartbeatLogin) -> tuple[Step, ...]
     return etcd_registration.create_user_steps(facts.name, login.password, facts.etcd_users)
 
 
-def _is_heartbeat_active(facts: JoinFacts) -> bool:
-    return facts.heartbeat is not None and facts.heartbeat.running and facts.registration is not None
+def _is_configured(facts: JoinFacts, installed: HeartbeatStatus, login: HeartbeatLogin) -> bool:
+    if facts.consul_store:
+        return login.token is None and installed.settings == consul_heartbeat.desired_values(facts, facts.consul_store)
+    return has_same_settings(installed, heartbeat_settings(facts, login))
 
 
 def has_same_settings(installed: HeartbeatStatus, desired: HeartbeatSettings) -> bool:
@@ -305,34 +316,37 @@ def _join_consequences(report: JoinReport) -> Iterator[Consequence]:
             "They learn about the new node when they are back online. It is unknown whether they can resolve its name."
         )
         yield Consequence(Severity.WARN, title, text)
-    if facts.role == NodeRole.MANAGER and facts.etcd_member is None:
+    if facts.needs_promotion:
         text = _(
             "Until then it registers as a worker. Promotion is a separate plan because it changes the etcd quorum."
         )
         yield Consequence(Severity.INFO, _("Use “Promote to manager…” afterwards to make it a manager"), text)
     joins_pool = facts.hosts_bricks and facts.peer is None
     title = _("Its disks become available for bricks") if joins_pool else _("No service is interrupted")
-    yield Consequence(Severity.OK, title, _("Existing volumes are unchanged."))
+    yield Consequence(Severity.OK, title, _("Existing volumes are unchanged.") if facts.has_gluster else "")
 
 
 def needs_login(facts: JoinFacts) -> bool:
-    """Return whether the heartbeat still has to be set up and therefore needs an etcd login."""
-    return facts.has_etcd and facts.machine is not None and not _is_heartbeat_active(facts)
+    """Return whether the heartbeat still has to be set up and therefore needs a login."""
+    return facts.store is not None and facts.machine is not None and not facts.is_heartbeat_active
 
 
 def heartbeat_obstacle(facts: JoinFacts) -> str:
     """Return why the node cannot run a heartbeat, or ""."""
-    if not facts.has_etcd:
-        return _("This cluster has no etcd.")
-    if facts.etcd is None or not facts.etcd.has_leader:
+    if facts.store is None:
+        return _("The cluster's profile has neither etcd nor Consul.")
+    if facts.consul_store:
+        if obstacle := consul_heartbeat.find_obstacle(facts.consul_store):
+            return join_sentences(f"{obstacle.text}.", obstacle.hint)
+    elif facts.etcd is None or not facts.etcd.has_leader:
         return _("etcd is unavailable: {reason}").format(reason=facts.etcd_error or _("it has no leader"))
-    if facts.machine is not None and not facts.machine.versions.get("etcdctl"):
+    elif facts.machine is not None and not facts.machine.versions.get("etcdctl"):
         return _("etcdctl is not installed on {node}. Install the etcd-client package.").format(node=facts.name)
     if not facts.address:
         return _("The address of {node} is unknown.").format(node=facts.name)
     if facts.heartbeat is not None and facts.heartbeat.is_newer:
         text = _("The heartbeat on {node} is newer ({installed}) than the one in this application ({bundled}).")
-        return text.format(node=facts.name, installed=facts.heartbeat.version, bundled=version())
+        return text.format(node=facts.name, installed=facts.heartbeat.version, bundled=version(facts.heartbeat.store))
     return ""
 
 
@@ -350,24 +364,22 @@ def plan_heartbeat(
     if reason := heartbeat_obstacle(facts):
         raise InvalidInput(reason, field="node")
     installed = facts.heartbeat or HeartbeatStatus()
-    desired = heartbeat_settings(facts, login)
-    if (
-        _is_heartbeat_active(facts)
-        and installed.files_up_to_date
-        and has_same_settings(installed, desired)
-        and issued_certificate is None
-    ):
+    discovery = consul_heartbeat.discovery_login(facts, login.token)
+    steps = (*_heartbeat_steps(facts, login, ca_pem, issued_certificate), *discovery.steps)
+    if not steps:
+        hint = join_sentences(*(f"{warning.title}. {warning.text}" for warning in discovery.consequences))
         raise AlreadyInEffect(
-            _("The heartbeat on {node} is running and up to date.").format(node=facts.name), field="node"
+            _("The heartbeat on {node} is running and up to date.").format(node=facts.name), field="node", hint=hint
         )
     title = _("Update the heartbeat on {node}") if installed.installed else _("Install the heartbeat on {node}")
     return Plan(
         title=title.format(node=facts.name),
         cluster=cluster,
-        steps=_install_steps(facts, login, ca_pem, issued_certificate),
+        steps=steps,
         consequences=(
+            *discovery.consequences,
             *_certificate_consequences(facts, issued_certificate),
-            *_heartbeat_consequences(facts, installed),
+            *_heartbeat_consequences(facts, installed, login),
         ),
         undo=_("Remove it with “Heartbeat service…” in the node's menu."),
         touches=(*system_paths(facts.name, ()), ACCESS_RESOURCE),
@@ -377,29 +389,41 @@ def plan_heartbeat(
     )
 
 
-def _heartbeat_consequences(facts: JoinFacts, installed: HeartbeatStatus) -> Iterator[Consequence]:
+def _heartbeat_consequences(
+    facts: JoinFacts, installed: HeartbeatStatus, login: HeartbeatLogin
+) -> Iterator[Consequence]:
+    store = (facts.store or installed.store).label
     if facts.registration is not None and not installed.running:
-        title = _("{name} is already registered in etcd by something else").format(name=facts.name)
+        title = _("{name} is already registered in {store} by something else").format(name=facts.name, store=store)
         text = _("The heartbeat and the service that registered it would overwrite each other. Stop that service.")
         yield Consequence(Severity.WARN, title, text)
-    if installed.running:
-        title = _("The node briefly disappears from etcd")
+    if installed.running and installed.store is not facts.store:
+        title = _("The node no longer registers in {store}").format(store=installed.store.label)
+        yield Consequence(Severity.INFO, title, _("If it runs a scaling engine, reinstall that next."))
+    elif installed.running:
+        title = _("The node briefly disappears from {store}").format(store=store)
         yield Consequence(Severity.INFO, title, _("Its keys reappear within seconds."))
-    text = _(
-        "The heartbeat is a short, commented shell script that calls etcdctl. systemd runs it, and it can be removed."
-    )
-    yield Consequence(Severity.OK, _("{node} keeps its own registration in etcd alive").format(node=facts.name), text)
+    if facts.consul_store:
+        text = "" if login.token else consul_heartbeat.token_note(facts, facts.consul_store)
+    else:
+        text = _(
+            "The heartbeat is a short, commented shell script that calls etcdctl. "
+            "systemd runs it, and it can be removed."
+        )
+    title = _("{node} keeps its own registration in {store} alive").format(node=facts.name, store=store)
+    yield Consequence(Severity.OK, title, text)
 
 
 def heartbeat_removal_steps(facts: JoinFacts) -> tuple[Step, ...]:
-    """Return the steps that stop the heartbeat and delete its files and its dedicated etcd user."""
+    """Return the steps that stop the heartbeat and delete its files and its dedicated user or token."""
     has_own_user = facts.heartbeat is not None and facts.heartbeat.settings.get(
         "ETCDCTL_USER"
     ) == etcd_registration.heartbeat_user(facts.name)
     # `etcd_users` is the pair (user names, role names)
     user_exists = facts.etcd_users is not None and etcd_registration.heartbeat_user(facts.name) in facts.etcd_users[0]
     return (
-        *heartbeat.removal_steps(facts.name),
+        *heartbeat.removal_steps(facts.name, facts.store or StoreKind.ETCD),
+        *consul_heartbeat.login_removal_steps(facts),
         *((etcd_registration.delete_user_step(facts.name),) if has_own_user and user_exists else ()),
     )
 
@@ -409,13 +433,19 @@ def plan_remove_heartbeat(facts: JoinFacts, cluster: str) -> Plan:
     installed = facts.heartbeat or HeartbeatStatus()
     if installed.version is None and not installed.settings:
         raise AlreadyInEffect(_("{node} has no heartbeat service.").format(node=facts.name), field="node")
-    text = _("Anything that reads etcd will consider the node offline. Volumes and clients are unaffected.")
+    text = _("Anything that reads {store} will consider the node offline. Volumes and clients are unaffected.")
+    text = text.format(store=installed.store.label)
+    undo = _("Install it again. You will have to re-enter the etcd password.")
+    if facts.consul:
+        text = join_sentences(text, _("Its scaling engine and service discovery lose their Consul login too."))
+    if facts.consul_store:
+        undo = _("Install it again.")
     return Plan(
         title=_("Remove the heartbeat from {node}").format(node=facts.name),
         cluster=cluster,
         steps=heartbeat_removal_steps(facts),
         consequences=(Consequence(Severity.WARN, _("{node} is no longer registered").format(node=facts.name), text),),
-        undo=_("Install it again. You will have to re-enter the etcd password."),
+        undo=undo,
         touches=(*system_paths(facts.name, ()), ACCESS_RESOURCE),
         seconds=5.0,
         cancel_effect=_("The current step is rolled back."),
@@ -436,6 +466,9 @@ def plan_undo_join(facts: JoinFacts, cluster: str) -> Plan:
     if facts.etcd_member is not None:
         text = _("{node} is an etcd member.").format(node=facts.name)
         raise InvalidInput(text, field="node", hint=_("Demote it to a worker first."))
+    if facts.consul is not None and facts.consul.profile.nodes == (facts.name,):
+        text = _("{node} is the only Consul agent in the profile.").format(node=facts.name)
+        raise InvalidInput(text, field="node", hint=_("Add another one in the cluster settings first."))
     steps = tuple(_undo_join_steps(facts, cluster))
     text = _("Directories that the join renamed are not renamed back.")
     unchanged = Consequence(Severity.INFO, _("The machine is otherwise unchanged"), text)

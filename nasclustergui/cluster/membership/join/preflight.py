@@ -40,6 +40,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather, gather_or_raise
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import NodeProfile, NodeRole, Profile
+from nasclustergui.core.store_kind import StoreKind, cluster_store
 from nasclustergui.local.credentials import Credentials
 from nasclustergui.local.toml_files import read_text
 from nasclustergui.machines.disks import read_disks
@@ -54,6 +55,9 @@ from nasclustergui.remote.node import Node, run_checked
 from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.session.session import Session
 from nasclustergui.subsystem import LifecycleEvent, LifecycleSteps, Subsystem
+from nasclustergui.subsystems.consul.membership.model import ConsulNodeFacts
+from nasclustergui.subsystems.consul.membership.read import read_node_facts, with_machine_facts
+from nasclustergui.subsystems.consul.subsystem import CONSUL
 from nasclustergui.subsystems.etcd.model import EtcdState
 from nasclustergui.subsystems.etcd.registration import heartbeat_user, read_users_and_roles
 from nasclustergui.subsystems.etcd.subsystem import ETCD
@@ -144,6 +148,8 @@ def verify_login(
     issued_certificate: ClientCertificate | None = None,
 ) -> None:
     """Test the etcd login from the node. Raises InvalidInput (field "login") with etcd's message."""
+    if facts.consul_store:
+        return  # a new token cannot be tested before it exists; the plan waits for the registration
     if facts.certificate_required and not login.cert:
         finding = missing_certificate_finding()
         raise InvalidInput(f"{facts.name}: {finding.text}.", field="login", hint=finding.hint)
@@ -248,7 +254,13 @@ def inspect_machine(
 ) -> JoinReport:
     """Run all checks on `target`. Anything that cannot be determined becomes a finding. Raises Cancelled."""
     members = tuple(item.name for item in session.profile.nodes if item.name != node.name)
-    facts = JoinFacts(node, NodeRole(node.role or NodeRole.WORKER), members, has_etcd=session.has(ETCD))
+    facts = JoinFacts(
+        node,
+        NodeRole(node.role or NodeRole.WORKER),
+        members,
+        has_etcd=session.has(ETCD),
+        has_gluster=session.has(GLUSTER),
+    )
     session.nodes.connect_all()
     tasks: dict[str, ReadTask] = {
         "cluster": partial(_read_cluster, session, facts),
@@ -259,6 +271,8 @@ def inspect_machine(
     cluster = initial["cluster"]
     if isinstance(cluster, JoinFacts):
         facts = cluster
+    elif cluster_store(session.profile) is StoreKind.CONSUL:
+        raise cluster  # without these facts, the node would join without a heartbeat
     if not isinstance(logged_in, tuple):
         return JoinReport(facts, _access_failure(logged_in, on_findings))
     facts = _read_machine(session, facts, target, job)
@@ -305,9 +319,12 @@ def _access_failure(error: object, on_findings: FindingsCallback) -> tuple[JoinF
 
 def _read_cluster(session: Session, facts: JoinFacts, job: Job) -> JoinFacts:
     tasks: dict[str, ReadTask] = {
-        "gluster": session.of(GLUSTER).pool.read_info,
         "lifecycle": partial(read_lifecycle_steps, session, facts.name, LifecycleEvent.JOIN),
     }
+    if session.has(GLUSTER):
+        tasks["gluster"] = session.of(GLUSTER).pool.read_info
+    if session.has(CONSUL):
+        tasks["consul"] = partial(read_node_facts, session.of(CONSUL), facts.name)
     if session.has(ETCD):
         tasks["etcd"] = session.of(ETCD).read
     for name in facts.other_nodes:
@@ -315,7 +332,7 @@ def _read_cluster(session: Session, facts: JoinFacts, job: Job) -> JoinFacts:
         tasks[f"clock {name}"] = partial(read.measure_clock, session.nodes[name])
         tasks[f"config {name}"] = partial(_read_glusterd_config, session.nodes[name])
     results = gather(tasks, job)
-    gluster = results["gluster"]
+    gluster = results.get("gluster")
     etcd = results.get("etcd")
     lifecycle = results["lifecycle"]
     if isinstance(lifecycle, NasError):
@@ -337,6 +354,7 @@ def _read_cluster(session: Session, facts: JoinFacts, job: Job) -> JoinFacts:
         etcd_error=str(etcd) if isinstance(etcd, NasError) else "",
         endpoints=_endpoints(session.profile, etcd),
         lifecycle_steps=lifecycle,
+        consul=consul if isinstance(consul := results.get("consul"), ConsulNodeFacts) else None,
     )
 
 
@@ -369,6 +387,11 @@ def _read_machine(session: Session, facts: JoinFacts, target: Node, job: Job) ->
     succeeded = {name: answer for name, answer in results.items() if not isinstance(answer, NasError)}
     clock = {facts.name: succeeded.pop("clock")} if "clock" in succeeded else {}
     facts = replace(facts, clock_offsets=dict(facts.clock_offsets) | clock, **succeeded)
+    if facts.consul is not None and facts.machine is not None:
+        with suppress(NasError):
+            facts = replace(facts, consul=with_machine_facts(facts.consul, target, facts.machine.addresses, job))
+    if facts.consul_store:
+        return replace(facts, certificate_required=False)
     login, send_ca = _find_login(session.profile, facts)
     return replace(
         facts,
@@ -411,7 +434,8 @@ def _find_login(profile: Profile, facts: JoinFacts) -> tuple[HeartbeatLogin, boo
 
     Prefers the heartbeat's certificates, then those of a local etcd, then files at the paths that the members use.
     """
-    installed = facts.heartbeat.login if facts.heartbeat is not None and facts.heartbeat.installed else None
+    heartbeat = facts.heartbeat
+    installed = heartbeat.login if heartbeat and heartbeat.installed and heartbeat.store is StoreKind.ETCD else None
     if installed is not None and (installed.cert or not facts.certificate_required):
         return installed, False
     machine = facts.machine or MachineInspection()
@@ -516,7 +540,7 @@ def _test_connections(session: Session, facts: JoinFacts, target: Node, job: Job
     tasks[_MACHINE_TASK] = partial(read.probe_ports, target, required_outbound_ports(facts))
     if session.has(ETCD) and facts.etcd is not None:
         tasks["users"] = lambda inner: read_users_and_roles(session.of(ETCD).store(), inner) or False
-    if _can_test_login(facts):
+    if facts.store is StoreKind.ETCD and _can_test_login(facts):
         tasks["login"] = lambda inner: check_login(
             node=target,
             endpoints=facts.endpoints,

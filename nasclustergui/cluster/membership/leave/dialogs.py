@@ -66,7 +66,7 @@ class NodeCheckDialog(ValidatingDialog):
         self._lines = col(gap=9, margins=(6, 8, 6, 8))
         area = FormScrollArea(box(col(self._lines, None)))
         area.setAccessibleName(_("Check results"))
-        self.findings = ContentStack(area, _("Checking GlusterFS, etcd and the nodes…"))
+        self.findings = ContentStack(area, _("Checking the services and the nodes…"))
         self.findings.retry.connect(self.run_check)
         self.recheck_button = button(_("Check again"), icon="refresh-cw", on_click=self.run_check)
 
@@ -109,7 +109,7 @@ class NodeCheckDialog(ValidatingDialog):
     def pending_reason(self) -> str:
         """Return why the facts are not available."""
         is_loading = self.findings.showing() in ("loading", "empty")
-        return _("Checking GlusterFS, etcd and the nodes…") if is_loading else _("The check failed.")
+        return _("Checking the services and the nodes…") if is_loading else _("The check failed.")
 
     def refuse(self, error: NasError) -> None:
         show_error(self, error)

@@ -67,7 +67,7 @@ class NodeRemovalFacts:
         login_error: Why the login failed.
         demotion: The node's etcd membership, or None if the profile has no etcd.
         bricks: The node's bricks, in volume order.
-        drain_record: The node's drain record in etcd.
+        drain_record: The node's drain record.
         drains: The drains of all nodes.
         user: The administrator to name in the drain record.
         has_dedicated_etcd_user: Whether its heartbeat has a dedicated etcd user.
@@ -94,8 +94,18 @@ class NodeRemovalFacts:
         return next((peer for peer in self.state.peers if peer.node == self.node), None) or self.join_facts.peer
 
     @property
+    def store(self) -> StoreKind | None:
+        """The store that has the node's keys."""
+        return self.join_facts.store or (StoreKind.ETCD if self.demotion else None)
+
+    @property
     def is_dead(self) -> bool:
         """Whether the node counts as permanently lost: login fails and its peers are not connected to it."""
+        consul = self.join_facts.consul
+        if consul is not None and consul.agent is not None and consul.agent.is_alive:
+            return False
+        if not self.join_facts.has_gluster and self.join_facts.registration is not None:
+            return False
         is_disconnected = self.peer is None or self.peer.state is not PeerState.CONNECTED
         return self.join_facts.machine is None and is_disconnected
 
@@ -133,3 +143,4 @@ class DrainFacts:
     mounting_nodes: tuple[str, ...] = ()
     lifecycle_steps: LifecycleSteps = field(default_factory=LifecycleSteps)
     store: StoreKind = StoreKind.ETCD
+    has_gluster: bool = True

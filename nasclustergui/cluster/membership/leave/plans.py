@@ -28,13 +28,13 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.plan import Consequence, Plan, Step
 from nasclustergui.core.profile import Profile
-from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.units import count
 from nasclustergui.keyvalue.nodes import drain as drain_steps
 from nasclustergui.keyvalue.nodes.drain import sanitize_line
 from nasclustergui.keyvalue.nodes.health import drain_note
 from nasclustergui.keyvalue.nodes.model import Drain
 from nasclustergui.session.touched import membership_paths, system_paths
+from nasclustergui.subsystems.consul.membership.login import revoke_steps
 from nasclustergui.subsystems.etcd import registration as etcd_registration
 from nasclustergui.subsystems.etcd.members.plans import MEMBERS_RESOURCE
 from nasclustergui.subsystems.etcd.model import EtcdState, Member, hidden_info_text, login_hint
@@ -133,11 +133,11 @@ def _obstacles(facts: NodeRemovalFacts, profile: Profile) -> Iterator[PreflightF
 
 def _drain_part(facts: NodeRemovalFacts) -> RemovalPart:
     """Drain the node, so that nothing new is placed on it during the removal."""
-    if facts.demotion is None or facts.drain_record.drain is not None:
+    if facts.store is None or facts.drain_record.drain is not None:
         return RemovalPart()
     drain = Drain(facts.node, facts.user, wall_time(), _("node removal"))
     consequence = Consequence(Severity.INFO, _("Nothing new is placed on {node} from now on").format(node=facts.node))
-    return RemovalPart((drain_steps.drain_step(drain, StoreKind.ETCD),), (consequence,))
+    return RemovalPart((drain_steps.drain_step(drain, facts.store),), (consequence,))
 
 
 def _demotion_part(facts: NodeRemovalFacts, profile: Profile) -> RemovalPart:
@@ -181,21 +181,25 @@ def _detach_part(facts: NodeRemovalFacts, profile: Profile) -> RemovalPart:
         steps = plan_undo_join(join_facts, profile.name).steps
     except InvalidInput as error:
         return RemovalPart(findings=(finding_from_error(error),))
+    cleanup_steps = [step for step in _store_cleanup_steps(facts) if step not in steps]
     # the last step removes the node from the profile, and must stay last
-    return RemovalPart((*force_detach_steps, *steps[:-1], *_etcd_cleanup_steps(facts, steps), steps[-1]), consequences)
+    return RemovalPart(
+        (*force_detach_steps, *steps[:-1], *cleanup_steps, steps[-1]),
+        consequences,
+    )
 
 
-def _etcd_cleanup_steps(facts: NodeRemovalFacts, steps: Sequence[Step]) -> Iterator[Step]:
-    """Delete the node's keys and its heartbeat's etcd user.
+def _store_cleanup_steps(facts: NodeRemovalFacts) -> Iterator[Step]:
+    """Delete the node's keys and its heartbeat's etcd user or Consul token.
 
-    A dead node still knows that user's password, and an interrupted removal may have left the user behind.
+    A dead node still has these credentials, and an interrupted removal may have left them behind.
     """
-    if facts.demotion is None:
-        return
-    yield drain_steps.delete_node_keys_step(facts.node, StoreKind.ETCD)
-    delete_user_step = etcd_registration.delete_user_step(facts.node)
-    if facts.has_dedicated_etcd_user and delete_user_step.command not in [step.command for step in steps]:
-        yield delete_user_step
+    if facts.store is not None:
+        yield drain_steps.delete_node_keys_step(facts.node, facts.store)
+    if facts.has_dedicated_etcd_user:
+        yield etcd_registration.delete_user_step(facts.node)
+    if facts.join_facts.consul:
+        yield from revoke_steps(facts.join_facts.consul)
 
 
 def _facts_after_migration(facts: NodeRemovalFacts, state: GlusterState) -> JoinFacts:
@@ -219,7 +223,7 @@ def _leftover_consequences(facts: NodeRemovalFacts) -> Iterator[Consequence]:
     """Yield what remains on the machine after its removal."""
     if facts.is_dead:
         text = _(
-            "Its etcd and heartbeat would start again. Wipe it before reconnecting it, ideally by "
+            "Its cluster services and heartbeat would start again. Wipe it before reconnecting it, ideally by "
             "reinstalling the system."
         )
         yield Consequence(
@@ -227,13 +231,14 @@ def _leftover_consequences(facts: NodeRemovalFacts) -> Iterator[Consequence]:
         )
         return
     text = _("Old brick directories and renamed data keep using disk space until you delete them.")
-    yield Consequence(Severity.INFO, _("Nothing is deleted from the disks of {node}").format(node=facts.node), text)
+    title = _("Nothing is deleted from the disks of {node}").format(node=facts.node)
+    yield Consequence(Severity.INFO, title, text if facts.join_facts.has_gluster else "")
 
 
 def removal_phases(facts: NodeRemovalFacts, selected: BrickDestinations) -> Iterator[str]:
     """Yield a short description of each remaining phase, in order."""
     node = facts.node
-    if facts.demotion is not None and facts.drain_record.drain is None:
+    if facts.store is not None and facts.drain_record.drain is None:
         yield _("Drain {node}, so that nothing new is placed on it").format(node=node)
     moving = [hosted for hosted in facts.bricks if selected.get(hosted.brick.name) is not None]
     emptied = [
@@ -256,7 +261,7 @@ def removal_phases(facts: NodeRemovalFacts, selected: BrickDestinations) -> Iter
         yield _("Clean up the remains of etcd on the node")
     if facts.peer is not None:
         yield _("Force-detach the node from the pool") if facts.is_dead else _("Detach the node from the pool")
-    yield _("Delete its etcd keys") if facts.is_dead else _("Remove its heartbeat, etcd keys and host entries")
+    yield _("Delete its keys") if facts.is_dead else _("Remove its heartbeat, keys and host entries")
     yield _("Remove it from the profile")
 
 
@@ -332,8 +337,9 @@ def _drain_consequences(facts: DrainFacts) -> Iterator[Consequence]:
     yield from facts.lifecycle_steps.consequences
     if facts.etcd is not None:
         yield from _etcd_consequences(facts.etcd, facts.node)
-    yield from _brick_consequences(facts)
-    yield from _mount_consequences(facts)
+    if facts.has_gluster:
+        yield from _brick_consequences(facts)
+        yield from _mount_consequences(facts)
 
 
 def _etcd_consequences(etcd: EtcdState, node: str) -> Iterator[Consequence]:

@@ -22,12 +22,14 @@ from nasclustergui.core.errors import InvalidInput, NasError, StoreError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather
+from nasclustergui.core.store_kind import StoreKind, cluster_store, require_cluster_store
 from nasclustergui.keyvalue.nodes.drain import DrainKey, read_drain
 from nasclustergui.local.audit import local_user_name
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import LifecycleEvent
 from nasclustergui.subsystems.etcd import registration as etcd_registration
+from nasclustergui.subsystems.etcd.model import EtcdState
 from nasclustergui.subsystems.etcd.node_roles.read import read_demotion_candidate
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 from nasclustergui.subsystems.gluster.bricks.only_copy import only_good_copies, read_pending
@@ -43,34 +45,34 @@ InspectedPaths = Mapping[tuple[str, str], BrickStorage]
 
 
 def current_user() -> str:
-    """Return the current administrator as recorded in etcd, such as "anna@desk"."""
+    """Return the current administrator as recorded in the store, such as "anna@desk"."""
     return f"{local_user_name()}@{platform.node().partition('.')[0]}"
 
 
 def read_drain_facts(session: Session, node: str, job: Job, event: LifecycleEvent = LifecycleEvent.DRAIN) -> DrainFacts:
     """Read the facts for a "drain" or "undrain" of the node.
 
-    Raises InvalidInput, or StoreError if etcd is unavailable.
+    Raises InvalidInput, or StoreError if the store is unavailable.
     """
     profile_node(session, node)
-    if not session.has(ETCD):
-        text = _("The profile has no etcd endpoints, so a drain cannot be recorded where other administrators see it.")
-        raise InvalidInput(text, hint=_("Add the etcd endpoints in the cluster settings."))
+    store = require_cluster_store(session.profile)
     session.nodes.connect_all()
     tasks: dict[str, Callable[[Job], Any]] = {
-        "etcd": session.of(ETCD).read,
+        store: session.managers()[store].read,
         "drain": lambda inner: read_drain(session.key_value_store(), node, inner),
-        "gluster": session.of(GLUSTER).pool.read,
+        "gluster": partial(_read_pool, session),
         "lifecycle": partial(read_lifecycle_steps, session, node, event),
     }
+    if session.has(ETCD):  # its leadership moves even if the drain is recorded in Consul
+        tasks[StoreKind.ETCD] = session.of(ETCD).read
     for name in session.nodes:
         if name != node:
             tasks[f"mounts {name}"] = partial(session.nodes[name].run, LIST_MOUNTS)
     answers = gather(tasks, job)
-    results = _required_results(answers, ("etcd", "drain", "lifecycle"))
-    if not results["etcd"].has_leader:
+    results = _required_results(answers, (store, "drain", "lifecycle"))
+    if not results[store].has_leader:
         raise StoreError(
-            _("etcd has no leader, so nothing can be written to it."),
+            _("{store} has no leader, so nothing can be written to it.").format(store=store.label),
             hint=_("Bring the missing members back online first."),
         )
     gluster = answers["gluster"] if isinstance(answers["gluster"], GlusterState) else None
@@ -83,12 +85,19 @@ def read_drain_facts(session: Session, node: str, job: Job, event: LifecycleEven
     )
     return DrainFacts(
         node=node,
-        etcd=results["etcd"],
+        etcd=etcd if isinstance(etcd := answers.get(StoreKind.ETCD), EtcdState) else None,
+        store=store,
+        has_gluster=session.has(GLUSTER),
         key=results["drain"],
         gluster=gluster,
         mounting_nodes=tuple(mounted),
         lifecycle_steps=results["lifecycle"],
     )
+
+
+def _read_pool(session: Session, job: Job) -> GlusterState:
+    """Read the pool, which is empty in a cluster without GlusterFS."""
+    return session.of(GLUSTER).pool.read(job) if session.has(GLUSTER) else GlusterState()
 
 
 def _required_results(answers: Mapping[str, Any], needed: Iterable[str]) -> dict[str, Any]:
@@ -110,27 +119,29 @@ def _is_mounted_from(mounts: str, hosts: frozenset[str]) -> bool:
 
 
 def read_removal_facts(session: Session, node: str, job: Job) -> NodeRemovalFacts:
-    """Read the facts for removing the node. Raises InvalidInput, or NasError if GlusterFS or etcd cannot be read."""
+    """Read the facts for removing the node. Raises InvalidInput, or NasError if a service cannot be read."""
     profile_node(session, node)
     session.nodes.connect_all()
     tasks: dict[str, Callable[[Job], Any]] = {
         "inspection": partial(inspect_node, session, node),
-        "gluster": session.of(GLUSTER).pool.read,
+        "gluster": partial(_read_pool, session),
         "disks": session.connect_and_read_disks,
         "lifecycle": partial(read_lifecycle_steps, session, node, LifecycleEvent.LEAVE),
     }
     if session.has(ETCD):
         tasks["demotion"] = lambda inner: read_demotion_candidate(session.of(ETCD).store(), node, inner)
-        tasks["drain"] = lambda inner: read_drain(session.key_value_store(), node, inner)
         tasks["users"] = lambda inner: (
             etcd_registration.read_users_and_roles(session.of(ETCD).store(), inner) or ((), ())
         )
-    job.report(_("Checking GlusterFS, etcd and the nodes"))
+    if cluster_store(session.profile):
+        tasks["drain"] = lambda inner: read_drain(session.key_value_store(), node, inner)
+    job.report(_("Checking the services and the nodes"))
     answers = gather(tasks, job)
     results = _required_results(answers, [name for name in tasks if name != "disks"])
     report = results["inspection"]
     demotion = results.get("demotion")
-    drains = demotion.state.drains if demotion is not None else {}
+    store_facts = report.facts.consul_store or demotion
+    drains = store_facts.state.node_records.drains if store_facts is not None else {}
     state = _through_other_node(results["gluster"], node)
     disks = answers["disks"] if isinstance(answers["disks"], tuple) else ()
     known = ClusterState(session.profile, states={GLUSTER.id: state})

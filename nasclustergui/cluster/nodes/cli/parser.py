@@ -136,7 +136,7 @@ def _add_join_commands(commands: CommandGroup) -> None:
             aliases=("take-out",),
         )
     )
-    help_text = _("manage the service that registers a node in etcd")
+    help_text = _("manage the service that registers a node in etcd or Consul")
     status_help = _("show the heartbeat status of each node")
     status = commands.add_nested_command(
         "heartbeat", "status", status_help, "cluster.membership.cli.join:heartbeat_status", group_text=help_text
@@ -176,11 +176,13 @@ def _add_machine_options(parser: argparse.ArgumentParser) -> None:
         "--role",
         choices=roles,
         default=NodeRole.WORKER.value,
-        help=_("worker: storage and containers; manager: also an etcd member; edge: containers only"),
+        help=_("worker: storage and containers; manager: also an etcd member or Consul server; edge: containers only"),
     )
 
 
 def _add_heartbeat_login_options(parser: argparse.ArgumentParser) -> None:
+    text = _("with Consul: give the heartbeat the ACL token in this file instead of creating one")
+    parser.add_argument("--token-file", default="", metavar="FILE", help=text)
     group = parser.add_argument_group(_("etcd login for the heartbeat (default: as detected on the node)"))
     group.add_argument(
         "--etcd-user", default=None, metavar="USER", help=_("log in as this user; prompts for the password")
@@ -260,7 +262,7 @@ def _add_leave_commands(commands: CommandGroup) -> None:
             "undrain", _("allow new placements on a drained node"), "cluster.membership.cli.leave:undrain", change=True
         )
     )
-    remove_help = _("move a node's bricks, remove it from etcd, the pool and the profile, and delete its etcd keys")
+    remove_help = _("move a node's bricks, remove it from etcd, Consul, the pool and the profile, and delete its keys")
     remove = _with_node_argument(
         commands.add_command("remove", remove_help, "cluster.membership.cli.leave:remove", change=True)
     )

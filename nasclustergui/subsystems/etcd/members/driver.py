@@ -13,6 +13,7 @@ from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.core.units import count, size
+from nasclustergui.keyvalue.waiting import wait_until
 from nasclustergui.local.new_files import check_new_path
 from nasclustergui.remote.etcd.snapshot import verify_snapshot
 from nasclustergui.remote.etcd.types import MemberInfo
@@ -25,7 +26,7 @@ from nasclustergui.subsystems.etcd.commands.members import (
 )
 from nasclustergui.subsystems.etcd.members.quorum import initial_cluster
 from nasclustergui.subsystems.etcd.model import EtcdState, Member, hidden_info_text, login_hint
-from nasclustergui.subsystems.etcd.store import Store, wait_until
+from nasclustergui.subsystems.etcd.store import Store
 
 T = TypeVar("T")
 _RETRY_TIMEOUT = 20.0  # seconds; etcd accepts membership changes only after all members have been connected for 5 s

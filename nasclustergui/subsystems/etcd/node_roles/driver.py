@@ -8,13 +8,14 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.keyvalue.nodes.model import NODES_PREFIX
+from nasclustergui.keyvalue.waiting import journal_tail, wait_until
 from nasclustergui.remote.etcd.txn import unchanged
 from nasclustergui.remote.etcd.types import Put
 from nasclustergui.subsystems.etcd.commands.members import parse_member_id
 from nasclustergui.subsystems.etcd.members.driver import catching_up_text
 from nasclustergui.subsystems.etcd.members.quorum import assess_remove
 from nasclustergui.subsystems.etcd.model import EtcdState, Member
-from nasclustergui.subsystems.etcd.store import Store, journal_tail, wait_until
+from nasclustergui.subsystems.etcd.store import Store
 
 START_TIMEOUT = 120.0  # seconds; systemd gives up after 90
 PROMOTE_TIMEOUT = 30.0
@@ -103,12 +104,16 @@ def _check_unit(store: Store, node: str, job: Job) -> None:
     if unit_state == "failed":
         text = _("etcd failed to start on {node}.").format(node=node)
         hint = _("See its log for the cause. Fix it and resume, or undo the promotion.")
-        raise ServiceDown(text, hint=hint, details=journal_tail(store, node, unit="etcd.service", lines=12, job=job))
+        raise ServiceDown(
+            text, hint=hint, details=journal_tail(store.nodes, node, unit="etcd.service", lines=12, job=job)
+        )
 
 
 def _timeout_error(store: Store, node: str, reason: str, job: Job) -> NasError:
     hint = _("See its log for details. Then resume, or undo the promotion.")
-    return StoreError(reason, hint=hint, details=journal_tail(store, node, unit="etcd.service", lines=12, job=job))
+    return StoreError(
+        reason, hint=hint, details=journal_tail(store.nodes, node, unit="etcd.service", lines=12, job=job)
+    )
 
 
 def run_put(store: Store, command: Command, job: Job) -> Result:

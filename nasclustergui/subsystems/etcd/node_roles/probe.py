@@ -45,8 +45,8 @@ part data; ls -A -- "$dir" 2> /dev/null
 while [ ! -d "$dir" ] && [ "$dir" != / ]; do dir=$(dirname -- "$dir"); done
 part space; df -P -B1 -- "$dir" 2> /dev/null | tail -n 1
 part addresses; ip -o addr show scope global 2> /dev/null | WITHOUT_CTDB_ADDRESSES
-part heartbeat # its settings may hold a password: only these two lines
-grep -hE '^(NODE_ROLE|ETCDCTL_ENDPOINTS)=' "$3" 2> /dev/null
+part heartbeat # its settings may hold a password: only these lines
+grep -hE '^(NODE_ROLE|HEARTBEAT_STORE|ETCDCTL_ENDPOINTS)=' "$3" 2> /dev/null
 part tools; command -v perl
 exit 0
 """.replace("WITHOUT_CTDB_ADDRESSES", WITHOUT_CTDB_ADDRESSES)
@@ -148,7 +148,7 @@ def parse_installation(node: str, result: Result, now: float) -> EtcdInstallatio
         clock_skew=float(clock) - now if clock else None,
         addresses=tuple(re.findall(r"\binet6? (?!fe80)(\S+/\S+)", parts["addresses"])),
         has_perl="perl" in parts["tools"],
-        has_heartbeat_service="NODE_ROLE=" in parts["heartbeat"],
+        has_heartbeat_service="NODE_ROLE=" in parts["heartbeat"] and "_STORE=consul" not in parts["heartbeat"],
         user=unit["User"] or (ETCD_USER if unit["LoadState"] != "loaded" else "root"),
     )
 

@@ -87,8 +87,8 @@ class ScalingPage(EmbeddedPage):
 
     def set_state(self, state: ScalingState | None, error: NasError | None = None) -> None:
         """Show a new state or error."""
-        if state is not None and state.etcd_error:
-            error = ServiceDown(state.etcd_error)
+        if state is not None and state.store_error:
+            error = ServiceDown(state.store_error)
         if state is self._state and str(error) == str(self._error):
             return  # Called after every reading of any subsystem
         self._state = state
@@ -159,6 +159,6 @@ class ScalingPage(EmbeddedPage):
 def _leader_text(state: ScalingState) -> str:
     if state.leader:
         return _("leader: {node}").format(node=state.leader)
-    if state.etcd_error:
+    if state.store_error:
         return _("leader unknown")
     return _("no leader") if any(engine.running for engine in state.engines) else _("no engine running")

@@ -66,7 +66,7 @@ def open_drain_dialog(qtbot: Any) -> tuple[DrainNodeDialog, FakeReader, list[Pla
 
 def test_selected_destination_is_used_in_the_plan(qtbot: Any) -> None:
     dialog, reader, plans = open_remove_dialog(qtbot)
-    assert dialog.validation_error() == "Checking GlusterFS, etcd and the nodes…"
+    assert dialog.validation_error() == "Checking the services and the nodes…"
     assert not dialog.review_button.isEnabled()
     reader.answer(leaving())
     choice = dialog.bricks.choices[BRICK]

@@ -55,7 +55,7 @@ def test_page_shows_policies_decisions_and_engines(host: DockerPage, page: Scali
     assert [tree.rows.rowCount() for tree in (page.policies.tree, page.decisions, page.engines.tree)] == [3, 3, 3]
     page.set_state(ScalingState())
     assert page.policies.stack.showing() == "empty"
-    page.set_state(replace(active_scaling(), etcd_error="No endpoint answers."))
+    page.set_state(replace(active_scaling(), store_error="No endpoint answers."))
     assert not is_enabled(page, "create")
 
 
@@ -132,13 +132,13 @@ def test_every_search_item_is_handled(page: ScalingPage) -> None:
 
 
 @pytest.mark.parametrize(
-    ("running", "etcd_error", "text"),
+    ("running", "store_error", "text"),
     [(True, "", "no leader"), (False, "", "no engine running"), (True, "No endpoint answers.", "leader unknown")],
 )
 def test_subtitle_without_a_leader(
-    host: DockerPage, page: ScalingPage, running: bool, etcd_error: str, text: str
+    host: DockerPage, page: ScalingPage, running: bool, store_error: str, text: str
 ) -> None:
     state = active_scaling()
     engines = tuple(engine._replace(is_leader=False, running=running) for engine in state.engines)
-    page.set_state(replace(state, engines=engines, etcd_error=etcd_error))
+    page.set_state(replace(state, engines=engines, store_error=store_error))
     assert host.subtitle == f"3 policies · {text}"

@@ -11,7 +11,7 @@ import pytest
 from nasclustergui.cluster.membership.cli import join
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.core.errors import InvalidInput
-from nasclustergui.core.profile import NodeProfile, Profile
+from nasclustergui.core.profile import EtcdProfile, NodeProfile, Profile
 from nasclustergui.keyvalue.nodes.model import Registration
 from nasclustergui.machines.heartbeat.model import HeartbeatStatus
 from nasclustergui.subsystems.etcd.model import EtcdState
@@ -29,17 +29,14 @@ class FakeSession:
     """A session with one node and the given etcd state."""
 
     def __init__(self, etcd: EtcdState | None = None, file: Path | None = None) -> None:
-        self.profile = Profile("lab", (NodeProfile("node1", "10.0.0.1"),))
+        self.profile = Profile("lab", (NodeProfile("node1", "10.0.0.1"),), etcd=EtcdProfile(("http://10.0.0.1:2379",)))
         self.nodes = Nodes(node1=None)
         self.etcd = etcd or EtcdState()
         self.file = file
 
-    def has(self, _service: object) -> bool:
-        return True
-
-    def of(self, _service: object) -> SimpleNamespace:
+    def managers(self) -> dict[str, SimpleNamespace]:
         """Return a manager that reads the given etcd state."""
-        return SimpleNamespace(read=lambda _job: self.etcd)
+        return {"etcd": SimpleNamespace(read=lambda _job: self.etcd)}
 
 
 def test_second_address_of_existing_node_is_rejected(

@@ -7,14 +7,13 @@ import socketserver
 import sys
 import threading
 from http.server import BaseHTTPRequestHandler
-from importlib import import_module
 from pathlib import Path
 
 import pytest
 
-from nasclustergui.core.resources import resource
 from nasclustergui.subsystems.scaling.health import problems
 from tests.support import scaling_states
+from tests.support.node_scripts import node_script
 
 
 @pytest.mark.skipif(sys.platform != "linux", reason="a script for the nodes")
@@ -30,18 +29,14 @@ def test_requests_use_the_daemons_api_version(
             self.end_headers()
             self.wfile.write(b"OK" if self.path == "/_ping" else json.dumps(self.path).encode())
 
-    monkeypatch.setattr(sys, "dont_write_bytecode", True)
-    monkeypatch.syspath_prepend(resource("scaling"))
     monkeypatch.chdir(tmp_path)
-    engine = import_module("engine")
-    monkeypatch.setattr(engine, "DOCKER_SOCKET", "daemon.sock")
-    with socketserver.UnixStreamServer("daemon.sock", Daemon) as daemon:
+    with node_script("scaling", "engine") as engine, socketserver.UnixStreamServer("daemon.sock", Daemon) as daemon:
+        monkeypatch.setattr(engine, "DOCKER_SOCKET", "daemon.sock")
         threading.Thread(target=daemon.serve_forever, args=(0.01,), daemon=True).start()
         try:
             assert engine.docker("/info") == path
         finally:
             daemon.shutdown()
-            del sys.modules["engine"], sys.modules["rules"]
 
 
 def test_engines_that_fail_or_would_strip_settings_are_problems() -> None:

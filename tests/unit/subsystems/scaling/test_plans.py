@@ -16,6 +16,7 @@ from nasclustergui.core.command import Result
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.plan import Plan
+from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.subsystems.scaling import plans
 from nasclustergui.subsystems.scaling.commands import engine_files, parse_engine_status, shipped_version
 from nasclustergui.subsystems.scaling.model import (
@@ -155,7 +156,7 @@ def test_engine_is_installed_only_where_it_can_run() -> None:
         for each in (now, scales, replace(scales, policies=(CPU,)))
     ]
     assert said == [["Nothing is scaled until there are policies"], ["Scaling starts for: shop"], []]
-    assert "node1" in engine_files("node1")["/etc/systemd/system/nascluster-scaling.service"]
+    assert "node1" in engine_files("node1", StoreKind.ETCD)["/etc/systemd/system/nascluster-scaling.service"]
     for engine in (ScalingEngine("node1"), ENGINE._replace(missing_prerequisites=("login",))):
         with pytest.raises(InvalidInput):
             plans.plan_install_engine(ScalingState((engine,)), ("node1",), "office")
@@ -196,7 +197,9 @@ def test_engine_follows_node_join_and_leave() -> None:
 
 def test_engine_status_is_parsed() -> None:
     said = (f"version {shipped_version()}", "digest 0", "active failed", "error etcd: no answer", "swarm active true")
-    found = parse_engine_status("node1", Result(0, "".join(f"@{line}\n" for line in (*said, "lacks login", "end"))))
+    found = parse_engine_status(
+        "node1", Result(0, "".join(f"@{line}\n" for line in (*said, "lacks login", "end"))), StoreKind.ETCD
+    )
     assert found == ScalingEngine(
         "node1",
         shipped_version(),
@@ -205,3 +208,12 @@ def test_engine_status_is_parsed() -> None:
         missing_prerequisites=("login",),
         error="etcd: no answer",
     )
+
+
+def test_engines_of_the_former_store_all_stop_before_one_starts() -> None:
+    engines = tuple(ENGINE._replace(node=f"node{n}", version=5, running=True) for n in (1, 2))
+    steps = plans.plan_install_engine(ScalingState(engines, store=StoreKind.CONSUL), ("node1",), "office").steps
+    assert [(step.node, step.title) for step in steps[:2]] == [
+        (engine.node, "Stop the scaling engine") for engine in engines
+    ]
+    assert steps[-1].title.endswith("connected to Consul and Docker")

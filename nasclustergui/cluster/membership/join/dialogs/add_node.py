@@ -18,6 +18,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import NodeProfile, NodeRole, Profile
 from nasclustergui.core.profile_validation import profile_errors
+from nasclustergui.core.store_kind import cluster_store
 from nasclustergui.ui.dialogs.errors import show_error
 from nasclustergui.ui.jobs.runner import Jobs
 from nasclustergui.ui.theme import manager as theme
@@ -49,7 +50,7 @@ class AddNodeDialog(InspectionDialog):
         self._checked_node: NodeProfile | None = None
         self._key_error: HostKeyUnknown | HostKeyChanged | None = None
         self.form = NodeForm(profile)
-        self.check_list = CheckList()
+        self.check_list = CheckList(cluster_store(profile))
         self._build()
         self.form.edited.connect(self._on_edited)
         self.runner.check_finished.connect(self._on_findings)
@@ -207,6 +208,9 @@ class NodeForm(QWidget):
             NodeRole.MANAGER: _("Also an etcd member. It joins as a worker and is promoted afterwards."),
             NodeRole.EDGE: _("Containers and compute only. It has no bricks and is not a peer of the pool."),
         }
+        if self._profile.consul.nodes and not self._profile.etcd.endpoints:
+            about[NodeRole.WORKER] = _("Storage and containers.")
+            about[NodeRole.MANAGER] = _("Also a Consul server. Configure its agent as a server yourself.")
         self._role_description.set_text(about[self.role.currentData()])
 
     def node(self) -> NodeProfile:

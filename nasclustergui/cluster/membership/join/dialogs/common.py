@@ -15,6 +15,7 @@ from PySide6.QtCore import QObject, QSize, Qt, Signal, Slot
 from PySide6.QtWidgets import QCheckBox, QLayout, QLineEdit, QWidget
 
 from nasclustergui.cluster.membership.join.client_certificate import CertificateAuthority, with_issued_certificate
+from nasclustergui.cluster.membership.join.dialogs.token_form import HeartbeatTokenForm
 from nasclustergui.cluster.membership.join.model import JoinCheck, JoinFacts, JoinFinding, JoinReport, check_title
 from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import NasError
@@ -23,6 +24,7 @@ from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
+from nasclustergui.core.store_kind import StoreKind, cluster_store
 from nasclustergui.machines.heartbeat.model import HeartbeatLogin
 from nasclustergui.subsystems.etcd.registration import heartbeat_user
 from nasclustergui.ui.dialogs.errors import show_error
@@ -184,7 +186,8 @@ class JoinPlanningDialog(InspectionDialog):
         super().__init__(title=title, about=about, size=self.SIZE, jobs=jobs, profile=profile, parent=parent)
         self._prepare = prepare
         self._preparing = False
-        self.login_form = HeartbeatLoginForm()
+        self.store = cluster_store(profile) or StoreKind.ETCD
+        self.login_form = HeartbeatTokenForm() if self.store is StoreKind.CONSUL else HeartbeatLoginForm()
         self.login_form.edited.connect(self._refresh)
 
     def validation_error(self) -> str:
@@ -231,18 +234,18 @@ def check_status(findings: tuple[JoinFinding, ...]) -> tuple[str, str]:
 
 
 class CheckRow(QWidget):
-    def __init__(self, check: JoinCheck) -> None:
+    def __init__(self, check: JoinCheck, store: StoreKind | None) -> None:
         super().__init__()
         self.findings: tuple[JoinFinding, ...] = ()
         self.badge = Badge(DisplayState.UNKNOWN, _("Not checked"), tint=False)
-        title = label(check_title(check), "strong")
-        title.setFixedWidth(max(theme.text_width(check_title(item), "strong") for item in JoinCheck) + 4)
+        title = label(check_title(check, store), "strong")
+        title.setFixedWidth(max(theme.text_width(check_title(item, store), "strong") for item in JoinCheck) + 4)
         self._lines = col(gap=4)
         line = row(title, (box(col(self._lines, None, gap=0)), 1), self.badge, gap=10)
         for part in (title, self.badge):
             line.setAlignment(part, Qt.AlignmentFlag.AlignTop)
         self.setLayout(col(line, Separator(), margins=(0, 8, 0, 0)))
-        self.setAccessibleName(check_title(check))
+        self.setAccessibleName(check_title(check, store))
 
     def reset(self, busy: bool) -> None:
         """Clear the result. `busy` says whether the check is running."""
@@ -276,9 +279,9 @@ def _finding_widget(finding: JoinFinding) -> QWidget:
 
 
 class CheckList(QWidget):
-    def __init__(self) -> None:
+    def __init__(self, store: StoreKind | None = None) -> None:
         super().__init__()
-        self.rows = {check: CheckRow(check) for check in JoinCheck}
+        self.rows = {check: CheckRow(check, store) for check in JoinCheck}
         self._list = col(*self.rows.values(), gap=0)
         self.setLayout(col(self._list, None, gap=0, margins=(14, 0, 14, 8)))
 

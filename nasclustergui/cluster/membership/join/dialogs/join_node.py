@@ -25,6 +25,7 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
+from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.units import DASH, duration, short_time
 from nasclustergui.machines.heartbeat.files import version
 from nasclustergui.machines.heartbeat.model import HeartbeatStatus
@@ -57,7 +58,7 @@ class JoinDialog(JoinPlanningDialog):
         super().__init__(title=title, about=about, prepare=prepare, jobs=jobs, profile=profile, parent=parent)
         self._inspect = inspect
         self._planning_title = _("Plan join")
-        self.check_list = CheckList()
+        self.check_list = CheckList(self.store)
         self.banner = Banner(DisplayState.INFO, title="", text="")
         self.banner.hide()
         self._login_box = Panel(col(self.login_form, margins=(14, 10, 14, 12)))
@@ -99,7 +100,7 @@ class JoinDialog(JoinPlanningDialog):
         if report is None or report.facts.machine is None or report.obstacles_with(self.login_form.login()):
             return report_summary(report, in_profile=True)[1] if report else _("The node has not been checked.")
         if self._preparing:
-            return _("Testing the etcd login")
+            return _("Testing the etcd login") if self.store is StoreKind.ETCD else self._planning_title
         return self.login_form.validation_error() if needs_login(report.facts) else ""
 
     def _refresh(self) -> None:
@@ -120,6 +121,8 @@ class JoinDialog(JoinPlanningDialog):
 def heartbeat_status(join_facts: JoinFacts) -> tuple[str, str]:
     """Return the display state and the label for the heartbeat's badge."""
     heartbeat = join_facts.heartbeat or HeartbeatStatus()
+    if heartbeat.installed and join_facts.store not in (None, heartbeat.store):
+        return DisplayState.WARNING, _("Still uses {store}").format(store=heartbeat.store.label)
     if heartbeat.version is None:
         return (
             (DisplayState.WARNING, _("Not installed"))
@@ -127,7 +130,8 @@ def heartbeat_status(join_facts: JoinFacts) -> tuple[str, str]:
             else (DisplayState.INFO, _("Registered by another service"))
         )
     if heartbeat.running and join_facts.registration is not None:
-        if not heartbeat.is_outdated and set(heartbeat.endpoints) - set(join_facts.endpoints):
+        removed_members = set(heartbeat.endpoints) - set(join_facts.endpoints)
+        if heartbeat.store is StoreKind.ETCD and not heartbeat.is_outdated and removed_members:
             return DisplayState.WARNING, _("Running, but still lists a removed etcd member")
         return (
             (DisplayState.WARNING, _("Running, but outdated"))
@@ -165,7 +169,7 @@ class HeartbeatDialog(JoinPlanningDialog):
         profile: Profile,
         parent: QWidget | None = None,
     ) -> None:
-        about = _("Registers the node in etcd and keeps renewing the registration, so that a node failure is detected.")
+        about = _("Registers the node and keeps renewing the registration, so that a node failure is detected.")
         super().__init__(
             title=_("Heartbeat on {node}").format(node=node),
             about=about,
@@ -227,8 +231,10 @@ class HeartbeatDialog(JoinPlanningDialog):
         self.badge.set_state(*heartbeat_status(join_facts))
         version_text = DASH if heartbeat.version is None else str(heartbeat.version)
         if heartbeat.is_outdated and not heartbeat.is_newer:
-            version_text = _("{installed} ({bundled} available)").format(installed=version_text, bundled=version())
-            if heartbeat.version == version():
+            version_text = _("{installed} ({bundled} available)").format(
+                installed=version_text, bundled=version(heartbeat.store)
+            )
+            if heartbeat.version == version(heartbeat.store):
                 version_text = _("{installed}, modified manually").format(installed=heartbeat.version)
         registration = join_facts.registration
         facts = (
@@ -239,7 +245,7 @@ class HeartbeatDialog(JoinPlanningDialog):
                 _("Registered as"),
                 f"{registration.ip} · {registration.role} · {registration.status}" if registration else DASH,
             ),
-            Fact(_("Endpoints"), ", ".join(heartbeat.endpoints or join_facts.endpoints)),
+            Fact(_("Endpoints"), ", ".join(heartbeat.endpoints or join_facts.heartbeat_endpoints)),
         )
         self.facts.show_facts(facts)
         self.log_view.set_text("\n".join(heartbeat.log_lines) or _("No entries yet."))
@@ -251,7 +257,7 @@ class HeartbeatDialog(JoinPlanningDialog):
         if self.runner.running or report is None or report.facts.machine is None:
             return _("Checking the node")
         if self._preparing:
-            return _("Testing the etcd login")
+            return _("Testing the etcd login") if self.store is StoreKind.ETCD else self._planning_title
         return heartbeat_obstacle(report.facts) or self.login_form.validation_error()
 
     def _refresh(self) -> None:

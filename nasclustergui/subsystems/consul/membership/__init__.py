@@ -1,0 +1,1 @@
+"""Consul's part in joining and removing nodes: the login of their services and their records."""
