@@ -48,6 +48,7 @@ _ERROR_CODES: dict[type[BaseException], tuple[str, Exit]] = {
     errors.UnexpectedOutput: ("unexpected-output", Exit.FAILED),
     errors.ServiceDown: ("service-down", Exit.UNREACHABLE),
     errors.StoreError: ("etcd-failed", Exit.UNREACHABLE),
+    errors.ConsulError: ("consul-failed", Exit.UNREACHABLE),
     errors.InvalidInput: (INVALID, Exit.INVALID),
     errors.AlreadyInEffect: ("already-so", Exit.INVALID),
     errors.NameTaken: ("name-taken", Exit.INVALID),

@@ -209,6 +209,13 @@ class StoreError(NasError):
         self.request_rejected = request_rejected
 
 
+class ConsulError(StoreError):
+    """A request to Consul failed. `status` is the HTTP status or 0, and `reason` is Consul's own text."""
+
+    status = 0
+    reason = ""
+
+
 class InvalidInput(NasError):
     """A form, profile or argument contains an invalid value. `field` identifies it."""
 

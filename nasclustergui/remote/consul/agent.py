@@ -17,6 +17,7 @@ from nasclustergui.core.errors import NasError, NodeError, ServiceDown, Unexpect
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
 from nasclustergui.core.os_errors import os_error_text
+from nasclustergui.core.secret import Secret
 from nasclustergui.core.threads import DeadlineExceeded
 from nasclustergui.remote.consul.errors import AgentUnavailable, unknown_outcome_text
 from nasclustergui.remote.http import HOST
@@ -35,7 +36,7 @@ class ConsulRequest:
     target: str
     seconds: float
     is_write: bool = False
-    headers: Mapping[str, str] = field(default_factory=dict, repr=False)
+    token: Secret | None = None
     body: bytes | IO[bytes] | None = None
     sink: Callable[[bytes], object] | None = None
 
@@ -97,7 +98,9 @@ class Agent:
                 current_deadline.get().check()
                 is_sent = True
                 encoding = "identity" if request.sink else "gzip"
-                headers = {"Connection": "close", "Accept-Encoding": encoding, **request.headers}
+                headers = {"Connection": "close", "Accept-Encoding": encoding}
+                if request.token:
+                    headers["X-Consul-Token"] = request.token.reveal()
                 connection.request(request.method, request.target, request.body, headers)
                 with connection.getresponse() as response:
                     headers = {name.lower(): value for name, value in response.getheaders()}

@@ -108,7 +108,7 @@ class ConsulClient:
             target=request_target(path, query),
             seconds=seconds,
             is_write=method != "GET" and not idempotent,
-            headers=self._headers(job),
+            token=self.token(job),
             body=body if body is None or isinstance(body, bytes) else json.dumps(body).encode(),
         )
         return self._send(request, job, accept=accept, datacenter=_datacenter(query))
@@ -118,7 +118,7 @@ class ConsulClient:
     ) -> ConsulResponse:
         """GET a response of any size, and pass its chunks to `sink`."""
         target = request_target(path, query)
-        request = ConsulRequest("GET", target, seconds=DEFAULT_WAIT, headers=self._headers(job), sink=sink)
+        request = ConsulRequest("GET", target, seconds=DEFAULT_WAIT, token=self.token(job), sink=sink)
         return self._send_once(request, job, _datacenter(query))
 
     def upload(
@@ -126,7 +126,7 @@ class ConsulClient:
     ) -> ConsulResponse:
         """PUT a file of any size."""
         target = request_target(path, query)
-        request = ConsulRequest("PUT", target, seconds, is_write=True, headers=self._headers(job), body=source)
+        request = ConsulRequest("PUT", target, seconds, is_write=True, token=self.token(job), body=source)
         return self._send_once(request, job, _datacenter(query))
 
     def leader(self, job: Job | None) -> str:
@@ -135,10 +135,6 @@ class ConsulClient:
             return str(self._send(ConsulRequest("GET", "/v1/status/leader", PROBE_TIMEOUT), job).json())
         except NoLeader:
             return ""
-
-    def _headers(self, job: Job | None) -> dict[str, str]:
-        token = self.token(job)
-        return {"X-Consul-Token": token.reveal()} if token else {}
 
     def _has_acls(self, job: Job | None) -> bool:
         request = ConsulRequest("GET", "/v1/acl/token/self?stale", DEFAULT_TIMEOUT)

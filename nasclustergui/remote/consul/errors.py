@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from http import HTTPStatus
 
-from nasclustergui.core.errors import StoreError
+from nasclustergui.core.errors import ConsulError as ConsulError
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.secret import hide_secrets
 
@@ -14,13 +14,6 @@ _DATACENTER_FAILURES = ("No path to datacenter", "Remote DC has no server")
 _LEADER_FAILURES = ("No cluster leader", "No known Consul servers", "node is not the leader")
 _DIAL_FAILURE = "rpc error getting client"
 _INTERRUPTIONS = ("EOF", "leadership lost", "timeout", "deadline", "shutdown", "closed", "reset by peer", "broken pipe")
-
-
-class ConsulError(StoreError):
-    """A request failed. `status` is the HTTP status, or 0 without a response, and `reason` is Consul's own text."""
-
-    status = 0
-    reason = ""
 
 
 class AgentUnavailable(ConsulError):

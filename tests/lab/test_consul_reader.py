@@ -1,0 +1,95 @@
+"""The reader against real Consul servers on loopback."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from io import BytesIO
+from pathlib import Path
+from threading import Timer
+from unittest.mock import Mock
+
+import pytest
+
+from nasclustergui.core.errors import Cancelled
+from nasclustergui.core.job import Job
+from nasclustergui.remote.consul.client import ConsulClient
+from nasclustergui.remote.consul.connect import loopback_client
+from nasclustergui.remote.consul.errors import ConsulError
+from nasclustergui.subsystems.consul.model import AclResource, ConsulState, TokenAccess
+from nasclustergui.subsystems.consul.read import DatacenterReader
+from tests.lab.consul_settings import MANAGEMENT_TOKEN
+from tests.lab.procs import wait_until
+from tests.support.consul_cluster import ConsulCluster, running_consul
+
+pytestmark = pytest.mark.lab
+JOB = Job("test", quiet=True)
+READ_ALL = "".join(f'{kind}_prefix "" {{ policy = "read" }}\n' for kind in ("node", "service", "session", "key"))
+
+
+@pytest.fixture(scope="module")
+def consul(tmp_path_factory: pytest.TempPathFactory) -> Iterator[ConsulCluster]:
+    with running_consul(tmp_path_factory.mktemp("consul")) as servers:
+        yield servers
+
+
+def connect(consul: ConsulCluster, token: str = MANAGEMENT_TOKEN) -> ConsulClient:
+    return loopback_client({f"node{n}": consul.port(n) for n in consul.numbers}, token)
+
+
+def read(consul: ConsulCluster, token: str = MANAGEMENT_TOKEN) -> ConsulState:
+    return DatacenterReader(connect(consul, token)).read(JOB)
+
+
+def test_missing_narrow_and_unknown_tokens_are_told_apart(consul: ConsulCluster) -> None:
+    assert read(consul).access == TokenAccess(acls_enabled=True, has_token=True)
+    anonymous = read(consul, token="")
+    assert anonymous.access == TokenAccess(acls_enabled=True, restricted=tuple(AclResource))
+    assert (anonymous.datacenter, anonymous.nodes, anonymous.failure_tolerance) == ("dc1", (), None)
+    assert read(consul, consul.api().create_token(READ_ALL)).access.restricted == (AclResource.OPERATOR,)
+    narrow = consul.api().create_token(READ_ALL.replace('service_prefix ""', 'service_prefix "smb"'))
+    assert AclResource.SERVICE in read(consul, narrow).access.restricted
+    with pytest.raises(ConsulError, match="does not know the ACL token"):
+        read(consul, "11111111-1111-4111-8111-111111111111")
+
+
+def test_cached_catalog_follows_every_change_and_a_restore(consul: ConsulCluster) -> None:
+    client = connect(consul)
+    reader = DatacenterReader(client)
+    assert wait_until(lambda: reader.read(JOB).instances is reader.read(JOB).instances, 30)
+    chunks: list[bytes] = []
+    client.download("/v1/snapshot", JOB, chunks.append)
+    external = {"Node": "printer", "Address": "127.0.0.9", "Service": {"Service": "ipp"}}
+    consul.api().put("/catalog/register", external)
+    assert reader.read(JOB).services["ipp"].status == "passing"
+    consul.api().put("/catalog/deregister", {"Node": "printer", "ServiceID": "ipp"})
+    assert "ipp" not in reader.read(JOB).services
+    consul.api().put("/catalog/register", external | {"Check": {"Name": "toner", "Status": "critical"}})
+    assert reader.read(JOB).services["ipp"].status == "critical"
+    client.upload("/v1/snapshot", JOB, BytesIO(b"".join(chunks)), seconds=60)
+    assert "ipp" not in reader.read(JOB).services
+
+
+def test_blocking_query_is_cancelled(consul: ConsulCluster) -> None:
+    job = Job("test")
+    Timer(0.2, job.cancel).start()
+    with pytest.raises(Cancelled):
+        connect(consul).blocking_query("/v1/catalog/nodes", job, index=10**9)
+
+
+def test_no_token_is_asked_for_without_acls(tmp_path: Path) -> None:
+    with running_consul(tmp_path, acl=False) as consul:
+        client = connect(consul, token="")
+        client.tokens.ask = Mock()
+        assert DatacenterReader(client).read(JOB).access == TokenAccess()
+        client.tokens.ask.assert_not_called()
+
+
+@pytest.mark.long
+def test_failed_server_that_autopilot_keeps_is_read(tmp_path: Path) -> None:
+    autopilot = {"cleanup_dead_servers": False, "server_stabilization_time": "1s"}
+    with running_consul(tmp_path, size=3, settings={"autopilot": autopilot}) as consul:
+        follower = next(n for n in consul.numbers if n != consul.leader())
+        consul.kill(follower)
+        assert wait_until(lambda: read(consul).servers[follower - 1].autopilot_healthy is False, 120, pause=1)
+        state = read(consul)
+        assert (len(state.voters), state.failure_tolerance) == (3, 0)

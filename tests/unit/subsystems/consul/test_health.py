@@ -1,0 +1,87 @@
+"""Problems, events, failure impact and the waits of rolling maintenance."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from itertools import combinations
+from unittest.mock import Mock
+
+import pytest
+
+from nasclustergui.core.events import Severity
+from nasclustergui.core.impact import FailureScenario, Harm, minimal_sets
+from nasclustergui.core.job import Job
+from nasclustergui.subsystems.consul.model import ConsulState, MemberStatus
+from nasclustergui.subsystems.consul.subsystem import CONSUL
+from tests.support.consul_states import INSTANCE_FAILING, NO_TOKEN, SERVER_REMOVED, TROUBLES, healthy, with_third_server
+
+NODES = ("node1", "node2", "node3", "node4")
+
+
+def worst_harm(state: ConsulState, *nodes: str) -> Harm:
+    return max((effect.harm for effect in CONSUL.impact(state, FailureScenario(frozenset(nodes)))), default=Harm.NONE)
+
+
+def pending(before: ConsulState | None, state: ConsulState, check_status: str = "passing") -> list[str]:
+    manager = Mock()
+    manager.client.on().request().json.return_value = {
+        "smb": {"Node": "node2", "CheckID": "service:smb", "Name": "SMB", "Status": check_status},
+        "maintenance": {"Node": "node2", "CheckID": "_node_maintenance", "Status": "critical"},
+    }
+    return list(CONSUL.pending_recovery(before, state, manager, Mock(), "node2", job=Job("test")))
+
+
+def test_each_fault_has_its_problem() -> None:
+    assert CONSUL.problems(healthy(), ()) == ()
+    first_problems = [CONSUL.problems(state, ())[0] for state in TROUBLES.values()]
+    assert [(problem.severity, problem.title) for problem in first_problems] == [
+        (Severity.WARN, "Consul server node3: Missing"),
+        (Severity.WARN, "Consul has only 2 of 3 servers"),
+        (Severity.WARN, "Consul server node3: Unhealthy"),
+        (Severity.CRITICAL, "Consul has lost quorum"),
+        (Severity.CRITICAL, "Consul cannot be checked completely"),
+        (Severity.WARN, "The Consul agent on node4 is not connected"),
+        (Severity.INFO, "node4 is in Consul's maintenance mode"),
+        (Severity.WARN, "A Consul health check of node4 is failing"),
+        (Severity.WARN, "Service smb is failing on node3"),
+        (Severity.CRITICAL, "11 Consul services have failing instances"),
+        (Severity.WARN, "Consul datacenter dc2 is unreachable"),
+    ]
+
+
+def test_impact_counts_voters_and_last_instances() -> None:
+    assert worst_harm(healthy(), "node1") is Harm.REDUCED_REDUNDANCY
+    assert worst_harm(healthy(), "node4") is Harm.OUTAGE
+    assert worst_harm(SERVER_REMOVED, "node1") is Harm.OUTAGE
+    assert worst_harm(with_third_server(status=MemberStatus.FAILED), "node3") is Harm.NONE
+    assert worst_harm(NO_TOKEN, "node4") is Harm.UNKNOWN
+
+
+@pytest.mark.parametrize("trouble", TROUBLES)
+def test_losing_more_is_never_milder(trouble: str) -> None:
+    state = TROUBLES[trouble]
+    for pair in combinations(NODES, 2):
+        assert worst_harm(state, *pair) >= max(worst_harm(state, node) for node in pair)
+
+
+@pytest.mark.parametrize("state", [healthy(), SERVER_REMOVED, INSTANCE_FAILING])
+def test_critical_sets_agree_with_the_impact(state: ConsulState) -> None:
+    candidates = (frozenset(nodes) for size in (1, 2) for nodes in combinations(NODES, size))
+    outages = [nodes for nodes in candidates if worst_harm(state, *nodes) >= Harm.OUTAGE]
+    assert minimal_sets(CONSUL.critical_node_sets(state, 2)) == minimal_sets(outages)
+
+
+def test_maintenance_waits_for_voters_and_checks_but_not_for_maintenance_mode() -> None:
+    assert pending(healthy(), healthy()) == []
+    assert pending(healthy(), with_third_server(is_voter=False)) == ["healthy Consul voters (2 of 3)"]
+    assert pending(healthy(), healthy(), check_status="critical") == ["the Consul check “SMB”"]
+    assert pending(None, healthy(nodes=(), absent_agents=("node2",))) == ["the Consul agent"]
+    not_voting = tuple(replace(server, is_voter=server.name != "node2") for server in healthy().servers)
+    assert pending(None, healthy(servers=not_voting)) == ["healthy Consul voters (2 of 3)"]
+
+
+def test_another_token_is_not_mistaken_for_changes() -> None:
+    assert [event.title for event in CONSUL.events(healthy(), INSTANCE_FAILING)] == [
+        "Registered in Consul on node3: smb"
+    ]
+    assert CONSUL.events(healthy(), NO_TOKEN) == ()
