@@ -15,14 +15,13 @@ from contextlib import closing
 from dataclasses import dataclass, field
 from pathlib import Path
 
-from nasclustergui.remote.consul.kv import ConsulStore
-
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import ConsulProfile, NodeProfile, Profile
 from nasclustergui.core.secret import Secret
 from nasclustergui.core.settings import Settings
 from nasclustergui.remote.consul.agent import Agent
 from nasclustergui.remote.consul.client import ConsulClient
+from nasclustergui.remote.consul.kv import ConsulStore
 from nasclustergui.remote.consul.token import TokenSource
 from nasclustergui.remote.http import HOST
 from nasclustergui.remote.http_transport import DirectConnection

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from argparse import Namespace
 from collections.abc import Iterator
 from io import BytesIO
 from pathlib import Path
@@ -12,14 +13,18 @@ import pytest
 
 from nasclustergui.core.errors import Cancelled
 from nasclustergui.core.job import Job
+from nasclustergui.local.secret_store import SecretStore
 from nasclustergui.remote.consul.client import ConsulClient
 from nasclustergui.remote.consul.connect import loopback_client
 from nasclustergui.remote.consul.errors import ConsulError
+from nasclustergui.subsystems.consul.cli import login
+from nasclustergui.subsystems.consul.manager import ConsulManager
 from nasclustergui.subsystems.consul.model import AclResource, ConsulState, TokenAccess
 from nasclustergui.subsystems.consul.read import DatacenterReader
 from tests.lab.consul_settings import MANAGEMENT_TOKEN
 from tests.lab.procs import wait_until
 from tests.support.consul_cluster import ConsulCluster, running_consul
+from tests.support.consul_states import PROFILE
 
 pytestmark = pytest.mark.lab
 JOB = Job("test", quiet=True)
@@ -50,6 +55,24 @@ def test_missing_narrow_and_unknown_tokens_are_told_apart(consul: ConsulCluster)
     assert AclResource.SERVICE in read(consul, narrow).access.restricted
     with pytest.raises(ConsulError, match="does not know the ACL token"):
         read(consul, "11111111-1111-4111-8111-111111111111")
+
+
+def test_login_command_replaces_the_stored_token_only_with_a_valid_one(
+    consul: ConsulCluster, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    keyring = Mock()
+    monkeypatch.setattr(login, "SecretStore", lambda: SecretStore(lambda: keyring))
+    file = tmp_path / "token"
+    options = Namespace(token_file=str(file), json=False)
+    session = Mock(playback=None, profile=PROFILE)
+    session.of.return_value = ConsulManager(session, connect(consul, token=""))
+    file.write_text("wrong")
+    with pytest.raises(ConsulError, match="does not know the ACL token"):
+        login.log_in(session, options)
+    assert keyring.method_calls == []
+    file.write_text(f"{MANAGEMENT_TOKEN}\r\n", encoding="utf-8-sig")
+    login.log_in(session, options)
+    keyring.set_password.assert_called_once_with("nasclustergui", f"consul:{PROFILE.name}", MANAGEMENT_TOKEN)
 
 
 def test_cached_catalog_follows_every_change_and_a_restore(consul: ConsulCluster) -> None:

@@ -14,6 +14,7 @@ from nasclustergui.console.exit_codes import Exit
 from nasclustergui.core.job import Job
 from nasclustergui.local.profile_toml import parse_profile
 from nasclustergui.local.profiles import load_profile
+from nasclustergui.machines.daemons.model import Daemon, NodeDaemons
 from nasclustergui.recording.file import RecordingFile
 from nasclustergui.recording.metadata import recording_metadata
 from nasclustergui.recording.playback import Playback
@@ -22,6 +23,7 @@ from nasclustergui.remote.consul.errors import AgentUnavailable
 from nasclustergui.remote.consul.token import TOKEN_VARIABLE
 from nasclustergui.session.playback import playback_session
 from nasclustergui.session.session import Session
+from nasclustergui.subsystems.consul.discovery import detect
 from nasclustergui.subsystems.consul.subsystem import CONSUL
 from nasclustergui.ui.dialogs.errors import ErrorDialog
 from nasclustergui.window.credential_prompts import CredentialDialog
@@ -49,7 +51,7 @@ def _services(cluster: Lab) -> None:
     checks = [{"HTTP": URL_WITH_SECRETS, "Interval": "2s"}, {"CheckID": "heal", "Name": "heal", "TTL": "1h"}]
     client.put("/agent/service/register", {"Name": "web", "Meta": {"note": "meta-value"}, "Checks": checks})
     client.put("/agent/check/update/heal", {"Status": "passing", "Output": "3 files"})
-    session_id = client.put("/session/create", {"Name": "backup"})["ID"]
+    session_id = api(cluster.spec, 3).put("/session/create", {"Name": "backup"})["ID"]
     client.put(f"/kv/locks/backup?acquire={session_id}", "key-value")
     assert wait_until(lambda: client.get("/health/state/critical") == [], WAIT_SECONDS, pause=0.5)
 
@@ -134,6 +136,48 @@ def test_reboot_check_protects_the_last_instance(cluster: Lab) -> None:
     run = CommandLine(cluster)
     assert "Consul would have no healthy instance of web" in run("node may-reboot node4", Exit.FAILED)
     assert "Consul would keep quorum" in run("node may-reboot node2")
+
+
+@pytest.mark.long
+def test_client_with_only_https_on_its_own_address_is_discovered(cluster: Lab) -> None:
+    path = f"{CONFIG_DIRECTORY}/ports.hcl"
+    cluster.exec(4, "tee", path, text=f'client_addr = "{cluster.address(4)}"\nports {{\nhttp = -1\nhttps = 8443\n}}\n')
+    cluster.exec(4, "systemctl", "restart", "consul")
+    try:
+        pid = int(cluster.exec(4, "systemctl", "show", "--value", "--property=MainPID", "consul").stdout)
+        scan = NodeDaemons((Daemon("consul", "consul", pid),))
+        with on_hub(cluster.name), closing(Session(load_profile(cluster.profile_path))) as session:
+            node = session.nodes["node4"]
+            assert wait_until(lambda: len(detect(node, scan, Job("test")).neighbours) == 3, WAIT_SECONDS, pause=1)
+    finally:
+        cluster.exec(4, "rm", path)
+        cluster.exec(4, "systemctl", "restart", "consul")
+        cluster.wait_healthy(WAIT_SECONDS)
+
+
+@pytest.mark.long
+def test_hung_server_is_skipped_and_blocks_the_reboot_of_another(cluster: Lab) -> None:
+    job = Job("test")
+    with on_hub(cluster.name), closing(Session(load_profile(cluster.profile_path))) as session:
+        manager = session.of(CONSUL)
+        assert wait_until(lambda: manager.read(job).failure_tolerance == 1, WAIT_SECONDS, pause=1)
+        before = manager.read(job)
+        hung = next(n for n in (1, 2) if f"node{n}" != before.leader.name)
+        manager.client.current_agent = f"node{hung}"
+        pid = cluster.exec(hung, "systemctl", "show", "--value", "--property=MainPID", "consul").stdout.strip()
+        cluster.exec(hung, "kill", "-STOP", pid)
+        try:
+            assert manager.read(job).queried_agent != f"node{hung}"
+            (effect,) = CONSUL.check_reboot(before, manager, session, frozenset({"node3"}), job)
+            assert effect.title == "Consul would lose quorum"
+        finally:
+            cluster.exec(hung, "kill", "-CONT", pid)
+
+        def has_recovered() -> bool:
+            return not list(CONSUL.pending_recovery(before, manager.read(job), manager, session, f"node{hung}", job))
+
+        cluster.wait_healthy(WAIT_SECONDS)
+        assert wait_until(has_recovered, WAIT_SECONDS, pause=1)
 
 
 @pytest.mark.long

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 
+from nasclustergui.core.errors import ConsulError
 from nasclustergui.core.events import Action, Problem, Severity, Urgency
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.state_cache import cached_while_unchanged
@@ -29,6 +30,17 @@ def problems(state: ConsulState, _unreachable: Collection[str]) -> tuple[Problem
     return (*_datacenter_problems(state), *node_problems(state.node_records))
 
 
+def error_action(error: Exception) -> Action | None:
+    return (
+        _enter_token() if isinstance(error, ConsulError) and (error.login_failed or error.permission_denied) else None
+    )
+
+
+def partial_read_error(state: ConsulState) -> ConsulError | None:
+    text = wording.missing_rights_text(state.access, (AclResource.NODE, AclResource.SERVICE))
+    return ConsulError(text, hint=wording.rights_advice(), permission_denied=True) if text else None
+
+
 @cached_while_unchanged
 def _datacenter_problems(state: ConsulState) -> Iterator[Problem]:
     if not state.has_leader:
@@ -46,13 +58,14 @@ def _datacenter_problems(state: ConsulState) -> Iterator[Problem]:
 def _no_leader_problem(state: ConsulState) -> Problem:
     down = tuple(voter.display_name for voter in state.voters if not voter.is_healthy_voter)
     has_lost_quorum = state.knows_servers and len(state.healthy_voters()) < state.majority
+    recover = Action("consul.recover", subject="", label=_("Recover from lost quorum…"))
     return Problem(
         key="consul/leader",
         severity=Severity.CRITICAL,
         title=_("Consul has lost quorum") if has_lost_quorum else _("Consul has no leader"),
         text=wording.no_leader_text(),
         todo=(_("Start the missing servers. Use the recovery only if they are lost for good."),),
-        action=_show_servers(),
+        action=recover if has_lost_quorum else _show_servers(),
         subject=state.datacenter,
         urgency=Urgency.SERVICE_OUTAGE,
         caused_by_nodes=down if has_lost_quorum else (),
@@ -69,7 +82,7 @@ def _access_problems(state: ConsulState) -> Iterator[Problem]:
             title=_("Consul cannot be checked completely"),
             text=text,
             todo=(wording.rights_advice(),),
-            action=Action("consul.login", subject="", label=_("Enter token…")),
+            action=_enter_token(),
             subject=state.datacenter,
         )
 
@@ -213,6 +226,10 @@ def _remote_datacenter_problems(state: ConsulState) -> Iterator[Problem]:
 def _first_failure(checks: Sequence[ConsulCheck]) -> str:
     texts = (f"{check.name}: {wording.check_output(check)}" for check in checks if check.status.is_failing)
     return next(texts, "").partition("\n")[0][:MAX_OUTPUT_LENGTH].removesuffix(": ")
+
+
+def _enter_token() -> Action:
+    return Action("consul.login", subject="", label=_("Enter token…"))
 
 
 def _show_servers() -> Action:

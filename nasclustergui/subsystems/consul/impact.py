@@ -24,7 +24,7 @@ def impact(state: ConsulState, scenario: FailureScenario) -> Iterator[Effect]:
 
 
 def critical_node_sets(state: ConsulState, losses: int) -> Iterator[frozenset[str]]:
-    if state.failure_tolerance is not None:
+    if state.has_leader and state.failure_tolerance is not None:
         voters = [voter.profile_node for voter in state.healthy_voters()]
         breaking_sets = quorum_breaking_sets(voters, state.failure_tolerance, losses)
         yield from (nodes for nodes in breaking_sets if "" not in nodes)

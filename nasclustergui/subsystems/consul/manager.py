@@ -14,6 +14,7 @@ from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import Reader, Replanner
 from nasclustergui.core.store_kind import StoreKind
+from nasclustergui.core.threads import AdaptiveSemaphore
 from nasclustergui.keyvalue.nodes.model import NodeRecords
 from nasclustergui.keyvalue.transactions import verify_txn
 from nasclustergui.local.credentials import Credentials
@@ -33,6 +34,7 @@ from nasclustergui.subsystems.consul.read import DatacenterReader, read_access, 
 from nasclustergui.subsystems.consul.recovery.model import QuorumSurvey
 from nasclustergui.subsystems.consul.recovery.read import survey_quorum
 
+MAX_AGENT_QUERIES = 3
 _ADDRESSES = Command(("hostname", "-I"), timeout=3.0, root=False, recorded=False, only_reads=True)
 
 
@@ -43,6 +45,7 @@ class ConsulManager(Manager[ConsulState]):
         self.cluster = cluster
         self._client = client or cluster_client(lambda: cluster.profile, cluster.nodes)
         self.stores = ConsulStores(cluster, lambda: self.client)
+        self._agent_queries = AdaptiveSemaphore(MAX_AGENT_QUERIES)
         self._readers: dict[str, DatacenterReader] = {}
         self._node_records = NodeRecords(StoreKind.CONSUL)
         self._node_addresses: dict[str, list[str]] = {}
@@ -102,7 +105,7 @@ class ConsulManager(Manager[ConsulState]):
             return list(checks)
         nodes = {check.node for check in checks}
         tasks = {
-            node.name: partial(read_agent_checks, self.client.on(node.profile_node))
+            node.name: partial(self._read_agent_checks, node.profile_node)
             for node in state.nodes
             if node.name in nodes and node.profile_node and node.is_alive
         }
@@ -115,6 +118,10 @@ class ConsulManager(Manager[ConsulState]):
         return [
             replace(check, output=outputs.get((check.node, check.id, check.status), check.output)) for check in checks
         ]
+
+    def _read_agent_checks(self, node: str, job: Job) -> list[ConsulCheck]:
+        with self._agent_queries.held(job):
+            return read_agent_checks(self.client.on(node), job)
 
     def sessions_with_locks(self, state: ConsulState, job: Job) -> Sequence[ConsulSession]:
         if not state.sessions or self.cluster.playback is not None:

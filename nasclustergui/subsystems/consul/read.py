@@ -12,6 +12,7 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import NotFound
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
+from nasclustergui.remote.consul.agent import ConsulResponse
 from nasclustergui.remote.consul.client import PROBE_TIMEOUT, ConsulClient, QueryParameters, combined_error
 from nasclustergui.remote.consul.errors import AgentUnavailable, ConsulError, NoLeader
 from nasclustergui.subsystems.consul import parse
@@ -43,15 +44,14 @@ class DatacenterReader:
     def read(self, job: Job) -> ConsulState:
         """Raises NasError or Cancelled. A datacenter without a leader still has a state."""
         with parse.parsing():
+            agent_name, leader = select_agent(self._client, job)
             try:
-                return self._read(job)
-            except (NoLeader, AgentUnavailable) as error:
-                if not isinstance(error, NoLeader) and len(self._client.agent_names()) == 1:
-                    raise
-            return self._read(job)  # The agent or the leader was lost halfway.
+                return self._read(agent_name, leader, job)
+            except (NoLeader, AgentUnavailable):  # The leader or the agent was lost halfway.
+                agent_name, leader = select_agent(self._client, job)
+                return self._read(agent_name, leader, job)
 
-    def _read(self, job: Job) -> ConsulState:
-        agent_name, leader = select_agent(self._client, job)
+    def _read(self, agent_name: str, leader: str, job: Job) -> ConsulState:
         agent = self._client.on(agent_name)
         members = agent.get("/v1/agent/members", job) or []
         wan_members = agent.get("/v1/agent/members", job, {"wan": 1}) or []
@@ -97,14 +97,20 @@ class DatacenterReader:
     def _read_catalog(
         self, agent: ConsulClient, job: Job, query: QueryParameters, access: TokenAccess
     ) -> _CachedCatalog:
+        def request(**options: str) -> ConsulResponse:
+            response = agent.request("GET", CATALOG_PATH, job, query={**query, **options})
+            if is_current and not response.known_leader:  # This endpoint falls back on a stale read by itself.
+                raise NoLeader(_("Consul has no leader."))
+            return response
+
         is_current = not query["stale"]
         cached = self._cached
         if cached is not None and self._clock() - cached.fetched_at < MAX_CATALOG_AGE:
             # No node matches, so only the index is transferred.
-            index = agent.request("GET", CATALOG_PATH, job, query={**query, "filter": 'Node == ""'}).index
+            index = request(filter='Node == ""').index
             if index and cached.version == (index, is_current, access):
                 return cached
-        response = agent.request("GET", CATALOG_PATH, job, query=query)
+        response = request()
         self._cached = _CachedCatalog(
             version=(response.index, is_current, access),
             fetched_at=self._clock(),

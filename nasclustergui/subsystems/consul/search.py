@@ -19,6 +19,10 @@ def search_items(state: ConsulState) -> Iterator[SearchItem]:
     for tab, title in tab_titles().items():
         yield _item(title, f"consul.show:{tab}", SearchKind.PAGE, keywords=tab)
     yield _action(_("Enter token…"), "consul.login", icon="key", keywords="acl token login")
+    yield _action(_("Register service…"), "consul.register", icon="plus", keywords="register service")
+    yield _action(_("Save snapshot…"), "consul.snapshot", icon="download", keywords="save snapshot backup")
+    yield _action(_("Restore snapshot…"), "consul.restore", icon="upload", keywords="restore snapshot")
+    yield _action(_("Recover from lost quorum…"), "consul.recover", icon="life-buoy", keywords="quorum peers.json")
     for name, service in state.services.items():
         yield _object(name, f"consul.show:services/{name}", category=_("Service"), keywords=" ".join(service.tags))
     for datacenter in state.datacenters:

@@ -19,6 +19,8 @@ class ConsulSubsystem(Subsystem["ConsulState", "ConsulManager"]):
     id = "consul"
     name = "Consul"
     problems = lazy_hook("health")
+    error_action = lazy_hook("health")
+    partial_read_error = lazy_hook("health")
     events = lazy_hook("events")
     impact = lazy_hook("impact")
     critical_node_sets = lazy_hook("impact")

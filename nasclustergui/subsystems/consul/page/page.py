@@ -7,16 +7,17 @@ from functools import partial
 
 from PySide6.QtCore import Signal
 from PySide6.QtGui import QHideEvent, QShowEvent
-from PySide6.QtWidgets import QComboBox, QWidget
+from PySide6.QtWidgets import QComboBox, QSizePolicy, QWidget
 
 from nasclustergui.core.cluster_lock import LockStatus
 from nasclustergui.core.errors import NasError
-from nasclustergui.core.events import Problem
+from nasclustergui.core.events import Problem, Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.store_kind import StoreKind, cluster_store
 from nasclustergui.keyvalue.cluster_lock.view import ClusterLockStatus
 from nasclustergui.subsystems.consul import wording
+from nasclustergui.subsystems.consul.health import error_action
 from nasclustergui.subsystems.consul.manager import ConsulManager
 from nasclustergui.subsystems.consul.model import ConsulState, TokenAccess
 from nasclustergui.subsystems.consul.page.actions import cluster_actions
@@ -64,6 +65,7 @@ class ConsulPage(ServicePage):
         self.datacenter = ""
         self._reader = reader or BackgroundReader()
         self._readings: dict[str, _Reading] = {"": (None, None)}
+        self._general_problem: Problem | None = None
         self._remote_poller: Poller | None = None
         self._cluster_actions = {action.id: action for action in cluster_actions()}
         self.tables: dict[str, ConsulTable] = {
@@ -83,6 +85,7 @@ class ConsulPage(ServicePage):
         self.datacenter_selector = combo([(_("Datacenter"), "")], _("Datacenter"))
         self.datacenter_selector.setToolTip(_("Datacenter"))
         self.datacenter_selector.setSizeAdjustPolicy(QComboBox.SizeAdjustPolicy.AdjustToContents)
+        self.datacenter_selector.setSizePolicy(QSizePolicy.Policy.Fixed, QSizePolicy.Policy.Fixed)
         self.datacenter_selector.currentIndexChanged.connect(self._on_datacenter_selected)
         self.cluster_button = ActionsButton(self._cluster_menu, _("Cluster"), small=False)
         self.register_button = button(_("Register service…"), "primary", "plus", on_click=self.create_new)
@@ -104,7 +107,8 @@ class ConsulPage(ServicePage):
     def set_problems(self, problems: Sequence[Problem]) -> None:
         super().set_problems(problems)
         general = (problem for problem in problems if not problem.key.startswith(_PROBLEMS_WITHOUT_BANNER))
-        self.banner.show_problem(next(general, None))
+        self._general_problem = next(general, None)
+        self._update_banner()
 
     def set_lock(self, view: LockStatus) -> None:
         self.cluster_lock.set_view(view)
@@ -117,6 +121,8 @@ class ConsulPage(ServicePage):
         self._reader.changed.emit()
 
     def refresh_now(self) -> None:
+        if self._remote_poller is not None:
+            self._remote_poller.poll_now()
         self.reload_data()
 
     def shut_down(self) -> None:
@@ -194,8 +200,16 @@ class ConsulPage(ServicePage):
 
     # ---- Display
 
+    def _update_banner(self) -> None:
+        _state, error = self._readings[""]
+        if error is not None and (action := error_action(error)):
+            self.banner.show_problem(Problem("consul/token", Severity.CRITICAL, _("Log in to Consul"), action=action))
+        else:
+            self.banner.show_problem(None if self.datacenter else self._general_problem)
+
     def _update_view(self) -> None:
         self.cluster_lock.setVisible(self._has_cluster_lock and not self.datacenter)
+        self._update_banner()
         state, error = self._readings[self.datacenter]
         if error is not None:
             self.set_subtitle(_("API unavailable"))

@@ -24,6 +24,7 @@ from nasclustergui.ui.pages.section import build_table
 from nasclustergui.ui.tables.action_table import ActionTable, RowAction
 from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.tables.columns import Column, build_rows
+from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import Button
 
 MAX_INSTANCES_OPENED = 30  # With more, only the failing services start expanded.
@@ -49,7 +50,7 @@ class ConsulTable(ActionTable):
             profile=profile,
             loading_text=_("Loading Consul data…"),
             tree=build_table(tables.tab_titles()[self.tab], columns, flat=self.tab is not ConsulTab.SERVICES),
-            rows=self.build_rows,
+            rows=self._current_rows,
             actions=row_actions,
         )
 
@@ -62,6 +63,10 @@ class ConsulTable(ActionTable):
         assert isinstance(layout, QBoxLayout)
         layout.insertWidget(0, widget)
         layout.setStretch(1, 1)
+
+    def _current_rows(self, state: ConsulState, stale: bool) -> list[Row]:
+        rows = self.build_rows(state, stale)
+        return list(map(_without_green, rows)) if stale else rows
 
     def clear(self) -> None:
         """Forget the rows, which belong to another datacenter."""
@@ -186,6 +191,12 @@ class SessionsTable(ConsulTable):
 
     def _show_locks(self) -> None:
         self.show_state(*self._reading)
+
+
+def _without_green(row: Row) -> Row:
+    """Show an old good status as stale. A fault stays visible."""
+    cells = (cell._replace(state=DisplayState.STALE) if cell.state == DisplayState.OK else cell for cell in row.cells)
+    return row._replace(cells=tuple(cells), children=tuple(map(_without_green, row.children)))
 
 
 def remote_datacenter_text() -> str:

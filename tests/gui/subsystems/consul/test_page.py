@@ -10,7 +10,7 @@ import pytest
 from PySide6.QtCore import QSize
 from pytestqt.qtbot import QtBot
 
-from nasclustergui.core.errors import ServiceDown
+from nasclustergui.core.errors import ConsulError, ServiceDown
 from nasclustergui.subsystems.consul.page.page import ConsulPage
 from nasclustergui.subsystems.consul.profile_form import ConsulProfileForm
 from nasclustergui.subsystems.consul.subsystem import CONSUL
@@ -58,8 +58,13 @@ def test_missing_rights_are_not_shown_as_an_empty_list(page: ConsulPage, tab: st
 
 def test_failed_reading_greys_the_rows(page: ConsulPage) -> None:
     page.set_state(INSTANCE_FAILING, ServiceDown("No Consul agent responds."))
-    assert {row.cells[1].stale for row in page.tables["services"].tree.rows.shown_rows()} == {True}
+    assert {row.cells[1].state for row in page.tables["services"].tree.rows.shown_rows()} == {"warn", "stale"}
     assert not page.register_button.isEnabled()
+
+
+def test_rejected_token_offers_to_enter_another(page: ConsulPage) -> None:
+    page.set_state(None, ConsulError("Consul does not know the ACL token.", login_failed=True))
+    assert page.banner.problem.action.command == "consul.login"
 
 
 def test_rows_of_one_datacenter_are_not_shown_for_another(page: ConsulPage) -> None:

@@ -8,12 +8,23 @@ from unittest.mock import Mock
 
 import pytest
 
+from nasclustergui.cli.health_probe import summarize_health
 from nasclustergui.core.events import Severity
 from nasclustergui.core.impact import FailureScenario, Harm, minimal_sets
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.consul.model import ConsulState, MemberStatus
 from nasclustergui.subsystems.consul.subsystem import CONSUL
-from tests.support.consul_states import INSTANCE_FAILING, NO_TOKEN, SERVER_REMOVED, TROUBLES, healthy, with_third_server
+from tests.recorded.states import having
+from tests.support import cluster_scenes
+from tests.support.consul_states import (
+    INSTANCE_FAILING,
+    NO_TOKEN,
+    PROFILE,
+    SERVER_REMOVED,
+    TROUBLES,
+    healthy,
+    with_third_server,
+)
 
 NODES = ("node1", "node2", "node3", "node4")
 
@@ -47,6 +58,11 @@ def test_each_fault_has_its_problem() -> None:
         (Severity.CRITICAL, "11 Consul services have failing instances"),
         (Severity.WARN, "Consul datacenter dc2 is unreachable"),
     ]
+
+
+def test_background_check_without_the_token_reports_no_fault() -> None:
+    state = having(replace(cluster_scenes.healthy(), profile=PROFILE), consul=NO_TOKEN)
+    assert summarize_health(state, lacks_password=True).severity is Severity.UNKNOWN
 
 
 def test_impact_counts_voters_and_last_instances() -> None:
