@@ -68,6 +68,7 @@ nav:
       - Configuration:
           - user/configuration/keys.md
           - user/configuration/history.md
+          - user/configuration/consul.md
           - user/configuration/drift.md
           - user/configuration/members.md
           - user/configuration/node-roles.md
@@ -148,6 +149,7 @@ nav:
       - Konfiguration:
           - de/configuration/keys.md
           - de/configuration/history.md
+          - de/configuration/consul.md
           - de/configuration/drift.md
           - de/configuration/members.md
           - de/configuration/node-roles.md
@@ -194,6 +196,7 @@ nav:
       - Design notes:
           - design/alerts.md
           - design/ceph.md
+          - design/consul.md
           - design/discovery.md
           - design/docker.md
           - design/drbd.md

@@ -13,7 +13,7 @@ from nasclustergui.cluster.verdict import compute_verdict, find_problems
 from nasclustergui.core.events import Action
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
-from nasclustergui.core.profile import ServiceProfile
+from nasclustergui.core.profile import ConsulProfile, ServiceProfile
 from nasclustergui.session.session import Session
 from nasclustergui.session.state import ClusterState
 from nasclustergui.ui.dialogs.errors import ErrorDialog
@@ -66,7 +66,7 @@ def space(qapp: QApplication) -> Iterator[Workspace]:
     frame = MainWindow()
     profile = replace(cluster_scenes.PROFILE, balancers=("node1", "node2", "node3"))
     profile = replace(profile, ceph=CEPH_PROFILE, drbd=ServiceProfile(("node1", "node2")))
-    profile = replace(profile, k3s=ServiceProfile(("node1",)))
+    profile = replace(profile, k3s=ServiceProfile(("node1",)), consul=ConsulProfile(("node1",)))
     made = Workspace(frame, StaticSession(profile), jobs)
     made.services["gluster"].set_disks(storage_scenes.disks())
     frame.resize(1440, 900)
@@ -128,7 +128,13 @@ def _assert_target_shown(space: Workspace, action: Action, opened_dialog: bool) 
             assert (page, part.tree.current_key()) == (space.services["docker"], subject)
         case ["k3s", "show" | "open"]:
             assert (page, page.table.tree.current_key()) == (space.services["k3s"], subject)
-        case ["k3s", "certificates"]:
+        case ["consul", "show"]:
+            tab, _slash, key = subject.partition("/")
+            assert (page, page.tabs.current_id) == (space.services["consul"], tab)
+            assert key in ("", page.tables[tab].tree.current_key())
+        case ["consul", "datacenter"]:
+            assert page.datacenter == subject
+        case ["k3s", "certificates"] | ["consul", "recover"]:
             assert opened_dialog
         case ["ceph", tab]:
             assert (page, page.page_layout.tabs.current_id) == (space.services["ceph"], tab)

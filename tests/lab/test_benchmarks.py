@@ -7,6 +7,7 @@ import pytest
 from tests.bench.__main__ import names, needs_lab
 from tests.bench.smoke import assert_runs_at_tiny_size
 from tests.lab.requirements import require_lab, require_programs
+from tests.lab.services.consul import CONSUL_PROGRAMS
 from tests.lab.services.k3s import KUBERNETES
 
 pytestmark = pytest.mark.lab
@@ -21,4 +22,6 @@ def test_benchmark_runs(name: str) -> None:
     require_lab()
     if name == "k3s_lab":
         require_programs(KUBERNETES)
+    if name == "consul":
+        require_programs(CONSUL_PROGRAMS)
     assert_runs_at_tiny_size(name)

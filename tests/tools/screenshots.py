@@ -32,6 +32,7 @@ SOURCES = {
     "clients": "lab-clients",
     "clients-stop": "lab-clients-stop",
     "coordination": "lab-coordination-locks",
+    "consul": "consul-services",
     "differences": "differences",
     "docker": "docker-light",
     "docker-rescue": "docker-lab-force-new-cluster",

@@ -54,11 +54,14 @@ def aliases() -> None:
 @pytest.mark.parametrize(
     ("flag", "expected"),
     [
-        ("has_state", {"gluster", "balancer", "docker", "etcd", "monitoring", "scaling", "ceph", "drbd", "k3s"}),
-        ("has_impact", {"gluster", "balancer", "docker", "etcd", "ceph", "drbd", "k3s"}),
-        ("has_lifecycle_steps", {"balancer", "docker", "monitoring", "scaling", "ceph", "drbd", "k3s"}),
+        (
+            "has_state",
+            {"consul", "gluster", "balancer", "docker", "etcd", "monitoring", "scaling", "ceph", "drbd", "k3s"},
+        ),
+        ("has_impact", {"consul", "gluster", "balancer", "docker", "etcd", "ceph", "drbd", "k3s"}),
+        ("has_lifecycle_steps", {"consul", "balancer", "docker", "monitoring", "scaling", "ceph", "drbd", "k3s"}),
         ("has_drains", {"etcd"}),
-        ("has_cluster_lock", {"etcd"}),
+        ("has_cluster_lock", {"consul", "etcd"}),
         ("has_connection_test", {"etcd"}),
     ],
 )

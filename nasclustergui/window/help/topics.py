@@ -35,6 +35,7 @@ MODULE_TOPICS = {
     "subsystems.ceph.pools": "ceph-operations#pools",
     "subsystems.balancer": "load-balancers",
     "subsystems.balancer.dialogs.virtual_ip": "load-balancers#manage-virtual-ips",
+    "subsystems.consul": "consul",
     "subsystems.docker": "swarm",
     "subsystems.docker.dialogs.stack": "stacks",
     "subsystems.drbd": "drbd",

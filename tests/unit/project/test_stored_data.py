@@ -32,6 +32,7 @@ from nasclustergui.remote.etcd import certs, leases, types, users
 from nasclustergui.session.discovery import DiscoveryState, Dismissal
 from nasclustergui.subsystems.balancer.model import BalancerState
 from nasclustergui.subsystems.ceph.model import CephState
+from nasclustergui.subsystems.consul.model import ConsulState
 from nasclustergui.subsystems.docker.model import DockerState
 from nasclustergui.subsystems.drbd.model import DrbdState
 from nasclustergui.subsystems.etcd.model import EtcdState
@@ -49,6 +50,7 @@ STORED_TYPES = {
     "balancer": BalancerState,
     "ceph": CephState,
     "discovery": DiscoveryState,
+    "consul": ConsulState,
     "docker": DockerState,
     "drbd": DrbdState,
     "etcd": EtcdState,

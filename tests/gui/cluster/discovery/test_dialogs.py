@@ -65,15 +65,15 @@ def form_after_test(qtbot: QtBot, jobs: Jobs, window: QWidget, *machines: Discov
 
 
 def test_dismissal_needs_a_selection_and_a_reason(qtbot: QtBot, window: QWidget) -> None:
-    consul = Daemon("consul", "consul")
-    dialog = open_review(running(cluster_scenes.healthy(), node4=(consul,), node5=(consul,)), window)
+    nomad = Daemon("nomad", "nomad")
+    dialog = open_review(running(cluster_scenes.healthy(), node4=(nomad,), node5=(nomad,)), window)
     assert not dialog.add_to_profile_button.isVisible()
-    dialog.choices["consul/node5"].setChecked(True)
+    dialog.choices["nomad/node5"].setChecked(True)
     assert not dialog.review_button.isEnabled()
     dialog.reason.setText("a test installation")
     with qtbot.waitSignal(dialog.plan_ready) as signal:
         dialog.review_button.click()
-    assert signal.args[0].title == "Dismiss consul/node5"
+    assert signal.args[0].title == "Dismiss nomad/node5"
 
 
 def test_warning_can_be_restored(qtbot: QtBot, window: QWidget) -> None:

@@ -75,7 +75,7 @@ def test_peers_of_peers_are_found_with_the_same_login(survey_of: Any) -> None:
     survey = survey_of(
         {
             "10.1.0.1": machine(1, peer("store2", "10.1.0.2"), services=["haproxy"]),
-            "10.1.0.2": machine(2, peer("10.1.0.1"), peer("10.1.0.3"), services=["consul"]),
+            "10.1.0.2": machine(2, peer("10.1.0.1"), peer("10.1.0.3"), services=["nomad"]),
             "10.1.0.3": machine(3, peer("store2"), services=["haproxy", "keepalived"]),
         }
     )
@@ -83,7 +83,7 @@ def test_peers_of_peers_are_found_with_the_same_login(survey_of: Any) -> None:
     assert survey.profile.nodes == (FIRST, *others)
     assert survey.profile.balancers == ("nas1", "nas3")
     assert survey.notes == (
-        "The application cannot check Consul. The overall status reports this until you dismiss it.",
+        "The application cannot check Nomad. The overall status reports this until you dismiss it.",
     )
 
 
