@@ -30,17 +30,17 @@ class TokenSource:
     def get(self, probe_acls: Callable[[], bool]) -> Secret:
         """Return the token, which is empty if none is needed or given."""
         if self.fixed or self.ask is None:
-            return _normalized(self.fixed)
+            return normalize_token(self.fixed)
         if self.acls_enabled is None:
             self.acls_enabled = probe_acls()
-        return _normalized(self.ask() if self.acls_enabled else None)
+        return normalize_token(self.ask() if self.acls_enabled else None)
 
 
 def environment_token() -> Secret:
     return Secret(os.environ.get(TOKEN_VARIABLE, "").strip())
 
 
-def _normalized(token: Secret | None) -> Secret:
+def normalize_token(token: Secret | None) -> Secret:
     text = token.reveal().removeprefix("\ufeff").strip() if token else ""
     if not (text.isascii() and text.isprintable()):
         raise ConsulError(_("The ACL token contains invalid characters."), hint=token_hint(), login_failed=True)

@@ -12,7 +12,7 @@ from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.prompts import LoginPrompt, PromptAnswer
 from nasclustergui.local.secret_store import SecretStore, StoredCredentials
-from nasclustergui.remote.consul.token import TOKEN_VARIABLE
+from nasclustergui.remote.consul.token import TOKEN_VARIABLE, normalize_token
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.consul.model import AclResource
 from nasclustergui.subsystems.consul.subsystem import CONSUL
@@ -38,7 +38,7 @@ def log_in(session: Session, options: Namespace) -> Exit:
 
 def _ask_for_token(file: str, prompt: LoginPrompt) -> PromptAnswer:
     if file:
-        return PromptAnswer(read_password_file(file), remember=True)
+        return PromptAnswer(normalize_token(read_password_file(file)), remember=True)
     if (answer := ask_secret(prompt)) is None:
         raise InvalidInput(_("No token was entered."), hint=_("Without a terminal, use --token-file."))
     return PromptAnswer(answer.secret, remember=True)

@@ -11,7 +11,7 @@ from PySide6.QtWidgets import QComboBox, QSizePolicy, QWidget
 
 from nasclustergui.core.cluster_lock import LockStatus
 from nasclustergui.core.errors import NasError
-from nasclustergui.core.events import Problem, Severity
+from nasclustergui.core.events import Problem
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.store_kind import StoreKind, cluster_store
@@ -39,7 +39,7 @@ from nasclustergui.ui.pages.page import ServicePage
 from nasclustergui.ui.pages.tabs import Tab
 from nasclustergui.ui.tables.action_table import RowAction
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import ProblemBanner, button, combo
+from nasclustergui.ui.widgets.parts import Banner, ProblemBanner, button, combo
 
 REMOTE_INTERVAL_MS = 5000
 _PROBLEMS_WITHOUT_BANNER = ("consul/service", "consul/node/", "consul/check/", "consul/read")
@@ -76,10 +76,12 @@ class ConsulPage(ServicePage):
         self._has_cluster_lock = cluster_store(profile) is StoreKind.CONSUL
         self.cluster_lock = ClusterLockStatus(lambda: self.command.emit("operation.break"))
         self.tables[ConsulTab.SESSIONS].add_header(self.cluster_lock)
+        token_button = button(_("Enter token…"), small=True, on_click=self._log_in)
+        self.token_banner = Banner(DisplayState.INFO, _("Log in to Consul"), buttons=[token_button])
         self.banner = ProblemBanner()
         self.banner.action_requested.connect(self.command)
         tabs = [Tab(tab, title, self.tables[tab]) for tab, title in tab_titles().items()]
-        self.set_page_layout(PageLayout(_("Consul views"), tabs, banners=[self.banner]))
+        self.set_page_layout(PageLayout(_("Consul views"), tabs, banners=[self.token_banner, self.banner]))
         self.tabs = self.page_layout.tabs
         self.tabs.tab_changed.connect(self._update_view)
         self.datacenter_selector = combo([(_("Datacenter"), "")], _("Datacenter"))
@@ -202,10 +204,9 @@ class ConsulPage(ServicePage):
 
     def _update_banner(self) -> None:
         _state, error = self._readings[""]
-        if error is not None and (action := error_action(error)):
-            self.banner.show_problem(Problem("consul/token", Severity.CRITICAL, _("Log in to Consul"), action=action))
-        else:
-            self.banner.show_problem(None if self.datacenter else self._general_problem)
+        needs_token = error is not None and error_action(error) is not None
+        self.token_banner.setVisible(needs_token)
+        self.banner.show_problem(None if needs_token or self.datacenter else self._general_problem)
 
     def _update_view(self) -> None:
         self.cluster_lock.setVisible(self._has_cluster_lock and not self.datacenter)

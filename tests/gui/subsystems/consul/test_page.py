@@ -64,7 +64,7 @@ def test_failed_reading_greys_the_rows(page: ConsulPage) -> None:
 
 def test_rejected_token_offers_to_enter_another(page: ConsulPage) -> None:
     page.set_state(None, ConsulError("Consul does not know the ACL token.", login_failed=True))
-    assert page.banner.problem.action.command == "consul.login"
+    assert page.token_banner.isVisible()
 
 
 def test_rows_of_one_datacenter_are_not_shown_for_another(page: ConsulPage) -> None:
