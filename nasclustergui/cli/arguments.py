@@ -80,6 +80,9 @@ def build_parser(json: bool = False, argv: Container[str] | None = None) -> argp
     if argv is None or "certificates" in argv:
         import_module("nasclustergui.subsystems.etcd.certificates.cli.parser").add_commands(certificates)
     _add_service_arguments(commands.add_parser("add-service", help=_("install and set up a service on the cluster")))
+    store = commands.add_parser("store", help=_("copy the cluster's keys between etcd and Consul, and switch over"))
+    if argv is None or "store" in argv:
+        import_module("nasclustergui.cluster.store_switch.parser").add_commands(store)
     _add_setup_arguments(commands.add_parser("setup", help=_("set up a cluster on freshly installed machines")))
     _add_drift_arguments(commands.add_parser("drift", help=_("show, enforce, adopt or ignore configuration drift")))
     _add_discovery_arguments(
@@ -226,7 +229,7 @@ def _add_audit_commands(parser: argparse.ArgumentParser) -> None:
 
 
 def _add_profile_commands(parser: argparse.ArgumentParser) -> None:
-    metavar = "check|list|discover|route|trust|endpoint|role|node|merge|balancer|ceph|consul|drbd|k3s|share"
+    metavar = "check|list|discover|route|trust|endpoint|store|role|node|merge|balancer|ceph|consul|drbd|k3s|share"
     subcommands = parser.add_subparsers(dest="operation", required=True, metavar=metavar)
     _add_profile_discover_arguments(
         subcommands.add_parser("discover", help=_("discover a cluster's nodes and services from one address"))
@@ -240,6 +243,8 @@ def _add_profile_commands(parser: argparse.ArgumentParser) -> None:
     trust.add_argument("fingerprints", nargs="*", metavar="FINGERPRINT", help=fingerprint_help)
     endpoint = subcommands.add_parser("endpoint", help=_("add or remove an etcd endpoint"))
     add_positionals(endpoint, ("add|remove", _("the action")), ("URL", _("for example https://10.0.0.1:2379")))
+    store = subcommands.add_parser("store", help=_("select the store of the cluster's keys, without copying them"))
+    add_positionals(store, ("etcd|consul", _("the store")))
     role = subcommands.add_parser("role", help=_("set a node's role in the profile"))
     roles_help = _("worker: storage and containers; manager: also an etcd member; edge: containers only")
     add_positionals(role, ("NODE", _("the node's name in the profile")), ("manager|worker|edge", roles_help))
@@ -258,6 +263,7 @@ def _add_profile_commands(parser: argparse.ArgumentParser) -> None:
         route,
         trust,
         endpoint,
+        store,
         role,
         node,
         balancer,

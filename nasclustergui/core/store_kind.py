@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
 from enum import StrEnum
 
 from nasclustergui.core.errors import InvalidInput
@@ -58,6 +59,14 @@ def cluster_store(profile: Profile) -> StoreKind | None:
     if profile.consul.nodes and (profile.consul.cluster_store or not profile.etcd.endpoints):
         return StoreKind.CONSUL
     return StoreKind.ETCD if profile.etcd.endpoints else None
+
+
+def with_cluster_store(profile: Profile, store: StoreKind) -> Profile:
+    """Select the store for the keys under /cluster/. Raises InvalidInput if the profile does not have it."""
+    changed = replace(profile, consul=replace(profile.consul, cluster_store=store is StoreKind.CONSUL))
+    if cluster_store(changed) is not store:
+        raise InvalidInput(_("Add {store} to the profile first.").format(store=store.label))
+    return changed
 
 
 def require_cluster_store(profile: Profile) -> StoreKind:

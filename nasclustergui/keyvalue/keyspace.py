@@ -100,6 +100,9 @@ class KeySpace(Protocol):
     def watch_range(self, span: KeyRange, on_events: OnEvents, on_state: OnState, start_revision: int) -> Watch:
         """Watch one of the readable ranges."""
 
+    def require_readable(self, prefix: bytes, job: Job) -> None:
+        """Raise StoreError unless all keys under the prefix may be read."""
+
     def read_prefix(self, prefix: bytes, job: Job, revision: int = 0) -> Listing:
         """Read all keys under a prefix, or fail if some may not be read.
 

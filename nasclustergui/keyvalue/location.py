@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Risk, Step
 from nasclustergui.core.store_kind import StoreKind
@@ -42,10 +43,20 @@ class StoreLocation:
         key = to_bytes(typed)
         return b"/" + key.removeprefix(b"/") if self.is_consul else key
 
-    def rejection_reason(self, key: bytes, value: bytes) -> str:
-        """Return why Consul would not accept this key or value, or "". etcd accepts any bytes."""
+    def rejection_reason(self, key: bytes, value: bytes, *, is_new_name: bool = False) -> str:
+        """Return why Consul would not accept this key or value, or "". etcd accepts any bytes.
+
+        A name that the user has just chosen must also be one that Consul's own tools can read.
+        """
         if not self.is_consul:
             return ""
+        from nasclustergui.remote.consul import kv_format  # not loaded for etcd
+
+        require_valid = kv_format.require_writable_key if is_new_name else kv_format.require_storable_key
+        try:
+            require_valid(key)
+        except InvalidInput as error:
+            return error.with_hint
         if len(value) > self.kind.max_value_bytes:
             text = _("The value is {size}; Consul accepts at most {maximum}.")
             return text.format(size=size(len(value)), maximum=size(self.kind.max_value_bytes))

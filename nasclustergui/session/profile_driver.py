@@ -21,6 +21,7 @@ from nasclustergui.core.profile import (
     without_endpoint,
     without_node,
 )
+from nasclustergui.core.store_kind import StoreKind, with_cluster_store
 
 ProfileEdit = Callable[[Profile], Profile]
 
@@ -81,6 +82,8 @@ def parse_profile_edit(arguments: tuple[str, ...]) -> ProfileEdit:
             return lambda profile: with_balancer(profile, node)
         case (service, "add", node) if service in tuple(NodeService):
             return lambda profile: _with_service_node(profile, NodeService(service), node)
+        case ("store", store) if store in tuple(StoreKind):
+            return lambda profile: with_cluster_store(profile, StoreKind(store))
         case ("role", node, role):
             return lambda profile: with_role(profile, node, role)
         case ("node", "remove", node):

@@ -24,6 +24,7 @@ from nasclustergui.cluster.membership.flow import NodeFlow
 from nasclustergui.cluster.nodes.machine.monitor import MachineMonitor
 from nasclustergui.cluster.nodes.page import NodesPage
 from nasclustergui.cluster.overview.page import OverviewPage
+from nasclustergui.cluster.store_switch.flow import CopyKeysFlow
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.cluster_lock import LockState
 from nasclustergui.core.errors import LockHeld
@@ -112,6 +113,7 @@ class Workspace(QObject):
             NodeFlow(session, jobs, frame),
             IncidentFlow(session, jobs, frame),
             GrafanaFlow(session, jobs, frame),
+            CopyKeysFlow(session, jobs, frame),
             AddServiceFlow(session, jobs, frame),
             self.discovery,
         )
@@ -181,9 +183,11 @@ class Workspace(QObject):
         self.refresh()
 
     def has_new_services(self) -> bool:
-        """Return whether the profile has gained HAProxy nodes or a service, so that the cluster must be reopened."""
+        """Return whether the profile has new HAProxy nodes, a new service or another store, and must be reopened."""
         before = self.opened_profile
         after = self.session.profile
+        if cluster_store(before) is not cluster_store(after):
+            return True
         if any(after.service(service).nodes and not before.service(service).nodes for service in NodeService):
             return True
         if cluster_store(before) != cluster_store(after):

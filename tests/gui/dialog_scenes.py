@@ -20,6 +20,7 @@ from nasclustergui.cluster.membership.join.dialogs.add_node import AddNodeDialog
 from nasclustergui.cluster.membership.join.dialogs.join_node import JoinDialog
 from nasclustergui.cluster.membership.join.model import JoinCheck, JoinReport
 from nasclustergui.cluster.membership.join.preflight import FindingsCallback
+from nasclustergui.cluster.store_switch.dialog import CopyKeysDialog
 from nasclustergui.core.cluster_lock import LockHolder, LockState, LockStatus
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import HostKeyChanged, HostKeyUnknown, InvalidInput, NodeError, Unreachable
@@ -121,6 +122,7 @@ def unreachable_dialogs(opener: ClusterOpener, folder: Path) -> Iterator[QDialog
     yield AdminLoginDialog(Mock(profile=PROFILE), window, bool)
     texts = ("a\nb\nc\n", "a\nB\nc\n", "a\nb2\nc\n")
     yield MergeDialog(EditConflict(Mock(key=b"/web"), Mock(), merge(*texts), texts), PROFILE, window)
+    yield CopyKeysDialog(PROFILE, BackgroundReader(), window)
     yield ConfigDriftDialog(balancer_scenes.drifted(), PROFILE, window)
     yield HaproxyConfigDialog(balancer_scenes.busy(), PROFILE, window, BackgroundReader())
     standard = {word: value for word, (_option, value) in SETTINGS.items()}

@@ -41,7 +41,7 @@ def _watch(store: KeySpace, options: Namespace, job: Job) -> None:
     messages = queue.SimpleQueue[WatchState | tuple[WatchEvent, ...]]()
     client = store.client
     prefix = store.location.full_key(options.prefix)
-    client.count(prefix, job=job)  # fail early: a denied watch would retry forever
+    store.require_readable(prefix, job)  # fail early: a denied watch would retry forever
     active_watch = client.watch_prefix(prefix, messages.put, messages.put, options.from_revision or None, prev=True)
     deadline = time.monotonic() + options.seconds if options.seconds else None
     shown = 0

@@ -59,8 +59,17 @@ class StoreGuard:
         return plan_break_lock(holder, cluster, self._kind)
 
     def hold(self, plan: Plan, job: Job, wait: float | None) -> LockHold:
-        """Acquire the lock for a plan."""
-        return self._lock.hold(plan, job, wait)
+        """Acquire the lock for a plan. Raises PlanOutdated if the cluster now keeps its lock in the other store."""
+        from nasclustergui.keyvalue.store_marker import require_not_moved
+
+        hold = self._lock.hold(plan, job, wait)
+        try:
+            if hold.tenure is not None:
+                require_not_moved(self._store(), job)
+        except BaseException:
+            hold.release()
+            raise
+        return hold
 
     def read(self, job: Job) -> LockStatus:
         """Read the current lock holder. Raises any error from connecting to the store."""

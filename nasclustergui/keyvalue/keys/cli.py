@@ -7,6 +7,7 @@ import sys
 from argparse import Namespace
 from pathlib import Path
 from typing import Any
+from uuid import UUID
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.table import pick_fields, print_table
@@ -117,7 +118,7 @@ def key_data(kv: KeyValue, store: StoreLocation, with_value: bool) -> dict[str, 
     key, key_encoding = _encode_for_json(kv.key)
     data = {"key": key, "key_encoding": key_encoding, **pick_fields(kv, "create_revision mod_revision")}
     if store.is_consul:
-        data |= {"flags": kv.flags, "session": plans.session_id(kv) if kv.lease else None}
+        data |= {"flags": kv.flags, "session": str(UUID(int=kv.lease)) if kv.lease else None}
     else:
         data |= {"version": kv.version, "lease": f"{kv.lease:x}" if kv.lease else None}
     if with_value:

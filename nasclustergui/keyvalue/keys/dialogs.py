@@ -80,7 +80,7 @@ class KeyNameDialog(ValidatingDialog):
         self.value_field.set_invalid(schema.validation_error(key, value) if value else "")
         if not key or key.endswith(b"/"):
             return _("Enter the key name.")
-        return self.value_field.reason or self._store.rejection_reason(key, value)
+        return self.value_field.reason or self._store.rejection_reason(key, value, is_new_name=True)
 
     def make_plan(self) -> Plan:
         key = self._store.full_key(self.key.text())

@@ -40,7 +40,7 @@ def plan_save(
     if before is None:
         return plan_create(key, value, cluster, store=store, flags=flags or 0)
     flags = before.flags if flags is None else flags
-    _validate_key_and_value(key, value, store)
+    _require_valid_value(key, value, store)
     if before.value == value and before.flags == flags:
         raise AlreadyInEffect(_("{key} already has this value.").format(key=printable(key)), field="value")
     change = Txn.if_unchanged(Put(key, value, before.lease, flags), before.mod_revision)
@@ -64,7 +64,8 @@ def plan_save(
 
 
 def plan_create(key: bytes, value: bytes, cluster: str, *, store: StoreLocation = IN_ETCD, flags: int = 0) -> Plan:
-    _validate_key_and_value(key, value, store)
+    _require_valid_name(key, store)
+    _require_valid_value(key, value, store)
     undo = Txn([_has_value(key, value)], [Delete(key)])
     main_step = _undoable_step(
         store,
@@ -123,7 +124,7 @@ def plan_delete(before: KeyValue, cluster: str, *, store: StoreLocation = IN_ETC
 
 def plan_rename(before: KeyValue, new_key: bytes, cluster: str, *, store: StoreLocation = IN_ETCD) -> Plan:
     """Plan renaming a key in one transaction, which fails if the new name exists."""
-    _require_storable(new_key, before.value, store)
+    _require_valid_name(new_key, store)
     if before.lease and store.is_consul:
         raise InvalidInput(_("A key cannot be renamed while a session locks it."), field="key")
     schema.require_valid_value(new_key, before.value)
@@ -201,17 +202,16 @@ def _risk(key: bytes) -> Risk:
     return Risk.CAUTION if schema.definition_of(key) is not None else Risk.SAFE
 
 
-def _require_storable(key: bytes, value: bytes, store: StoreLocation) -> None:
-    if reason := store.rejection_reason(key, b""):
+def _require_valid_name(key: bytes, store: StoreLocation) -> None:
+    if reason := store.rejection_reason(key, b"", is_new_name=True):
         raise InvalidInput(reason, field="key")
-    if reason := store.rejection_reason(key, value):
-        raise InvalidInput(reason, field="value", hint=_("Store large data on a volume."))
     if not key:
         raise InvalidInput(_("An etcd key must not be empty."), field="key")
 
 
-def _validate_key_and_value(key: bytes, value: bytes, store: StoreLocation) -> None:
-    _require_storable(key, value, store)
+def _require_valid_value(key: bytes, value: bytes, store: StoreLocation) -> None:
+    if reason := store.rejection_reason(key, value):
+        raise InvalidInput(reason, field="value")
     schema.require_valid_value(key, value)
     if len(value) > MAX_VALUE_BYTES:
         text = _("The value is {size}; etcd is designed for small values and accepts at most 1.5 MiB.")
@@ -236,13 +236,8 @@ def _quoted(value: bytes) -> str:
     return _("“{text}”").format(text=excerpt(value)) if text.strip() else excerpt(value)
 
 
-def session_id(kv: KeyValue) -> str:
-    """Return the ID of the Consul session that locks the key."""
-    return str(UUID(int=kv.lease))
-
-
 def session_lock_text(kv: KeyValue) -> str:
-    return _("Locked by session {id}").format(id=session_id(kv))
+    return _("Locked by session {id}").format(id=UUID(int=kv.lease))
 
 
 def _lease_consequences(kv: KeyValue, store: StoreLocation, seconds_left: int | None) -> tuple[Consequence, ...]:

@@ -64,7 +64,8 @@ def import_file(command: KeyCommand, options: Namespace) -> Exit:
         text = ngettext(
             "{store} already contains the key in the file.", "{store} already contains all {n} keys in the file.", n
         )
-        return print_unchanged(options, text.format(n=count(n), store=command.store.label), same=n, only_in_store=extra)
+        reason = preview.held_keys_text() or text.format(n=count(n), store=command.store.label)
+        return print_unchanged(options, reason, same=n, only_in_store=extra)
     name = Path(options.file).name
     backup = _backup_path(command, options, archive.prefix)
     plan = plan_import(preview, name, command.cluster, delete_extra=options.delete_extra, backup=backup)

@@ -12,7 +12,6 @@ from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import Cancelled, InvalidInput, NasError, PlanOutdated, StoreError
 from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.core.job import Job
-from nasclustergui.core.plan import Step
 from nasclustergui.core.units import count, size
 from nasclustergui.keyvalue.keyspace import KeySpace
 from nasclustergui.keyvalue.prefixes.archive import KeyArchive, load_archive, save_archive
@@ -53,10 +52,9 @@ def run_delete(store: KeySpace, command: Command, job: Job) -> Result:
     return Result(0, deletion.summary() + "\n")
 
 
-def verify_deleted(store: KeySpace, step: Step, job: Job) -> str:
+def verify_deleted(store: KeySpace, backup: Path, job: Job) -> str:
     """Check the backed-up keys only. Keys created after the backup are kept and listed in the job's output."""
-    argv = step.command.argv
-    archive = load_archive(Path(argv[argv.index("--backed-up") + 1]))
+    archive = load_archive(backup)
     backed_up = {(kv.key, kv.create_revision) for kv in archive.all_keys}
     current = store.client.get_prefix(archive.prefix, job=job).items
     remaining = [kv.key for kv in current if (kv.key, kv.create_revision) in backed_up]

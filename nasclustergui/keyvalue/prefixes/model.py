@@ -6,12 +6,14 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from enum import StrEnum
 
+from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.job import Job
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.keyvalue.keys.schema import validation_error
 from nasclustergui.keyvalue.keyspace import KeySpace
 from nasclustergui.keyvalue.location import IN_ETCD, StoreLocation
 from nasclustergui.keyvalue.prefixes.archive import KeyArchive
+from nasclustergui.keyvalue.store_marker import is_bookkeeping_key
 from nasclustergui.remote.keyvalue.txn import unchanged
 from nasclustergui.remote.keyvalue.types import (
     Compare,
@@ -76,6 +78,15 @@ class ImportPreview:
     def entries_of_kind(self, kind: DifferenceKind) -> tuple[KeyDifference, ...]:
         return tuple(entry for entry in self.entries if entry.kind is kind)
 
+    def held_keys_text(self) -> str:
+        """Name the keys that differ from the file but cannot be imported, or return ""."""
+        if not self.leased_keys:
+            return ""
+        names = summarize_names(map(printable, self.leased_keys))
+        return _("These keys differ, but a running process holds them in {store}: {keys}.").format(
+            store=self.store.label, keys=names
+        )
+
     def edits(self, delete_extra: bool) -> Iterator[KeyEdit]:
         """Yield the edits that import the file. With `delete_extra`, keys that are not in the file are deleted."""
         for entry in self.entries:
@@ -112,7 +123,7 @@ def preview_import(
         else:
             entries.append(KeyDifference(kv.key, old, kv))
     entries += [KeyDifference(kv.key, kv, after=None) for kv in current if kv.key not in archived_keys and not kv.lease]
-    entries.sort(key=lambda entry: entry.key)
+    entries = sorted((entry for entry in entries if not is_bookkeeping_key(entry.key)), key=lambda entry: entry.key)
     invalid = tuple(
         (entry.key, reason)
         for entry in entries

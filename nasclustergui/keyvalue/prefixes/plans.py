@@ -63,6 +63,7 @@ def backup_step(store: StoreLocation, prefix: bytes, revision: int, key_count: i
 def _deletion_step(title: str, stats: PrefixStats, file: Path, cluster: str) -> Step:
     store = stats.store
     options = ("--cluster", cluster, "--backed-up", str(file), "--yes", "--confirm", stats.name or cluster)
+    verifier_args = {"backup": str(file), "datacenter": store.datacenter} if store.is_consul else {}
     deleted = _("The backed-up keys are deleted from {store}").format(store=store.label)
     return Step(
         title=title,
@@ -71,7 +72,7 @@ def _deletion_step(title: str, stats: PrefixStats, file: Path, cluster: str) -> 
         driver=store.kind.value,
         risk=Risk.DESTRUCTIVE,
         undo_text=_("Undo: import the backup"),
-        postconditions=(Postcondition(deleted, KEYS_DELETED),),
+        postconditions=(Postcondition(deleted, KEYS_DELETED, verifier_args),),
     )
 
 
@@ -179,10 +180,8 @@ def plan_import(preview: ImportPreview, name: str, cluster: str, *, delete_extra
             field="file",
             hint=_("Nothing to do."),
         )
-    added, changed, extra = (
-        len(preview.entries_of_kind(kind))
-        for kind in (DifferenceKind.ADDED, DifferenceKind.CHANGED, DifferenceKind.REMOVED)
-    )
+    changed = len(preview.entries_of_kind(DifferenceKind.CHANGED))
+    extra = len(preview.entries_of_kind(DifferenceKind.REMOVED))
     removed = extra if delete_extra else 0
     risk = edit_risk(deletes=bool(removed), overwrites=bool(changed))
     steps = list(edit_steps(edits, risk, store))
@@ -202,7 +201,7 @@ def plan_import(preview: ImportPreview, name: str, cluster: str, *, delete_extra
         plan_undo = _("Import {file} with “Delete extra keys” (--delete-extra).").format(file=backup)
     title = _("Import {file}").format(file=name)
     cancel_text = _("Keys that are already written are kept. Import the file again to see what remains.")
-    consequences = _import_consequences(preview, added, changed, removed, extra=extra)
+    consequences = sorted(_import_consequences(preview, removed, extra), key=lambda consequence: -consequence.severity)
     seconds = 1.0 + len(edits) / _KEYS_PER_SECOND
     confirm = printable(prefix)
     return Plan(
@@ -219,9 +218,7 @@ def plan_import(preview: ImportPreview, name: str, cluster: str, *, delete_extra
     )
 
 
-def _import_consequences(
-    preview: ImportPreview, added: int, changed: int, removed: int, extra: int
-) -> Iterator[Consequence]:
+def _import_consequences(preview: ImportPreview, removed: int, extra: int) -> Iterator[Consequence]:
     if removed:
         title = ngettext(
             "{n} key that is not in the file will be deleted",
@@ -229,11 +226,9 @@ def _import_consequences(
             removed,
         )
         yield Consequence(
-            Severity.CRITICAL, title.format(n=count(removed)), _example_keys(preview, DifferenceKind.REMOVED)
+            Severity.CRITICAL, title.format(n=count(removed)), example_keys(preview, DifferenceKind.REMOVED)
         )
-    if changed:
-        title = ngettext("{n} value will be overwritten", "{n} values will be overwritten", changed)
-        yield Consequence(Severity.WARN, title.format(n=count(changed)), _example_keys(preview, DifferenceKind.CHANGED))
+    yield from value_consequences(preview)
     if leased_count := len(preview.leased_keys):
         title = ngettext("{n} key is left unchanged", "{n} keys are left unchanged", leased_count)
         text = _(
@@ -249,11 +244,6 @@ def _import_consequences(
             etcd=text, consul=_("They belonged to a session or lease when they were exported.")
         )
         yield Consequence(Severity.INFO, title.format(n=count(leased)), text)
-    if not preview.store.is_consul and any(kv.flags for kv in preview.archive.keys):
-        yield Consequence(Severity.WARN, _("Consul's flags are dropped"), _("etcd stores only keys and values."))
-    if added:
-        title = ngettext("{n} key is new", "{n} keys are new", added)
-        yield Consequence(Severity.OK, title.format(n=count(added)), _example_keys(preview, DifferenceKind.ADDED))
     if extra and not removed:
         title = ngettext("{n} key that is not in the file is kept", "{n} keys that are not in the file are kept", extra)
         yield Consequence(Severity.OK, title.format(n=count(extra)), text="")
@@ -261,7 +251,19 @@ def _import_consequences(
     yield Consequence(Severity.OK, _("Concurrent changes are not overwritten"), text)
 
 
-def _example_keys(preview: ImportPreview, kind: DifferenceKind) -> str:
+def value_consequences(preview: ImportPreview) -> Iterator[Consequence]:
+    """Describe the keys that are overwritten and added."""
+    if changed := len(preview.entries_of_kind(DifferenceKind.CHANGED)):
+        title = ngettext("{n} value will be overwritten", "{n} values will be overwritten", changed)
+        yield Consequence(Severity.WARN, title.format(n=count(changed)), example_keys(preview, DifferenceKind.CHANGED))
+    if not preview.store.is_consul and any(kv.flags for kv in preview.archive.keys):
+        yield Consequence(Severity.WARN, _("Consul's flags are dropped"), _("etcd stores only keys and values."))
+    if added := len(preview.entries_of_kind(DifferenceKind.ADDED)):
+        title = ngettext("{n} key is new", "{n} keys are new", added)
+        yield Consequence(Severity.OK, title.format(n=count(added)), example_keys(preview, DifferenceKind.ADDED))
+
+
+def example_keys(preview: ImportPreview, kind: DifferenceKind) -> str:
     entries = preview.entries_of_kind(kind)
     names = ", ".join(entry.name for entry in entries[:MAX_EXAMPLES])
     return f"{names} …" if len(entries) > MAX_EXAMPLES else names

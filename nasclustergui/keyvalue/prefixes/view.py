@@ -353,7 +353,8 @@ class ImportPreviewView(KeySection):
         reason = (
             ""
             if any(preview.edits(delete_extra))
-            else _("{store} already contains everything in the file.").format(store=self.location.label)
+            else preview.held_keys_text()
+            or _("{store} already contains everything in the file.").format(store=self.location.label)
         )
         if invalid:
             reason = _("The file contains invalid values.")

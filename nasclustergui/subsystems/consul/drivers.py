@@ -6,6 +6,7 @@ from nasclustergui.session.driver_tables import DriverTables
 
 DRIVERS = DriverTables(
     "nasclustergui.subsystems.consul",
+    "keys.driver",
     "driver",
     "maintenance.driver",
     "members.driver",

@@ -7,6 +7,7 @@ from functools import partial
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.search import SearchItem, SearchKind
+from nasclustergui.subsystems.consul.keys.search import key_search_items
 from nasclustergui.subsystems.consul.model import ConsulState
 from nasclustergui.subsystems.consul.tables import tab_titles
 
@@ -18,6 +19,7 @@ _object = partial(_item, kind=SearchKind.OBJECT)
 def search_items(state: ConsulState) -> Iterator[SearchItem]:
     for tab, title in tab_titles().items():
         yield _item(title, f"consul.show:{tab}", SearchKind.PAGE, keywords=tab)
+    yield from key_search_items()
     yield _action(_("Enter token…"), "consul.login", icon="key", keywords="acl token login")
     yield _action(_("Register service…"), "consul.register", icon="plus", keywords="register service")
     yield _action(_("Save snapshot…"), "consul.snapshot", icon="download", keywords="save snapshot backup")

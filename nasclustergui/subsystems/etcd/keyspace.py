@@ -48,6 +48,9 @@ class EtcdKeySpace:
     def watch_range(self, span: KeyRange, on_events: OnEvents, on_state: OnState, start_revision: int) -> Watch:
         return watch_range(self.client, span.start, span.end, on_events, on_state, start_revision)
 
+    def require_readable(self, prefix: bytes, job: Job) -> None:
+        self.client.count(prefix, job=job)
+
     def read_prefix(self, prefix: bytes, job: Job, revision: int = 0) -> Listing:
         try:
             return self.client.get_prefix(prefix, revision=revision, job=job)

@@ -42,6 +42,11 @@ def _key_updated(store: Store, step: Step, job: Job) -> str:
     return "" if current is None or current.value == to_bytes(value) else overwritten_text(store.client, [key])
 
 
+def _keys_deleted(store: Store, step: Step, job: Job) -> str:
+    argv = step.command.argv
+    return verify_deleted(store, Path(argv[argv.index("--backed-up") + 1]), job)
+
+
 # ---- Members and maintenance
 
 
@@ -171,7 +176,7 @@ def _expect(predicate: Predicate, expected: bool) -> Verifier:
 VERIFIERS: dict[str, Verifier] = {
     KEYS_WRITTEN: _keys_written,
     "key.updated": _key_updated,
-    KEYS_DELETED: verify_deleted,
+    KEYS_DELETED: _keys_deleted,
     "member.added": _expect(_is_member, expected=True),
     "member.removed": _expect(_is_member, expected=False),
     "member.votes": _expect(_is_voting_member, expected=True),

@@ -39,6 +39,11 @@ class BackgroundReader(QObject, Generic[H]):
     def connected(self) -> bool:
         return self._jobs is not None and self._handle is not None
 
+    @property
+    def connection(self) -> tuple[Jobs | None, Callable[[], H] | None]:
+        """The arguments that it was created with, for deriving a reader with another handle."""
+        return self._jobs, self._handle
+
     def read(
         self,
         owner: QObject,

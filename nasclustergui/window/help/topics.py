@@ -25,6 +25,7 @@ MODULE_TOPICS = {
     "cluster.nodes": "nodes",
     "cluster.overview": "overview",
     "cluster.reboot": "reboot-check",
+    "cluster.store_switch": "switch-store",
     "keyvalue.changes": "history",
     "keyvalue.keys": "keys",
     "keyvalue.prefixes": "history",
@@ -95,6 +96,9 @@ MODULE_TOPICS = {
 }
 # By page ID and tab ID, for tabs that share a module with others.
 TAB_TOPICS = {
+    ("consul", "keys"): "consul-keys",
+    ("consul", "changes"): "consul-keys",
+    ("consul", "prefixes"): "consul-keys",
     ("monitoring", "rules"): "alerts#alert-rules",
     ("monitoring", "silences"): "alerts#acknowledge-and-silence-alerts",
 }

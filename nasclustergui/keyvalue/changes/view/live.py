@@ -148,7 +148,7 @@ class LiveFeedView(KeySection):
 
         def begin(store: KeySpace, job: Job) -> Watch:
             if store.location.is_consul:
-                store.client.count(prefix, job=job)  # Consul would silently leave out what the token may not read
+                store.require_readable(prefix, job)  # Consul would silently leave out what the token may not read
             return store.client.watch_prefix(prefix, feed.on_events, feed.on_state, start, prev=True)
 
         job = self.reader.read(self, begin, lambda watch: self._on_open(watch, feed), self._on_failed)

@@ -8,6 +8,7 @@ from nasclustergui.console.commands import CommandGroup, add_common_options
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.consul.cli import change_parsers
 from nasclustergui.subsystems.consul.cli.coordination import add_coordination_commands
+from nasclustergui.subsystems.consul.cli.keys import add_key_commands
 from nasclustergui.subsystems.consul.cli.options import add_datacenter_option
 
 
@@ -15,6 +16,7 @@ def add(parser: argparse.ArgumentParser) -> None:
     subparsers = parser.add_subparsers(dest="kind", required=True, metavar="COMMAND")
     commands = CommandGroup(subparsers, "nasclustergui.subsystems.consul", add_common_options)
     _add_queries(commands)
+    add_key_commands(commands)
     change_parsers.add_commands(commands)
     add_coordination_commands(commands)
 

@@ -21,6 +21,7 @@ from nasclustergui.subsystems.consul.health import error_action
 from nasclustergui.subsystems.consul.manager import ConsulManager
 from nasclustergui.subsystems.consul.model import ConsulState, TokenAccess
 from nasclustergui.subsystems.consul.page.actions import cluster_actions
+from nasclustergui.subsystems.consul.page.key_tabs import KeyTabs
 from nasclustergui.subsystems.consul.page.tables import (
     ConsulTable,
     NodesTable,
@@ -84,13 +85,18 @@ class ConsulPage(ServicePage):
         self.set_page_layout(PageLayout(_("Consul views"), tabs, banners=[self.token_banner, self.banner]))
         self.tabs = self.page_layout.tabs
         self.tabs.tab_changed.connect(self._update_view)
+        self.key_tabs = KeyTabs(self, profile, self._reader)
+        self.datacenter_changed.connect(self.key_tabs.reopen)
+        self._has_etcd = bool(profile.etcd.endpoints)
         self.datacenter_selector = combo([(_("Datacenter"), "")], _("Datacenter"))
         self.datacenter_selector.setToolTip(_("Datacenter"))
         self.datacenter_selector.setSizeAdjustPolicy(QComboBox.SizeAdjustPolicy.AdjustToContents)
         self.datacenter_selector.setSizePolicy(QSizePolicy.Policy.Fixed, QSizePolicy.Policy.Fixed)
         self.datacenter_selector.currentIndexChanged.connect(self._on_datacenter_selected)
         self.cluster_button = ActionsButton(self._cluster_menu, _("Cluster"), small=False)
-        self.register_button = button(_("Register service…"), "primary", "plus", on_click=self.create_new)
+        self.register_button = button(
+            _("Register service…"), "primary", "plus", on_click=partial(self.run_action, "consul.register")
+        )
         self._update_view()
 
     # ---- Called by the window
@@ -116,7 +122,9 @@ class ConsulPage(ServicePage):
         self.cluster_lock.set_view(view)
 
     def create_new(self) -> None:
-        if self.register_button.isEnabled():
+        if self.tabs.current_id == "keys":
+            self.key_tabs.open_keys().create_new()
+        elif self.register_button.isEnabled():
             self.run_action("consul.register")
 
     def reload_data(self) -> None:
@@ -128,6 +136,7 @@ class ConsulPage(ServicePage):
         self.reload_data()
 
     def shut_down(self) -> None:
+        self.key_tabs.shut_down()
         self._stop_remote_poller()
 
     def run_action(self, action: str) -> bool:
@@ -140,6 +149,13 @@ class ConsulPage(ServicePage):
             self._log_in()
         elif action_id in self._cluster_actions:
             self._start_cluster_action(self._cluster_actions[action_id])
+        elif action_id == "key":
+            self.select_datacenter("")
+            self.key_tabs.open_keys().select(subject)
+        elif action_id == "keys-new":
+            self.key_tabs.open_keys().create_new()
+        elif action_id == "changes":
+            self.key_tabs.start_prefix_action(subject)
         elif action_id == "datacenter":
             self.select_datacenter(subject)
         elif action_id == "show" and tab in self.tabs.ids:
@@ -248,6 +264,10 @@ class ConsulPage(ServicePage):
             for action in self._cluster_actions.values()
             if action.id != "register"
         ]
+        if self._has_etcd:
+            changes.append(
+                MenuEntry("copy", _("Copy keys between etcd and Consul…"), partial(self.command.emit, "store.copy"))
+            )
         return [[MenuEntry("key", _("Enter token…"), self._log_in)], [] if self.datacenter else changes]
 
     def _start_cluster_action(self, action: RowAction) -> None:
@@ -269,4 +289,5 @@ class ConsulPage(ServicePage):
     def _on_logged_in(self, _access: TokenAccess) -> None:
         self.notice.emit(DisplayState.OK, _("Consul accepted the token."))
         self.command.emit("consul.read")
+        self.key_tabs.reopen(self.datacenter)
         self.reload_data()

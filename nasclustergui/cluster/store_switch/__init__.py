@@ -1,0 +1,1 @@
+"""Copying the cluster's keys between etcd and Consul, and switching from one to the other."""

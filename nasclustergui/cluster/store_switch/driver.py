@@ -1,0 +1,48 @@
+"""Runs the step that compares both stores after a copy."""
+
+from __future__ import annotations
+
+from nasclustergui.cluster.store_switch.model import DRIVER, StoreComparison
+from nasclustergui.cluster.store_switch.read import compare_stores
+from nasclustergui.core.command import Command, Result
+from nasclustergui.core.errors import PlanOutdated
+from nasclustergui.core.i18n import _
+from nasclustergui.core.job import Job
+from nasclustergui.core.plan import Step
+from nasclustergui.core.postcondition import Postcondition
+from nasclustergui.core.store_kind import StoreKind
+from nasclustergui.session.session import Session
+
+
+def prepare_copy(session: Session, target: StoreKind, job: Job) -> StoreComparison:
+    """Read what a copy is planned from, and enable the session to run it."""
+    session.drivers.builtin[DRIVER] = ComparisonDriver(session)
+    return compare_stores(session, target, job)
+
+
+class ComparisonDriver:
+    """Runs `nasclustergui store verify`."""
+
+    runs_locally = True
+
+    def __init__(self, session: Session) -> None:
+        self._session = session
+
+    def check(self, step: Step, job: Job) -> None:
+        """Do nothing: there are no preconditions."""
+
+    def run(self, node: str, command: Command, job: Job) -> Result:
+        target = StoreKind(command.argv[command.argv.index("--to") + 1])
+        exact = "--exact" in command.argv
+        comparison = compare_stores(self._session, target, job)
+        summary = comparison.summary(exact=exact)
+        if comparison.differing_keys(exact=exact):
+            raise PlanOutdated(summary, hint=_("They were changed in the meantime. Run the copy again."))
+        return Result(0, stdout=summary + "\n")
+
+    def follow(self, step: Step, job: Job) -> None:
+        """Do nothing: there is no background work to wait for."""
+
+    def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
+        """Return "": the step changes nothing, so it has no postconditions."""
+        return ""

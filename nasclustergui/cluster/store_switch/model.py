@@ -1,0 +1,50 @@
+"""The cluster's keys in both stores."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+
+from nasclustergui.core.i18n import _, ngettext, summarize_names
+from nasclustergui.core.store_kind import StoreKind
+from nasclustergui.core.units import count
+from nasclustergui.keyvalue.prefixes.model import ImportPreview
+from nasclustergui.keyvalue.store_marker import other_store
+from nasclustergui.remote.keyvalue.types import KeyValue, printable
+
+CLUSTER_PREFIX = b"/cluster/"
+DRIVER = "store"
+
+
+@dataclass(frozen=True)
+class StoreComparison:
+    """The keys of the source store, compared with those of the target."""
+
+    preview: ImportPreview  # its archive holds the source's keys
+    is_source_retired: bool = False  # the cluster has switched away from the source
+    target_marker: KeyValue | None = None  # left by an earlier switch away from the target
+    is_target_locked: bool = False  # somebody holds the cluster lock in the target
+
+    @property
+    def target(self) -> StoreKind:
+        return self.preview.store.kind
+
+    @property
+    def source(self) -> StoreKind:
+        return other_store(self.target)
+
+    @property
+    def labels(self) -> dict[str, str]:
+        """The values for {source} and {target} in texts."""
+        return {"source": self.source.label, "target": self.target.label}
+
+    def differing_keys(self, *, exact: bool) -> list[str]:
+        """Return the keys that the target lacks or that differ there and, if `exact`, its extra keys."""
+        return [*(edit.name for edit in self.preview.edits(exact)), *map(printable, self.preview.leased_keys)]
+
+    def summary(self, *, exact: bool) -> str:
+        if differing := self.differing_keys(exact=exact):
+            text = _("These keys differ between {source} and {target}: {keys}.")
+            return text.format(keys=summarize_names(differing), **self.labels)
+        n = self.preview.unchanged_count
+        text = ngettext("{target} has the {n} key of {source}.", "{target} has all {n} keys of {source}.", n)
+        return text.format(n=count(n), **self.labels)

@@ -1,0 +1,167 @@
+"""Plans that copy the cluster's keys to the other store, and that switch the cluster to it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+
+from nasclustergui.cluster.store_switch.model import CLUSTER_PREFIX, DRIVER, StoreComparison
+from nasclustergui.core.command import Command
+from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.plan import Consequence, Plan, Risk, Step
+from nasclustergui.core.profile import Profile
+from nasclustergui.core.store_kind import StoreKind, cluster_store
+from nasclustergui.core.units import count
+from nasclustergui.keyvalue.location import StoreLocation
+from nasclustergui.keyvalue.prefixes.archive import backup_folder, suggest_file_name
+from nasclustergui.keyvalue.prefixes.model import DifferenceKind
+from nasclustergui.keyvalue.prefixes.plans import (
+    PROGRAM,
+    backup_step,
+    edit_risk,
+    edit_steps,
+    example_keys,
+    value_consequences,
+)
+from nasclustergui.keyvalue.store_marker import MOVED_KEY, moved_error
+from nasclustergui.remote.keyvalue.steps import write_step
+from nasclustergui.remote.keyvalue.txn import Txn
+from nasclustergui.remote.keyvalue.types import Delete, Put
+from nasclustergui.session.profile_driver import verified_in_profile
+
+_BOTH_STORES = tuple(StoreLocation(store).keys_resource for store in StoreKind)
+
+
+def backup_path(profile: Profile, target: StoreKind) -> Path:
+    return backup_folder() / suggest_file_name(f"{profile.name}-{target.value}", CLUSTER_PREFIX)
+
+
+def plan_copy(comparison: StoreComparison, profile: Profile, backup: Path) -> Plan:
+    """Plan copying the keys. The cluster keeps its store, and the target keeps its extra keys."""
+    _require_copyable(comparison)
+    if not comparison.differing_keys(exact=False):
+        raise AlreadyInEffect(comparison.summary(exact=False))
+    consequences = list(_copy_consequences(comparison))
+    if cluster_store(profile) is comparison.target:
+        title = _("The cluster uses {target}, so the copied values apply immediately").format(**comparison.labels)
+        consequences.insert(0, Consequence(Severity.WARN, title))
+    return Plan(
+        title=_("Copy the cluster's keys from {source} to {target}").format(**comparison.labels),
+        cluster=profile.name,
+        steps=tuple(_copy_steps(comparison, profile, backup, exact=False)),
+        consequences=tuple(consequences),
+        undo=_("Delete the new keys. If values are overwritten, import the backup from the first step."),
+        cancel_effect=_("Keys that are already copied are kept. Run the plan again to continue."),
+        touches=_BOTH_STORES,
+        icon="copy",
+    )
+
+
+def plan_switch(comparison: StoreComparison, profile: Profile, backup: Path) -> Plan:
+    """Plan making the target an exact copy and using it. Its extra keys could revive old drains and silences."""
+    if cluster_store(profile) is comparison.target:
+        raise AlreadyInEffect(_("The cluster already uses {target}.").format(**comparison.labels))
+    _require_copyable(comparison)
+    if comparison.is_target_locked:
+        text = _("Another administrator holds the cluster lock in {target}.").format(**comparison.labels)
+        raise InvalidInput(text, hint=_("Agree on one store first."))
+    consequences = (*_switch_consequences(comparison), *_copy_consequences(comparison))
+    return Plan(
+        title=_("Switch the cluster from {source} to {target}").format(**comparison.labels),
+        cluster=profile.name,
+        steps=(*_copy_steps(comparison, profile, backup, exact=True), *_switch_steps(comparison)),
+        consequences=consequences,
+        undo=_("Switch back to {source}, which keeps its keys.").format(**comparison.labels),
+        cancel_effect=_("Keys that are already copied are kept. Run the plan again to continue."),
+        confirmation_name=profile.name,
+        touches=_BOTH_STORES,
+        icon="copy",
+    )
+
+
+def _require_copyable(comparison: StoreComparison) -> None:
+    preview = comparison.preview
+    if comparison.is_source_retired:
+        raise moved_error(comparison.source)
+    if preview.leased_keys:
+        raise InvalidInput(preview.held_keys_text())
+    for kv in preview.archive.keys:
+        if reason := preview.store.rejection_reason(kv.key, kv.value):
+            raise InvalidInput(_("{key} cannot be copied.").format(key=kv.name), hint=reason)
+
+
+def _copy_steps(comparison: StoreComparison, profile: Profile, backup: Path, *, exact: bool) -> Iterator[Step]:
+    preview = comparison.preview
+    overwrites = bool(preview.entries_of_kind(DifferenceKind.CHANGED))
+    deletes = exact and bool(preview.entries_of_kind(DifferenceKind.REMOVED))
+    if overwrites or deletes:
+        yield backup_step(
+            preview.store,
+            CLUSTER_PREFIX,
+            preview.revision,
+            key_count=preview.existing_count,
+            file=backup,
+            cluster=profile.name,
+        )
+    yield from edit_steps(tuple(preview.edits(exact)), edit_risk(deletes=deletes, overwrites=overwrites), preview.store)
+    argv = (PROGRAM, "store", "verify", "--cluster", profile.name, "--to", comparison.target.value)
+    yield Step(
+        title=_("Compare the keys in {source} and {target}").format(**comparison.labels),
+        node="",
+        command=Command((*argv, "--exact") if exact else argv, root=False, only_reads=True),
+        driver=DRIVER,
+    )
+
+
+def _switch_steps(comparison: StoreComparison) -> Iterator[Step]:
+    """Open the target before closing the source, so that a failure in between never blocks both."""
+    labels = comparison.labels
+    target = comparison.target
+    if (marker := comparison.target_marker) is not None:
+        removal = Txn.if_unchanged(Delete(MOVED_KEY), marker.mod_revision)
+        yield write_step(target, _("Mark {target} as in use again").format(**labels), removal)
+    marking = Txn.if_unchanged(Put(MOVED_KEY, target.value), 0)
+    yield write_step(
+        comparison.source, _("Mark {source} as replaced by {target}").format(**labels), marking, risk=Risk.CAUTION
+    )
+    command = Command((PROGRAM, "profile", "store", target.value), root=False)
+    title = _("Select {target} in the profile").format(**labels)
+    yield verified_in_profile(Step(title=title, node="", command=command, driver="profile", risk=Risk.CAUTION))
+
+
+def _copy_consequences(comparison: StoreComparison) -> Iterator[Consequence]:
+    yield from value_consequences(comparison.preview)
+    if skipped := len(comparison.preview.archive.leased):
+        title = ngettext("{n} key that expires is not copied", "{n} keys that expire are not copied", skipped)
+        text = _("Heartbeats and locks belong to the processes that renew them.")
+        yield Consequence(Severity.INFO, title.format(n=count(skipped)), text)
+
+
+def _switch_consequences(comparison: StoreComparison) -> Iterator[Consequence]:
+    labels = comparison.labels
+    preview = comparison.preview
+    if extra := len(preview.entries_of_kind(DifferenceKind.REMOVED)):
+        title = ngettext(
+            "{n} key that is only in {target} will be deleted",
+            "{n} keys that are only in {target} will be deleted",
+            extra,
+        )
+        yield Consequence(
+            Severity.CRITICAL, title.format(n=count(extra), **labels), example_keys(preview, DifferenceKind.REMOVED)
+        )
+    text = _(
+        "Afterwards, install the heartbeat service on each node and the scaling engine again, and reconfigure your own "
+        "software. Until then, they ignore changes in {target}. Keep {source} running meanwhile."
+    )
+    yield Consequence(
+        Severity.WARN, _("Services on the nodes keep using {source}").format(**labels), text.format(**labels)
+    )
+    text = _(
+        "Their plans are refused until they run “{command}”. Releases without Consul support do not notice the switch."
+    )
+    command = f"{PROGRAM} profile store {comparison.target.value}"
+    yield Consequence(Severity.WARN, _("Other administrators must change their profiles"), text.format(command=command))
+    if reason := preview.store.no_history_reason():
+        yield Consequence(Severity.WARN, _("Old values can no longer be looked up"), reason)
