@@ -75,7 +75,9 @@ nav:
           - user/configuration/coordination.md
           - user/configuration/access-control.md
           - user/configuration/certificates.md
+          - user/configuration/consul-keys.md
           - user/configuration/cluster-store.md
+          - user/configuration/switch-store.md
       - Monitoring:
           - user/monitoring/prometheus.md
           - user/monitoring/existing-servers.md
@@ -156,7 +158,9 @@ nav:
           - de/configuration/coordination.md
           - de/configuration/access-control.md
           - de/configuration/certificates.md
+          - de/configuration/consul-keys.md
           - de/configuration/cluster-store.md
+          - de/configuration/switch-store.md
       - Überwachung:
           - de/monitoring/prometheus.md
           - de/monitoring/existing-servers.md
