@@ -13,7 +13,7 @@ from nasclustergui.core.codec import from_plain
 from nasclustergui.recording.etcd_recorder import ETCD
 from nasclustergui.recording.file import StreamEntry, parsing_recording
 from nasclustergui.recording.playback import Playback
-from nasclustergui.remote.etcd.types import EventKind, KeyValue, WatchEvent
+from nasclustergui.remote.keyvalue.types import EventKind, KeyValue, WatchEvent
 
 _LOOKAHEAD_SECONDS = 60.0  # A listing made this many seconds after the playback position is assumed to apply there too.
 

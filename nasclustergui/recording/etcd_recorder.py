@@ -19,8 +19,8 @@ from nasclustergui.core.masking import HIDDEN, is_secret_name, mask_secrets
 from nasclustergui.recording.answers import dump_masked, write_error
 from nasclustergui.recording.recorder import Recorder
 from nasclustergui.remote.etcd.client import EtcdClient, read_page, watch_range
-from nasclustergui.remote.etcd.types import EventKind, KeyValue, WatchEvent, WatchKind, WatchState, prefix_end
 from nasclustergui.remote.etcd.users import readable_ranges
+from nasclustergui.remote.keyvalue.types import EventKind, KeyValue, WatchEvent, WatchKind, WatchState, prefix_end
 
 T = TypeVar("T")
 ETCD = "etcd"  # The source of etcd's responses, and the name of its key stream.

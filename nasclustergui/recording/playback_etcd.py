@@ -25,9 +25,8 @@ from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.remote.etcd.connection import MemberConnection
 from nasclustergui.remote.etcd.endpoint import Endpoint
 from nasclustergui.remote.etcd.session import DEFAULT_TIMEOUT
-from nasclustergui.remote.etcd.types import KeyValue, WatchKind, WatchState
 from nasclustergui.remote.etcd.watch import KeyHistory, KeyWatch
-from nasclustergui.remote.keyvalue.types import OnEvents, OnState
+from nasclustergui.remote.keyvalue.types import KeyValue, OnEvents, OnState, WatchKind, WatchState
 
 T = TypeVar("T")
 _OPEN_END = b"\0"  # As range_end, means no upper bound.

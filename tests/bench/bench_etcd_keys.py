@@ -19,7 +19,7 @@ from nasclustergui.keyvalue.keys.view.section import KeysSection
 from nasclustergui.local.credentials import Credentials
 from nasclustergui.local.profiles import load_profile
 from nasclustergui.remote.etcd.client import EtcdClient
-from nasclustergui.remote.etcd.types import Put
+from nasclustergui.remote.keyvalue.types import Put
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 from nasclustergui.ui.garbage import GarbageCollector
 from tests.bench.measure import Figure, multiple

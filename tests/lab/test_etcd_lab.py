@@ -21,7 +21,7 @@ from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import NasError
 from nasclustergui.local.profiles import load_profile
 from nasclustergui.remote.etcd.client import EtcdClient
-from nasclustergui.remote.etcd.types import Delete, WatchEvent, WatchKind, WatchState
+from nasclustergui.remote.keyvalue.types import Delete, WatchEvent, WatchKind, WatchState
 from nasclustergui.subsystems.etcd.events import events_between
 from nasclustergui.subsystems.etcd.health import problems
 from nasclustergui.subsystems.etcd.manager import EtcdManager

@@ -16,7 +16,7 @@ from nasclustergui.cluster.alerts.grouping import AlertGroup
 from nasclustergui.core.events import Severity
 from nasclustergui.core.job import JobState
 from nasclustergui.local import profiles
-from nasclustergui.remote.etcd.types import Put
+from nasclustergui.remote.keyvalue.types import Put
 from nasclustergui.subsystems.monitoring.alerts.readiness import Requirement
 from nasclustergui.subsystems.monitoring.dialogs.notification_setup import NotificationSetupDialog
 from nasclustergui.subsystems.monitoring.dialogs.notifications import ReceiversDialog

@@ -11,7 +11,7 @@ from nasclustergui.core.job import JobState
 from nasclustergui.keyvalue.changes.view.widgets import DiffView
 from nasclustergui.local.paths import audit_file
 from nasclustergui.remote.etcd.client import EtcdClient
-from nasclustergui.remote.etcd.types import Delete, Put
+from nasclustergui.remote.keyvalue.types import Delete, Put
 from nasclustergui.subsystems.etcd.changes.view.history import select_only
 from nasclustergui.subsystems.etcd.changes.view.navigation import ChangeViews
 from nasclustergui.ui.jobs.runner import is_finished

@@ -20,7 +20,7 @@ from nasclustergui.core.profile import EtcdProfile
 from nasclustergui.local.audit_reader import verify_log
 from nasclustergui.local.paths import audit_file
 from nasclustergui.remote.etcd.client import EtcdClient
-from nasclustergui.remote.etcd.types import EventKind, WatchEvent
+from nasclustergui.remote.keyvalue.types import EventKind, WatchEvent
 from nasclustergui.ui.jobs.runner import is_finished
 from nasclustergui.window.host_key_dialog import HostKeyDialog
 from tests.lab.app import pause

@@ -22,7 +22,7 @@ from nasclustergui.local.paths import audit_file
 from nasclustergui.local.profiles import load_profile
 from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.remote.etcd.rpc import messages
-from nasclustergui.remote.etcd.types import Delete, Put
+from nasclustergui.remote.keyvalue.types import Delete, Put
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 from nasclustergui.ui.theme import manager as theme
 from tests.lab.app import App, pause

@@ -15,8 +15,8 @@ from nasclustergui.keyvalue.keys import plans as keys
 from nasclustergui.keyvalue.prefixes.archive import KeyArchive
 from nasclustergui.keyvalue.prefixes.model import ImportPreview, KeyDifference
 from nasclustergui.remote.etcd.leases import LeaseInfo
-from nasclustergui.remote.etcd.types import KeyValue
 from nasclustergui.remote.etcd.users import Permission
+from nasclustergui.remote.keyvalue.types import KeyValue
 from nasclustergui.subsystems.etcd.access import plans as access
 from nasclustergui.subsystems.etcd.access.model import AccessState, EtcdRole, EtcdUser
 from nasclustergui.subsystems.etcd.changes import plans as changes

@@ -38,7 +38,7 @@ from nasclustergui.local.paths import clusters_dir
 from nasclustergui.local.profile_toml import format_profile
 from nasclustergui.machines.details.read import MachineInspector
 from nasclustergui.remote.etcd.client import EtcdClient
-from nasclustergui.remote.etcd.types import WatchEvent, WatchState
+from nasclustergui.remote.keyvalue.types import WatchEvent, WatchState
 from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.session.discovery import discovery_modules
 from nasclustergui.session.session import Session

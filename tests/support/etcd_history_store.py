@@ -7,7 +7,8 @@ from typing import Any
 
 from nasclustergui.core.errors import StoreError
 from nasclustergui.core.job import Job
-from nasclustergui.remote.etcd.types import (
+from nasclustergui.remote.etcd.watch import KeyHistory
+from nasclustergui.remote.keyvalue.types import (
     Compare,
     CompareTarget,
     Delete,
@@ -23,7 +24,6 @@ from nasclustergui.remote.etcd.types import (
     WatchState,
     to_bytes,
 )
-from nasclustergui.remote.etcd.watch import KeyHistory
 from nasclustergui.subsystems.etcd.keyspace import EtcdKeySpace
 
 _VALUES: dict[CompareTarget, Callable[[KeyValue], int | bytes]] = {

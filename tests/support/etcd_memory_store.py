@@ -13,7 +13,7 @@ from nasclustergui.core.errors import StoreError
 from nasclustergui.core.job import Job
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.remote.etcd.leases import LeaseInfo, LeaseKeeper
-from nasclustergui.remote.etcd.types import (
+from nasclustergui.remote.keyvalue.types import (
     Compare,
     CompareTarget,
     Delete,

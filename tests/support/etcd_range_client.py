@@ -9,7 +9,7 @@ from nasclustergui.core.errors import StoreError
 from nasclustergui.core.profile import EtcdProfile
 from nasclustergui.remote.etcd.leases import LeaseInfo
 from nasclustergui.remote.etcd.rpc import messages
-from nasclustergui.remote.etcd.types import KeyValue, to_bytes
+from nasclustergui.remote.keyvalue.types import KeyValue, to_bytes
 
 END = b"\0"
 

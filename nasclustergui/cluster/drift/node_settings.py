@@ -18,7 +18,7 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition, command_succeeds
 from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
-from nasclustergui.remote.etcd.types import KeyValue
+from nasclustergui.remote.keyvalue.types import KeyValue
 from nasclustergui.session.session import Session
 
 CONFIG_PREFIX = "/cluster/config/"

@@ -17,7 +17,7 @@ from nasclustergui.remote.consul.errors import ConsulError
 from nasclustergui.remote.consul.kv_format import lease_id, parsing_response, session_id
 from nasclustergui.remote.consul.kv_requests import KeyRequests
 from nasclustergui.remote.consul.kv_txn import run_transaction
-from nasclustergui.remote.consul.kv_watch import ConsulKeyWatch, KeyRange
+from nasclustergui.remote.consul.kv_watch import ConsulKeyWatch
 from nasclustergui.remote.keyvalue.leases import LeaseKeeper
 from nasclustergui.remote.keyvalue.types import (
     Compare,
@@ -55,22 +55,8 @@ class ConsulStore:
     def get_prefix(
         self, prefix: str | bytes, *, limit: int = 0, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None
     ) -> Listing:
-        return _limited(self._requests(seconds, job).read_prefix(to_bytes(prefix)), limit)
-
-    def get_range(
-        self,
-        start: bytes,
-        end: bytes | None,
-        *,
-        limit: int = 0,
-        keys_only: bool = False,
-        count_only: bool = False,
-        job: Job | None = None,
-    ) -> Listing:
-        key_range = KeyRange(start, end)
-        listing = self._requests(job=job).read_prefix(key_range.prefix, keys_only=keys_only or count_only)
-        items = tuple(item for item in listing.items if item.key in key_range)
-        return _limited(Listing(() if count_only else items, listing.revision, total=len(items)), limit)
+        listing = self._requests(seconds, job).read_prefix(to_bytes(prefix))
+        return replace(listing, items=listing.items[:limit], more=True) if 0 < limit < listing.total else listing
 
     def count(
         self, prefix: str | bytes, *, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None
@@ -109,22 +95,9 @@ class ConsulStore:
         *,
         prev: bool = False,
     ) -> ConsulKeyWatch:
-        key_range = KeyRange.of_prefix(to_bytes(prefix))
-        return self.watch_range(key_range.start, key_range.end, on_events, on_state, start_revision, prev=prev)
-
-    def watch_range(
-        self,
-        start: bytes,
-        end: bytes | None,
-        on_events: OnEvents,
-        on_state: OnState,
-        start_revision: int | None,
-        *,
-        prev: bool = False,
-    ) -> ConsulKeyWatch:
         watch = ConsulKeyWatch(
             self._requests(),
-            KeyRange(start, end),
+            to_bytes(prefix),
             on_events=on_events,
             on_state=on_state,
             start_revision=start_revision,
@@ -192,7 +165,3 @@ class ConsulStore:
             if self._closed:
                 worker.stop()
         return worker
-
-
-def _limited(listing: Listing, limit: int) -> Listing:
-    return replace(listing, items=listing.items[:limit], more=True) if 0 < limit < len(listing.items) else listing

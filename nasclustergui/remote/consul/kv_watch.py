@@ -6,7 +6,7 @@ import threading
 import time
 from collections.abc import Callable
 from contextlib import suppress
-from dataclasses import dataclass, replace
+from dataclasses import replace
 from typing import TypeVar
 
 from nasclustergui.core.bugs import log_bug
@@ -22,7 +22,6 @@ from nasclustergui.remote.keyvalue.types import (
     WatchEvent,
     WatchKind,
     WatchState,
-    prefix_end,
 )
 
 T = TypeVar("T")
@@ -31,37 +30,11 @@ _LONG_WAIT = 120.0  # Seconds. Consul sends the whole listing again after each w
 _SHORT_WAIT = 3.0  # After a change: a restore during the pause lowers the index, and would not end the next query.
 _MIN_PAUSE = 0.1  # Seconds between two queries.
 _MAX_BACKOFF = 5.0
-_MAX_KEYS_PER_SECOND = 10_000  # Every change transfers all keys, so a large range is queried less often.
-
-
-@dataclass(frozen=True)
-class KeyRange:
-    """The keys in [start, end). An `end` of None means no upper bound."""
-
-    start: bytes
-    end: bytes | None
-
-    @classmethod
-    def of_prefix(cls, prefix: bytes) -> KeyRange:
-        end = prefix_end(prefix)
-        return cls(prefix, None if end == b"\0" else end)
-
-    @property
-    def prefix(self) -> bytes:
-        """A prefix of all its keys, because Consul lists only by prefix."""
-        if self.end is None:
-            return b""
-        prefix = self.start
-        while prefix and prefix_end(prefix) < self.end:
-            prefix = prefix[:-1]
-        return prefix
-
-    def __contains__(self, key: bytes) -> bool:
-        return self.start <= key and (self.end is None or key < self.end)
+_MAX_KEYS_PER_SECOND = 10_000  # Every change transfers all keys, so a large prefix is queried less often.
 
 
 class ConsulKeyWatch:
-    """Delivers the changes of a key range from its own thread, with one blocking query.
+    """Delivers the changes under a prefix from its own thread, with one blocking query.
 
     Of several quick changes to a key, only the result is seen. COMPACTED is reported if keys changed between
     `start_revision` and the first listing, and if they went back to an earlier index, as after a restore.
@@ -70,7 +43,7 @@ class ConsulKeyWatch:
     def __init__(
         self,
         requests: KeyRequests,
-        key_range: KeyRange,
+        prefix: bytes,
         *,
         on_events: OnEvents,
         on_state: OnState,
@@ -79,7 +52,7 @@ class ConsulKeyWatch:
     ) -> None:
         self._job = Job("consul-key-watch", quiet=True)
         self._requests = replace(requests, job=self._job)
-        self._range = key_range
+        self._prefix = prefix
         self._on_events = on_events
         self._on_state = on_state
         self._start_revision = start_revision
@@ -109,14 +82,14 @@ class ConsulKeyWatch:
 
     def _listen(self) -> None:
         """Deliver changes until a query fails. The first query does not block, as the index may have gone back."""
-        listing = self._requests.read_prefix(self._range.prefix)
+        listing = self._requests.read_prefix(self._prefix)
         self._notify(WatchKind.CONNECTED, (self._listing or listing).revision + 1)
         self._deliver(listing)
         wait = _LONG_WAIT
         while True:
             previous = listing
             started_at = time.monotonic()
-            listing = self._requests.wait_for_change(self._range.prefix, previous, wait)
+            listing = self._requests.wait_for_change(self._prefix, previous, wait)
             self._backoff = _MIN_PAUSE
             if listing == previous and time.monotonic() - started_at >= wait:
                 wait = _LONG_WAIT
@@ -132,7 +105,7 @@ class ConsulKeyWatch:
             if self._start_revision is not None and listing.revision >= self._start_revision:
                 self._notify(WatchKind.COMPACTED, listing.revision)
             return
-        events = [event for event in events_between(previous, listing) if event.kv.key in self._range]
+        events = events_between(previous, listing)
         if any(event.kv.mod_revision <= previous.revision for event in events):
             self._notify(WatchKind.COMPACTED, listing.revision)
         elif events:

@@ -24,20 +24,19 @@ from nasclustergui.remote.etcd.leases import EtcdLeases
 from nasclustergui.remote.etcd.recorded import recorded
 from nasclustergui.remote.etcd.rpc import messages
 from nasclustergui.remote.etcd.session import DEFAULT_TIMEOUT, CallKind, EtcdSession, diagnose_tls
-from nasclustergui.remote.etcd.types import (
-    Alarm,
+from nasclustergui.remote.etcd.types import Alarm, MemberInfo, MemberStatus
+from nasclustergui.remote.etcd.watch import KeyHistory, KeyWatch, replay
+from nasclustergui.remote.keyvalue.types import (
     Compare,
     KeyValue,
     Listing,
-    MemberInfo,
-    MemberStatus,
+    OnEvents,
+    OnState,
     Operation,
     Put,
     TxnResult,
     printable,
 )
-from nasclustergui.remote.etcd.watch import KeyHistory, KeyWatch, replay
-from nasclustergui.remote.keyvalue.types import OnEvents, OnState
 
 _PAGE_SIZE = 1000  # Keys per page.
 _REPLAY_SECONDS = 30.0
@@ -97,19 +96,6 @@ class EtcdClient(EtcdAdmin, EtcdLeases):
             if not reply.more or (limit and len(items) >= limit):
                 return Listing(tuple(items), revision, bool(reply.more))
             start = items[-1].key + b"\0"
-
-    def get_range(
-        self,
-        start: bytes,
-        end: bytes | None,
-        *,
-        limit: int = 0,
-        keys_only: bool = False,
-        count_only: bool = False,
-        job: Job | None = None,
-    ) -> Listing:
-        """Read the keys in [start, end), where an `end` of None means no upper bound."""
-        return read_page(self, start, end, limit=limit, keys_only=keys_only, count_only=count_only, job=job)
 
     def count(
         self, prefix: str | bytes, *, seconds: float = DEFAULT_TIMEOUT, job: Job | None = None
@@ -185,12 +171,6 @@ class EtcdClient(EtcdAdmin, EtcdLeases):
         `listing.revision + 1`; list them again on a COMPACTED state.
         """
         return self.watch(wire.key_range(prefix, prefix=True), on_events, on_state, start_revision, prev)
-
-    def watch_range(
-        self, start: bytes, end: bytes | None, on_events: OnEvents, on_state: OnState, start_revision: int
-    ) -> KeyWatch:
-        """Watch the keys in [start, end), like `watch_prefix`."""
-        return watch_range(self, start, end, on_events, on_state, start_revision)
 
     def watch(
         self, span: tuple[bytes, bytes], on_events: OnEvents, on_state: OnState, start: int | None, prev: bool = False

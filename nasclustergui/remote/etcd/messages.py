@@ -7,15 +7,13 @@ from typing import Any
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.remote.etcd.rpc import messages, unknown_fields, with_flag
-from nasclustergui.remote.etcd.types import (
-    Alarm,
+from nasclustergui.remote.etcd.types import Alarm, MemberInfo, MemberStatus
+from nasclustergui.remote.keyvalue.types import (
     Compare,
     CompareTarget,
     Delete,
     EventKind,
     KeyValue,
-    MemberInfo,
-    MemberStatus,
     Operation,
     Put,
     TxnResult,

@@ -6,22 +6,8 @@ from collections.abc import Iterable
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.store_kind import StoreKind
-from nasclustergui.remote.keyvalue.txn import KEYS_WRITTEN, Txn, keys_written, parse_txn, quoted, unchanged, unquoted
+from nasclustergui.remote.keyvalue.txn import Txn, unchanged
 from nasclustergui.remote.keyvalue.types import Compare, Delete, Put
-
-__all__ = [
-    "KEYS_WRITTEN",
-    "Txn",
-    "apply_atomically",
-    "delete_if_unchanged",
-    "keys_written",
-    "parse_txn",
-    "put_if_unchanged",
-    "quoted",
-    "txn",
-    "unchanged",
-    "unquoted",
-]
 
 
 def txn(compare: Iterable[Compare], success: Iterable[Put | Delete]) -> Command:

@@ -5,52 +5,6 @@ from __future__ import annotations
 from dataclasses import dataclass
 
 from nasclustergui.core.stored import stored_as
-from nasclustergui.remote.keyvalue.types import (
-    Compare,
-    CompareTarget,
-    Delete,
-    EventKind,
-    Get,
-    Keyed,
-    KeyValue,
-    Listing,
-    Operation,
-    Put,
-    TxnResult,
-    WatchEvent,
-    WatchKind,
-    WatchState,
-    decoded,
-    prefix_end,
-    printable,
-    to_bytes,
-    visible,
-)
-
-__all__ = [
-    "Alarm",
-    "Compare",
-    "CompareTarget",
-    "Delete",
-    "EventKind",
-    "Get",
-    "KeyValue",
-    "Keyed",
-    "Listing",
-    "MemberInfo",
-    "MemberStatus",
-    "Operation",
-    "Put",
-    "TxnResult",
-    "WatchEvent",
-    "WatchKind",
-    "WatchState",
-    "decoded",
-    "prefix_end",
-    "printable",
-    "to_bytes",
-    "visible",
-]
 
 
 @dataclass(frozen=True, slots=True)

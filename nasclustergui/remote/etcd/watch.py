@@ -18,8 +18,7 @@ from nasclustergui.remote.etcd import messages as wire
 from nasclustergui.remote.etcd.connection import MemberConnection, Watchdog, reading_call
 from nasclustergui.remote.etcd.errors import RetryAction, RpcFailed, short_reason
 from nasclustergui.remote.etcd.session import Failover
-from nasclustergui.remote.etcd.types import WatchEvent, WatchKind, WatchState
-from nasclustergui.remote.keyvalue.types import OnEvents, OnState
+from nasclustergui.remote.keyvalue.types import OnEvents, OnState, WatchEvent, WatchKind, WatchState
 
 _log = logging.getLogger(__name__)
 # Seconds between rounds over all members.

@@ -46,21 +46,6 @@ class KeyValueStore(Leases, Protocol):
     ) -> Listing:
         """Read the keys with a prefix from a single revision. `limit` 0 means all."""
 
-    def get_range(
-        self,
-        start: bytes,
-        end: bytes | None,
-        *,
-        limit: int = 0,
-        keys_only: bool = False,
-        count_only: bool = False,
-        job: Job | None = None,
-    ) -> Listing:
-        """Read the keys in [start, end), with their `total`. An `end` of None means no upper bound.
-
-        Consul cannot page: it sends all names under the bounds' common prefix, and no revisions with `keys_only`.
-        """
-
     def count(self, prefix: str | bytes, *, seconds: float = ..., job: Job | None = None) -> tuple[int, int]:
         """Return the number of keys with the prefix, and the revision."""
 
@@ -97,11 +82,6 @@ class KeyValueStore(Leases, Protocol):
         With `prev`, each event includes the previous value. To miss nothing, list the keys first and watch from
         `listing.revision + 1`; list them again on a COMPACTED state.
         """
-
-    def watch_range(
-        self, start: bytes, end: bytes | None, on_events: OnEvents, on_state: OnState, start_revision: int
-    ) -> Watch:
-        """Watch the keys in [start, end), like `watch_prefix`."""
 
     def lease(self, ttl: int, *, seconds: float = ..., job: Job | None = None) -> int:
         """Grant a lease and return its ID. Unless it is renewed, it ends after `ttl` seconds or later."""

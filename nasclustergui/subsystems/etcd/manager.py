@@ -19,9 +19,10 @@ from nasclustergui.keyvalue.nodes.model import NODES_PREFIX, NodeRecords
 from nasclustergui.keyvalue.nodes.read import refresh_records
 from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.remote.etcd.endpoint import parse_endpoint
-from nasclustergui.remote.etcd.types import Alarm, EventKind, MemberInfo, MemberStatus, WatchEvent
+from nasclustergui.remote.etcd.types import Alarm, MemberInfo, MemberStatus
 from nasclustergui.remote.etcd.users import SecondaryLogin
 from nasclustergui.remote.etcd.watch import KeyWatch
+from nasclustergui.remote.keyvalue.types import EventKind, WatchEvent
 from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystems.etcd.access.model import AccessState
 from nasclustergui.subsystems.etcd.commands.postconditions import lookup_by_subcommand

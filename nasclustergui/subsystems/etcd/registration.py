@@ -20,7 +20,7 @@ from nasclustergui.keyvalue.nodes.model import NODES_PREFIX
 from nasclustergui.machines.heartbeat.model import HEARTBEAT_ROLE
 from nasclustergui.remote.etcd import users as etcd_users
 from nasclustergui.remote.etcd.client import EtcdClient
-from nasclustergui.remote.etcd.types import EventKind, WatchEvent
+from nasclustergui.remote.keyvalue.types import EventKind, WatchEvent
 from nasclustergui.subsystems.etcd.access import commands
 from nasclustergui.subsystems.etcd.store import Store, etcd_step
 

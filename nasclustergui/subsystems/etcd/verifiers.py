@@ -17,8 +17,9 @@ from nasclustergui.keyvalue.prefixes.driver import verify_deleted
 from nasclustergui.keyvalue.prefixes.plans import KEYS_DELETED
 from nasclustergui.keyvalue.transactions import overwritten_text, verify_txn
 from nasclustergui.remote.etcd import users
-from nasclustergui.remote.etcd.txn import KEYS_WRITTEN
-from nasclustergui.remote.etcd.types import MemberInfo, to_bytes
+from nasclustergui.remote.etcd.types import MemberInfo
+from nasclustergui.remote.keyvalue.txn import KEYS_WRITTEN
+from nasclustergui.remote.keyvalue.types import to_bytes
 from nasclustergui.subsystems.etcd.access.commands import parse_permission
 from nasclustergui.subsystems.etcd.commands.members import parse_member_id
 from nasclustergui.subsystems.etcd.coordination.commands import parse_lease_id

@@ -13,8 +13,8 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.job import Job
 from nasclustergui.machines.journal import BOOT_FINISHED, FAILED, STARTED, journal_events_query
 from nasclustergui.remote.etcd.client import EtcdClient
-from nasclustergui.remote.etcd.types import EventKind, KeyValue, WatchEvent
 from nasclustergui.remote.etcd.watch import KeyHistory
+from nasclustergui.remote.keyvalue.types import EventKind, KeyValue, WatchEvent
 from nasclustergui.subsystems.etcd.registration import read_past_events
 
 

@@ -117,8 +117,6 @@ def test_listings_are_ordered_and_bounded(store: KeyValueStore) -> None:
     assert values(store, "/list//") == values(store, "list/") == {}
     first = store.get_prefix("/list/", limit=1)
     assert (len(first.items), first.more, store.count("/list/")[0]) == (1, True, 3)
-    page = store.get_range(b"/list/a\0", b"/list0", limit=1, keys_only=True)
-    assert ([(item.name, item.value) for item in page.items], page.total) == ([("/list/b/1", b"")], 2)
     store.txn([], [Delete("/list/", prefix=True)])
     assert list(values(store, "/list")) == ["/list-old/a"]
 

@@ -17,7 +17,7 @@ from nasclustergui.recording.etcd_keys import RecordedKeyStore
 from nasclustergui.recording.etcd_recorder import ETCD, EtcdRecorder
 from nasclustergui.recording.file import StreamEntry
 from nasclustergui.remote.etcd.client import EtcdClient
-from nasclustergui.remote.etcd.types import Delete, KeyValue, Put
+from nasclustergui.remote.keyvalue.types import Delete, KeyValue, Put
 from tests.support.etcd_cluster import EtcdCluster, Pki, require_etcd, wait_for
 
 

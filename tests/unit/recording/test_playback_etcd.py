@@ -22,8 +22,8 @@ from nasclustergui.recording.file import RecordedAnswer, RecordingFile, StreamEn
 from nasclustergui.recording.playback import Playback
 from nasclustergui.recording.playback_etcd import PlaybackEtcdClient
 from nasclustergui.remote.etcd.client import read_page
-from nasclustergui.remote.etcd.types import EventKind, KeyValue, WatchEvent, WatchKind, WatchState
 from nasclustergui.remote.etcd.users import user_names
+from nasclustergui.remote.keyvalue.types import EventKind, KeyValue, WatchEvent, WatchKind, WatchState
 
 PROFILE = Profile("lab", (NodeProfile("nas1", "10.0.0.1"),), etcd=EtcdProfile(("https://10.0.0.1:2379",), ca="/gone"))
 WHOLE = [["", None]]

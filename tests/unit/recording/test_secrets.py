@@ -26,7 +26,7 @@ from nasclustergui.recording.event_stream import EVENT_STREAM, EventBatch, write
 from nasclustergui.recording.file import RecordedAnswer, RecordingFile
 from nasclustergui.recording.metadata import recording_metadata
 from nasclustergui.recording.recorder import Recorder
-from nasclustergui.remote.etcd.types import EventKind, KeyValue, WatchEvent
+from nasclustergui.remote.keyvalue.types import EventKind, KeyValue, WatchEvent
 from nasclustergui.remote.ssh.link import LinkInfo, LinkState
 from nasclustergui.subsystems.balancer.model import BalancerState, HaproxyNode
 from nasclustergui.subsystems.balancer.parse import parse_reading

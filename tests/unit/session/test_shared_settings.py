@@ -15,8 +15,8 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.core.script import to_script
-from nasclustergui.remote.etcd.txn import parse_txn
-from nasclustergui.remote.etcd.types import Delete, Put
+from nasclustergui.remote.keyvalue.txn import parse_txn
+from nasclustergui.remote.keyvalue.types import Delete, Put
 from nasclustergui.session import shared_settings
 from nasclustergui.session.shared_settings import FilesDriver, parse, put
 

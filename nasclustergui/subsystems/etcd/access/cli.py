@@ -15,8 +15,8 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.units import DASH, count
 from nasclustergui.local.certificates import Certificate
 from nasclustergui.remote.etcd.certs import EndpointTls, ProfileCertificate
-from nasclustergui.remote.etcd.types import printable
 from nasclustergui.remote.etcd.users import Permission
+from nasclustergui.remote.keyvalue.types import printable
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.etcd.access import model, plans
 from nasclustergui.subsystems.etcd.access.model import ROOT, AccessState, EtcdRole, build_permission

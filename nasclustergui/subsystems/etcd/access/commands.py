@@ -9,8 +9,8 @@ from __future__ import annotations
 from functools import partial
 
 from nasclustergui.core.command import Command, Secret
-from nasclustergui.remote.etcd.types import prefix_end, to_bytes
 from nasclustergui.remote.etcd.users import Permission
+from nasclustergui.remote.keyvalue.types import prefix_end, to_bytes
 from nasclustergui.subsystems.etcd.commands import etcdctl
 
 _PREFIX_FLAG = "--prefix=true"

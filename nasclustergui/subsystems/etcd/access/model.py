@@ -8,8 +8,8 @@ from enum import Enum, auto
 
 from nasclustergui.core.errors import InvalidInput, StoreError
 from nasclustergui.core.i18n import _
-from nasclustergui.remote.etcd.types import prefix_end, printable
 from nasclustergui.remote.etcd.users import Permission
+from nasclustergui.remote.keyvalue.types import prefix_end, printable
 
 ROOT = "root"  # the name of both etcd's superuser and its role
 

@@ -15,7 +15,7 @@ from nasclustergui.core.units import size
 from nasclustergui.keyvalue.changes.diff import summarize_value
 from nasclustergui.keyvalue.prefixes.archive import encode_field
 from nasclustergui.keyvalue.prefixes.model import DifferenceKind, KeyDifference
-from nasclustergui.remote.etcd.types import printable
+from nasclustergui.remote.keyvalue.types import printable
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.etcd.changes.model import KeyHistory
 from nasclustergui.subsystems.etcd.changes.plans import plan_restore

@@ -8,7 +8,7 @@ from nasclustergui.core.stored import stored_as
 from nasclustergui.keyvalue.prefixes.model import (
     KeyDifference,
 )
-from nasclustergui.remote.etcd.types import Keyed
+from nasclustergui.remote.keyvalue.types import Keyed
 
 
 @stored_as(generation="life")

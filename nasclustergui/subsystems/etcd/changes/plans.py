@@ -25,7 +25,7 @@ from nasclustergui.keyvalue.prefixes.plans import (
     edit_steps,
 )
 from nasclustergui.remote.etcd.txn import put_if_unchanged, txn
-from nasclustergui.remote.etcd.types import Compare, CompareTarget, Delete, Put
+from nasclustergui.remote.keyvalue.types import Compare, CompareTarget, Delete, Put
 from nasclustergui.subsystems.etcd.changes.model import KeyHistory, KeyVersion, PrefixComparison
 from nasclustergui.subsystems.etcd.store import etcd_plan, etcd_step
 

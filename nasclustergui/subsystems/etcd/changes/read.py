@@ -9,7 +9,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.keyvalue.prefixes.model import diff_keys
 from nasclustergui.remote.etcd.client import EtcdClient
-from nasclustergui.remote.etcd.types import EventKind, KeyValue, WatchEvent, to_bytes
+from nasclustergui.remote.keyvalue.types import EventKind, KeyValue, WatchEvent, to_bytes
 from nasclustergui.subsystems.etcd.changes.model import KeyHistory, KeyVersion, PrefixComparison
 from nasclustergui.subsystems.etcd.keyspace import was_compacted
 from nasclustergui.subsystems.etcd.store import Store

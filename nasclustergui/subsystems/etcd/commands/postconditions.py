@@ -8,7 +8,7 @@ from typing import TypeVar
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.remote.etcd.txn import keys_written
+from nasclustergui.remote.keyvalue.txn import keys_written
 from nasclustergui.subsystems.etcd.commands.members import PROMOTE_BY_URL_SCRIPT, REMOVE_BY_URL_SCRIPT
 
 T = TypeVar("T")

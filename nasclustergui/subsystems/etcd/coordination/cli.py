@@ -20,7 +20,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.units import DASH, duration
 from nasclustergui.keyvalue.holding import HeldKey, run_while_held
-from nasclustergui.remote.etcd.types import decoded, printable, to_bytes
+from nasclustergui.remote.keyvalue.types import decoded, printable, to_bytes
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.etcd.cli.helpers import plan_handler, read_etcd
 from nasclustergui.subsystems.etcd.coordination import plans

@@ -7,7 +7,7 @@ from nasclustergui.core.errors import InvalidInput, StoreError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
-from nasclustergui.remote.etcd.types import decoded
+from nasclustergui.remote.keyvalue.types import decoded
 from nasclustergui.subsystems.etcd.coordination.commands import LOCK_TTL, parse_lease_id
 from nasclustergui.subsystems.etcd.coordination.holdings import Holding, HoldingKind, acquire
 from nasclustergui.subsystems.etcd.coordination.plans import keys_fingerprint

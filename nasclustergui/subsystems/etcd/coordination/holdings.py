@@ -11,8 +11,8 @@ from typing import TYPE_CHECKING
 from nasclustergui.core.errors import StoreError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.remote.etcd.types import Compare, CompareTarget, Get, KeyValue, Put, to_bytes
 from nasclustergui.remote.keyvalue.store import retry_if_ambiguous
+from nasclustergui.remote.keyvalue.types import Compare, CompareTarget, Get, KeyValue, Put, to_bytes
 from nasclustergui.subsystems.etcd.coordination.model import queue_name
 
 if TYPE_CHECKING:

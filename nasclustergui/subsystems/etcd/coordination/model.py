@@ -10,7 +10,7 @@ from datetime import datetime
 from nasclustergui.core.errors import NasError
 from nasclustergui.keyvalue.grouping import group_entries
 from nasclustergui.remote.etcd.leases import LeaseInfo
-from nasclustergui.remote.etcd.types import KeyValue
+from nasclustergui.remote.keyvalue.types import KeyValue
 
 NODES_PREFIX = b"/cluster/nodes/"
 SERVICES_PREFIX = b"/cluster/services/"

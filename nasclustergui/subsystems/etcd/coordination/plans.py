@@ -14,7 +14,7 @@ from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.keyvalue.keys.schema import node_names_of
 from nasclustergui.remote.etcd.leases import LeaseInfo
 from nasclustergui.remote.etcd.txn import txn
-from nasclustergui.remote.etcd.types import Compare, CompareTarget, Delete, printable
+from nasclustergui.remote.keyvalue.types import Compare, CompareTarget, Delete, printable
 from nasclustergui.subsystems.etcd.coordination import commands
 from nasclustergui.subsystems.etcd.coordination.model import Contender, ContenderQueue
 from nasclustergui.subsystems.etcd.store import etcd_plan, etcd_step

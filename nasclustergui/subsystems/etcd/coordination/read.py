@@ -14,7 +14,7 @@ from nasclustergui.core.errors import NasError, StoreError
 from nasclustergui.core.job import Job
 from nasclustergui.remote.etcd.client import read_page
 from nasclustergui.remote.etcd.leases import LeaseInfo
-from nasclustergui.remote.etcd.types import KeyValue, printable
+from nasclustergui.remote.keyvalue.types import KeyValue, printable
 from nasclustergui.subsystems.etcd.coordination.model import (
     NODES_PREFIX,
     SERVICES_PREFIX,

@@ -14,7 +14,7 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import observed_by_follow
 from nasclustergui.core.units import count, size
 from nasclustergui.remote.etcd import txn
-from nasclustergui.remote.etcd.types import Delete, Put
+from nasclustergui.remote.keyvalue.types import Delete, Put
 from nasclustergui.subsystems.etcd.commands import format_id, on_node
 from nasclustergui.subsystems.etcd.commands import members as commands
 from nasclustergui.subsystems.etcd.members import plans

@@ -9,8 +9,8 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.keyvalue.nodes.model import NODES_PREFIX
 from nasclustergui.keyvalue.waiting import journal_tail, wait_until
-from nasclustergui.remote.etcd.txn import unchanged
-from nasclustergui.remote.etcd.types import Put
+from nasclustergui.remote.keyvalue.txn import unchanged
+from nasclustergui.remote.keyvalue.types import Put
 from nasclustergui.subsystems.etcd.commands.members import parse_member_id
 from nasclustergui.subsystems.etcd.members.driver import catching_up_text
 from nasclustergui.subsystems.etcd.members.quorum import assess_remove

@@ -23,7 +23,7 @@ from nasclustergui.keyvalue.keys.view import actions
 from nasclustergui.keyvalue.keys.view.items import ItemKind, ItemMark, TreeItem
 from nasclustergui.keyvalue.keys.view.section import KeysSection
 from nasclustergui.keyvalue.keys.view.table_model import VALUE_COLUMN
-from nasclustergui.remote.etcd.types import EventKind, WatchEvent, WatchKind, WatchState
+from nasclustergui.remote.keyvalue.types import EventKind, WatchEvent, WatchKind, WatchState
 from nasclustergui.subsystems.etcd import keyspace
 from nasclustergui.subsystems.etcd.keyspace import EtcdKeySpace
 from nasclustergui.subsystems.etcd.page.section import EtcdReader

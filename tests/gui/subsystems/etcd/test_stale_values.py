@@ -6,7 +6,7 @@ from pytestqt.qtbot import QtBot
 from nasclustergui.core.errors import StoreError
 from nasclustergui.keyvalue.changes.feed import FeedStatus
 from nasclustergui.keyvalue.changes.view.widgets import feed_status_texts
-from nasclustergui.remote.etcd.types import WatchKind
+from nasclustergui.remote.keyvalue.types import WatchKind
 from nasclustergui.subsystems.etcd.members.view.section import MemberCard
 from nasclustergui.subsystems.etcd.model import EtcdState, Member
 from nasclustergui.ui.plans.cards import allow_line_breaks

@@ -34,7 +34,7 @@ from nasclustergui.recording.file import RecordingFile
 from nasclustergui.recording.metadata import recording_metadata
 from nasclustergui.recording.playback import Playback
 from nasclustergui.recording.recorder import Recorder
-from nasclustergui.remote.etcd.types import KeyValue
+from nasclustergui.remote.keyvalue.types import KeyValue
 from nasclustergui.session.shared_settings import FilesDriver
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.balancer import drift as balancer

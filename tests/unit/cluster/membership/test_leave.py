@@ -25,7 +25,7 @@ from nasclustergui.core.resource_paths import overlap
 from nasclustergui.keyvalue.nodes.drain import DrainKey, parse_drain, parse_drains, serialize_drain
 from nasclustergui.keyvalue.nodes.model import Drain
 from nasclustergui.machines.model import Link, NodesState, NodeState
-from nasclustergui.remote.etcd.types import KeyValue
+from nasclustergui.remote.keyvalue.types import KeyValue
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.etcd.events import events_between

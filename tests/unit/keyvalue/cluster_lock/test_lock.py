@@ -16,7 +16,7 @@ from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.execution.guard import NoGuard
 from nasclustergui.keyvalue.cluster_lock.lock import ClusterLock, LockObserver
 from nasclustergui.keyvalue.cluster_lock.model import LOCK_KEY, parse_holder, plan_break_lock
-from nasclustergui.remote.etcd.types import EventKind, KeyValue, WatchEvent, WatchKind, WatchState
+from nasclustergui.remote.keyvalue.types import EventKind, KeyValue, WatchEvent, WatchKind, WatchState
 from nasclustergui.subsystems.etcd.changes.driver import run_txn
 from tests.support.etcd_memory_store import MemoryStore, wait_until
 

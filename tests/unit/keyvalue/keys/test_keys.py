@@ -25,8 +25,8 @@ from nasclustergui.keyvalue.keys.read import (
 )
 from nasclustergui.keyvalue.keys.values import MergeSide, ValueFormat, merge
 from nasclustergui.keyvalue.keyspace import ALL_KEYS, KeyRange, merge_ranges, prefix_range
-from nasclustergui.remote.etcd.txn import parse_txn
-from nasclustergui.remote.etcd.types import Delete, KeyValue, Put
+from nasclustergui.remote.keyvalue.txn import parse_txn
+from nasclustergui.remote.keyvalue.types import Delete, KeyValue, Put
 from nasclustergui.subsystems.etcd.keyspace import EtcdKeySpace
 from tests.support.etcd_range_client import RangeClient
 

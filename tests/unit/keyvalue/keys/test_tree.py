@@ -10,7 +10,7 @@ from nasclustergui.keyvalue.keys.read import read_children
 from nasclustergui.keyvalue.keys.view.items import ItemKind, TreeItem
 from nasclustergui.keyvalue.keys.view.tree import KeyTree
 from nasclustergui.keyvalue.keyspace import ALL_KEYS
-from nasclustergui.remote.etcd.types import EventKind, WatchEvent
+from nasclustergui.remote.keyvalue.types import EventKind, WatchEvent
 from nasclustergui.subsystems.etcd.keyspace import EtcdKeySpace
 from tests.support.etcd_range_client import RangeClient
 

@@ -30,8 +30,8 @@ from nasclustergui.keyvalue.prefixes.driver import run_delete, run_export
 from nasclustergui.keyvalue.prefixes.model import read_import_preview, split_into_batches, write_edit
 from nasclustergui.keyvalue.prefixes.plans import plan_delete_prefix, plan_import
 from nasclustergui.keyvalue.prefixes.read import export_prefix, read_prefix_stats
-from nasclustergui.remote.etcd.txn import parse_txn
-from nasclustergui.remote.etcd.types import KeyValue, Put
+from nasclustergui.remote.keyvalue.txn import parse_txn
+from nasclustergui.remote.keyvalue.types import KeyValue, Put
 from nasclustergui.subsystems.etcd.changes.driver import run_txn
 from tests.recorded.plan_text import to_json
 from tests.support.etcd_history_store import HistoryStore

@@ -19,7 +19,7 @@ from nasclustergui.remote.etcd import messages as wire
 from nasclustergui.remote.etcd.errors import CallContext, RetryAction, RpcFailed, short_reason, to_store_error
 from nasclustergui.remote.etcd.rpc import messages
 from nasclustergui.remote.etcd.session import CallKind, Failover
-from nasclustergui.remote.etcd.types import Compare, CompareTarget, Delete, Get, Put, prefix_end
+from nasclustergui.remote.keyvalue.types import Compare, CompareTarget, Delete, Get, Put, prefix_end
 
 RECORDED = Path(__file__).parents[3] / "recorded" / "etcd"
 REFUSED = "failed to connect to all addresses; last error: UNKNOWN: ipv4:127.0.0.1:1: Connection refused"

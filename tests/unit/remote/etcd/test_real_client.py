@@ -18,7 +18,7 @@ from nasclustergui.remote.etcd import connection as etcd_link
 from nasclustergui.remote.etcd.client import EtcdClient
 from nasclustergui.remote.etcd.errors import RpcFailed
 from nasclustergui.remote.etcd.rpc import messages
-from nasclustergui.remote.etcd.types import (
+from nasclustergui.remote.keyvalue.types import (
     Compare,
     CompareTarget,
     Delete,

@@ -15,8 +15,8 @@ from nasclustergui.remote.etcd.errors import RpcFailed
 from nasclustergui.remote.etcd.leases import LeaseKeeper
 from nasclustergui.remote.etcd.rpc import messages
 from nasclustergui.remote.etcd.session import Failover
-from nasclustergui.remote.etcd.types import EventKind, WatchEvent, WatchKind, WatchState
 from nasclustergui.remote.etcd.watch import KeyWatch
+from nasclustergui.remote.keyvalue.types import EventKind, WatchEvent, WatchKind, WatchState
 
 TIMEOUT = 10.0
 

@@ -14,16 +14,8 @@ from nasclustergui.core.errors import StoreError
 from nasclustergui.core.events import Action, Severity
 from nasclustergui.keyvalue.nodes.model import Registration
 from nasclustergui.keyvalue.nodes.read import parse_registrations
-from nasclustergui.remote.etcd.types import (
-    EventKind,
-    KeyValue,
-    Listing,
-    MemberInfo,
-    MemberStatus,
-    WatchEvent,
-    WatchKind,
-    WatchState,
-)
+from nasclustergui.remote.etcd.types import MemberInfo, MemberStatus
+from nasclustergui.remote.keyvalue.types import EventKind, KeyValue, Listing, WatchEvent, WatchKind, WatchState
 from nasclustergui.subsystems.etcd.events import events_between
 from nasclustergui.subsystems.etcd.health import problems
 from nasclustergui.subsystems.etcd.manager import EtcdManager

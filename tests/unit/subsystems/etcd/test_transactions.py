@@ -16,8 +16,9 @@ from nasclustergui.core.plan import Plan, Step
 from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.core.script import to_script
 from nasclustergui.remote.etcd import txn as keys
-from nasclustergui.remote.etcd.txn import Txn, parse_txn, quoted, txn, unquoted
-from nasclustergui.remote.etcd.types import Compare, CompareTarget, Delete, Put, TxnResult
+from nasclustergui.remote.etcd.txn import txn
+from nasclustergui.remote.keyvalue.txn import Txn, parse_txn, quoted, unquoted
+from nasclustergui.remote.keyvalue.types import Compare, CompareTarget, Delete, Put, TxnResult
 from nasclustergui.subsystems.etcd.manager import EtcdManager
 from tests.support.etcd_cluster import NO_NODES
 

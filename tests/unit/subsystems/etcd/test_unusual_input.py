@@ -24,7 +24,7 @@ from nasclustergui.keyvalue.prefixes import archive as files
 from nasclustergui.keyvalue.prefixes.archive import KeyArchive, parse_archive
 from nasclustergui.remote.etcd import txn as keys
 from nasclustergui.remote.etcd.errors import CallContext, RpcFailed, to_store_error
-from nasclustergui.remote.etcd.types import KeyValue, printable
+from nasclustergui.remote.keyvalue.types import KeyValue, printable
 from nasclustergui.subsystems.etcd.members.plans import compact_step
 from nasclustergui.subsystems.etcd.model import EtcdState, Member
 

@@ -12,7 +12,7 @@ from nasclustergui.keyvalue.changes.view.widgets import (
     change_kind_cell,
 )
 from nasclustergui.keyvalue.prefixes.model import DifferenceKind, KeyDifference
-from nasclustergui.remote.etcd.types import KeyValue
+from nasclustergui.remote.keyvalue.types import KeyValue
 from nasclustergui.subsystems.etcd.changes.model import KeyVersion
 from nasclustergui.ui.tables.cell import Cell, CellKind
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind

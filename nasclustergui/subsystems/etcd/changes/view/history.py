@@ -13,7 +13,7 @@ from nasclustergui.keyvalue.changes.view import widgets
 from nasclustergui.keyvalue.changes.view.live import DEFAULT_PREFIX
 from nasclustergui.keyvalue.changes.view.widgets import DiffView, input_field
 from nasclustergui.keyvalue.prefixes.model import KeyDifference
-from nasclustergui.remote.etcd.types import decoded, to_bytes
+from nasclustergui.remote.keyvalue.types import decoded, to_bytes
 from nasclustergui.subsystems.etcd.changes.model import KeyHistory, KeyVersion, PrefixComparison
 from nasclustergui.subsystems.etcd.changes.plans import plan_restore, plan_restore_keys
 from nasclustergui.subsystems.etcd.changes.read import DEFAULT_VERSION_LIMIT, read_comparison, read_history

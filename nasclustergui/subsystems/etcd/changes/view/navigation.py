@@ -10,7 +10,7 @@ from PySide6.QtWidgets import QWidget
 from nasclustergui.keyvalue.changes.view.live import LiveFeedView
 from nasclustergui.keyvalue.prefixes.view import PrefixView
 from nasclustergui.keyvalue.section import KeySection
-from nasclustergui.remote.etcd.types import to_bytes
+from nasclustergui.remote.keyvalue.types import to_bytes
 from nasclustergui.subsystems.etcd.changes.view.history import CompareView, KeyHistoryView
 from nasclustergui.subsystems.etcd.page.section import EtcdReader
 

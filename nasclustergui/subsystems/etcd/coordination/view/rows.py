@@ -13,7 +13,7 @@ from nasclustergui.core.units import DASH, count, duration
 from nasclustergui.keyvalue.cluster_lock.model import LOCK_KEY
 from nasclustergui.keyvalue.keys.schema import node_names_of
 from nasclustergui.remote.etcd.leases import LeaseInfo
-from nasclustergui.remote.etcd.types import printable
+from nasclustergui.remote.keyvalue.types import printable
 from nasclustergui.subsystems.etcd.coordination import model
 from nasclustergui.subsystems.etcd.coordination.holdings import Holding, HoldingKind
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row

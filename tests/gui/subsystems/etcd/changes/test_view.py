@@ -16,7 +16,7 @@ from nasclustergui.keyvalue.changes.view.live import LiveFeedView
 from nasclustergui.keyvalue.changes.view.widgets import DiffView
 from nasclustergui.keyvalue.prefixes.archive import save_archive
 from nasclustergui.keyvalue.prefixes.read import export_prefix
-from nasclustergui.remote.etcd.types import Put, WatchKind, WatchState
+from nasclustergui.remote.keyvalue.types import Put, WatchKind, WatchState
 from nasclustergui.subsystems.etcd.changes.view.history import select_only
 from nasclustergui.subsystems.etcd.page import ConfigurationPage
 from nasclustergui.subsystems.etcd.page.section import EtcdReader

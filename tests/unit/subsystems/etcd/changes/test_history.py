@@ -11,8 +11,8 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Risk
 from nasclustergui.keyvalue.changes.diff import DiffMark, diff_values, display_lines, summarize_value
 from nasclustergui.keyvalue.changes.feed import MAX_VALUE_BYTES, ChangeFeed, ChangeKind
-from nasclustergui.remote.etcd.txn import parse_txn
-from nasclustergui.remote.etcd.types import Delete, EventKind, KeyValue, Put, WatchEvent, WatchKind, WatchState
+from nasclustergui.remote.keyvalue.txn import parse_txn
+from nasclustergui.remote.keyvalue.types import Delete, EventKind, KeyValue, Put, WatchEvent, WatchKind, WatchState
 from nasclustergui.subsystems.etcd.changes.plans import plan_restore, plan_restore_keys
 from nasclustergui.subsystems.etcd.changes.read import read_comparison, read_history
 from tests.support.etcd_history_store import HistoryStore

@@ -11,7 +11,7 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.errors import PlanOutdated
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
-from nasclustergui.remote.etcd.types import Compare, KeyValue, Put, TxnResult
+from nasclustergui.remote.keyvalue.types import Compare, KeyValue, Put, TxnResult
 from nasclustergui.subsystems.etcd.drivers import DRIVERS
 from nasclustergui.subsystems.etcd.model import EtcdState, Member
 
