@@ -114,6 +114,7 @@ def watching_bytes(client: ConsulClient, traffic: Traffic) -> int:
     connected = threading.Event()
     changed = threading.Event()
     with closing(Session(PROFILE)) as session, closing(ConsulManager(session, client)) as manager:
+        session.live = True  # As in the window, which also watches the cluster lock.
         watch = ConsulStore(client).watch_prefix("/", lambda _events: changed.set(), lambda _state: connected.set())
         try:
             assert connected.wait(TIMEOUT)

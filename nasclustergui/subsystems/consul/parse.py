@@ -11,6 +11,7 @@ from typing import Any, NamedTuple
 from nasclustergui.remote.consul.agent import unexpected_response
 from nasclustergui.subsystems.consul.model import (
     NODE_MAINTENANCE_CHECK,
+    SERF_CHECK,
     SERVICE_MAINTENANCE_PREFIX,
     CheckStatus,
     ConsulCheck,
@@ -80,8 +81,11 @@ def parse_catalog(entries: Sequence[JsonObject] | None, *, is_current: bool) -> 
         if entry.get("PeerName"):  # Imported from another cluster.
             continue
         checks: dict[str, list[ConsulCheck]] = {}
-        for check_entry in entry.get("Checks") or ():
-            check = parse_check(check_entry, is_current=is_current)
+        check_entries = entry.get("Checks") or ()
+        # A failed agent's checks keep their last status.
+        has_failed = any(check["CheckID"] == SERF_CHECK and check["Status"] == "critical" for check in check_entries)
+        for check_entry in check_entries:
+            check = parse_check(check_entry, is_current=is_current and not has_failed)
             checks.setdefault(check.service_id, []).append(check)
         node = ConsulNode(entry["Node"], entry["Address"], checks=tuple(checks.get("", ())))
         nodes.append(node)
