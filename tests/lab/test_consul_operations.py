@@ -12,6 +12,7 @@ from nasclustergui.console.exit_codes import Exit
 from nasclustergui.core.job import Job, JobState
 from nasclustergui.core.secret import Secret
 from nasclustergui.remote.consul.token import TOKEN_VARIABLE
+from nasclustergui.subsystems.consul.lifecycle import DRAIN_REASON
 from nasclustergui.subsystems.consul.model import ConsulState
 from nasclustergui.subsystems.consul.subsystem import CONSUL
 from nasclustergui.ui.jobs.runner import is_finished
@@ -25,6 +26,7 @@ from tests.lab.services.consul import DATA_DIRECTORY, api, kill_second_datacente
 LAB = {"nodes": 4, "consul": 4, "consul_dc2": True, "etcd": False, "gluster": False, "disks": 0}
 ONE_WINDOW = True
 PATIENCE = 180
+DEBIAN_UNIT_SETTINGS = "[Service]\nKillSignal=SIGINT\nPrivateTmp=true\nProtectSystem=full\n"
 READ_ONLY_RULES = 'operator = "read"\n' + "\n".join(
     f'{resource}_prefix "" {{ policy = "read" }}' for resource in ("node", "service", "session", "key")
 )
@@ -96,6 +98,13 @@ def registration(app: App, name: str) -> Any:
     return dialog
 
 
+def review_rebuild(app: App) -> PlanDialog:
+    dialog = open_dialog(app, "recover")
+    app.wait(lambda: "permanently lost" in dialog.validation_error(), "the survey")
+    app.click(dialog.rebuild)
+    return review(app, dialog)
+
+
 def offered(cluster: Lab, service: str, *, asking: int = 1) -> list[str]:
     entries = api(cluster.spec, asking).request("GET", f"/health/service/{service}?passing")
     return sorted(entry["Node"]["Node"] for entry in entries)
@@ -140,6 +149,7 @@ def test_destroyed_session_frees_its_lock(app: App, cluster: Lab) -> None:
     assert "Session" not in consul.get("/kv/locks/backup")[0]
 
 
+@pytest.mark.long
 def test_restore_returns_to_the_snapshot_and_can_be_reversed(app: App, cluster: Lab, tmp_path: Path) -> None:
     consul = api(cluster.spec)
     consul.put("/kv/version", 1)
@@ -191,16 +201,18 @@ def test_service_registered_meanwhile_is_not_overwritten(app: App, cluster: Lab)
 
 
 @pytest.mark.long
-def test_exported_script_and_drain(cluster: Lab) -> None:
+def test_scripted_service_is_withdrawn_during_a_rolling_maintenance(cluster: Lab) -> None:
     register = ("consul", "register", "scripted", "--port=22", "--check=none", "--node=node4", "--tag=it's $HOME")
     script = command(cluster, *register, "--script")["script"]
     profile = f"--cluster {cluster.profile_path}"
     cluster.hub("sh", "-c", f'nasclustergui() {{ {sys.executable} -m nasclustergui "$@" {profile}; }}\n{script}')
     assert command(cluster, *register, "--yes", "--ensure")["changed"] is False
-    command(cluster, "node", "drain", "node4", "--yes")
-    assert offered(cluster, "scripted") == []
-    command(cluster, "node", "undrain", "node4", "--yes")
-    assert offered(cluster, "scripted") == ["node4"]
+    api(cluster.spec).put("/agent/service/register", {"Name": "scripted"})
+    cluster.exec(4, "tee", "/root/token", text=MANAGEMENT_TOKEN)
+    work = "--run=consul maint -token-file=/root/token > /root/mode"
+    command(cluster, "node", "maintain", "node4", work, "--reboot", "--yes")
+    assert DRAIN_REASON in cluster.exec(4, "cat", "/root/mode").stdout
+    assert offered(cluster, "scripted") == ["node1", "node4"]
 
 
 @pytest.mark.long
@@ -214,7 +226,7 @@ def test_dead_datacenter_does_not_hinder_the_own(app: App, cluster: Lab, tmp_pat
     command(cluster, *restore)
     assert (consul.get("/kv/later?raw"), consul.get("/kv/later?raw&dc=dc2")) == (1, None)
     kill_second_datacenter(cluster.spec)
-    assert "dc2 is unreachable" in command(cluster, *restore, status=Exit.FAILED)["error"]
+    assert "dc2 is unreachable" in command(cluster, *restore, status=Exit.UNREACHABLE)["error"]
     run(app, review(app, registration(app, "local")))
 
 
@@ -266,13 +278,17 @@ def test_quorum_is_rebuilt_from_the_last_server_without_a_usable_token(app: App,
         cluster.poweroff(n)
     wait_state(app, lambda state: not state.has_leader, "the loss of the leader")
     command(cluster, "consul", "snapshot", "save", str(tmp_path / "stale.snap"), "--stale", "--yes")
+    cluster.exec(1, "tee", "--append", "/etc/systemd/system/consul.service", text=DEBIAN_UNIT_SETTINGS)
+    cluster.exec(1, "systemctl", "daemon-reload")
     cluster.exec(1, "systemctl", "restart", "consul")  # It now cannot resolve any token.
     app.wait(lambda: consul.get("/status/leader") == "", "the restart")
 
-    dialog = open_dialog(app, "recover")
-    app.wait(lambda: "permanently lost" in dialog.validation_error(), "the survey")
-    app.click(dialog.rebuild)
-    plan = review(app, dialog)
+    plan = review_rebuild(app)
+    cluster.exec(1, "touch", plan.plan.steps[1].command.argv[-1])  # The copy fails, after the server was stopped.
+    failure(app, plan)
+    assert len(consul.get("/status/peers")) == 3
+
+    plan = review_rebuild(app)
     assert "node2, node3" in plan.plan.consequences[0].title
     run(app, plan)
     app.wait(lambda: consul.get("/kv/precious?raw") == 42, "the key")

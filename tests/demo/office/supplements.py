@@ -1,4 +1,4 @@
-"""Record Ceph, DRBD and K3s, each in a small lab of its own, because all services together overload one machine."""
+"""Record Ceph, Consul, DRBD and K3s, each in a small lab, because all services together overload one machine."""
 
 from __future__ import annotations
 
@@ -14,6 +14,7 @@ from nasclustergui.recording.metadata import recording_metadata
 from nasclustergui.recording.recorder import Recorder
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.ceph.subsystem import CEPH
+from nasclustergui.subsystems.consul.subsystem import CONSUL
 from nasclustergui.subsystems.drbd.resources.read import read_candidate
 from nasclustergui.subsystems.drbd.subsystem import DRBD
 from nasclustergui.subsystems.k3s.logs import PodLogLine, PodLogQuery, read_logs
@@ -26,6 +27,7 @@ from tests.lab.cluster import Lab
 from tests.lab.drbd_pair import WAIT_SECONDS, create_pair
 from tests.lab.netns import on_hub
 from tests.lab.services.ceph import add_sample_data
+from tests.lab.services.consul import add_sample_services
 from tests.lab.services.k3s import create_sample_workloads
 from tests.tools.stale_labs import process_lab_name
 
@@ -48,6 +50,10 @@ def _read_ceph(session: Session, job: Job) -> None:
     for image in manager.read_once(job).images:
         manager.rbd_reader(job).used_bytes(image.spec)
     manager.read(job)
+
+
+def _read_consul(session: Session, job: Job) -> None:
+    session.of(CONSUL).read(job)
 
 
 def _fill_drbd(lab: Lab) -> None:
@@ -84,6 +90,11 @@ def _read_k3s(session: Session, job: Job) -> None:
 # None of them uses the fourth node, which the office scenario powers off.
 SUPPLEMENTS = {
     "ceph": Supplement({"nodes": 3, "ceph": 3}, fill=lambda lab: add_sample_data(lab.spec), read=_read_ceph),
+    "consul": Supplement(
+        {"nodes": 3, "consul": 3, "consul_acl": False, "etcd": True},  # The office keeps its own keys in etcd.
+        fill=lambda lab: add_sample_services(lab.spec),
+        read=_read_consul,
+    ),
     "drbd": Supplement({"nodes": 0, "guests": 2}, fill=_fill_drbd, read=_read_drbd),
     "k3s": Supplement({"nodes": 3, "k3s": 3}, fill=lambda lab: create_sample_workloads(lab.spec), read=_read_k3s),
 }
@@ -92,7 +103,7 @@ SUPPLEMENTS = {
 def record_supplement(subsystem: str, target: Path) -> None:
     """Start the subsystem's lab and record it, replacing `target`."""
     supplement = SUPPLEMENTS[subsystem]
-    with Lab.up(name=process_lab_name(subsystem), **NO_OTHER_SERVICES, **supplement.lab_options) as lab:
+    with Lab.up(name=process_lab_name(subsystem), **(NO_OTHER_SERVICES | supplement.lab_options)) as lab:
         supplement.fill(lab)
         profile = load_profile(lab.profile_path)
         target.unlink(missing_ok=True)

@@ -12,7 +12,7 @@ from tests.lab.conda import CondaPrograms
 from tests.lab.consul_api import ConsulApi
 from tests.lab.consul_settings import DATACENTER, ENVIRONMENT, acl_settings, agent_settings
 from tests.lab.inside import in_node, start_on_hub
-from tests.lab.paths import HUB_ADDRESS, LabError, node_address, node_name
+from tests.lab.paths import HUB_ADDRESS, SCRIPTS, LabError, node_address, node_name
 from tests.lab.procs import Process, wait_gone, wait_until
 from tests.lab.roots import CACHE
 from tests.lab.service import Context, Service
@@ -71,6 +71,22 @@ def kill_second_datacenter(spec: Spec) -> None:
     if process := Process.of(int((_shared_directory(spec) / "pid").read_text())):
         process.kill()
         wait_gone([process])
+
+
+def add_sample_services(spec: Spec) -> None:
+    """Register the NAS's services on all nodes, with stand-ins that pass their checks, and lock a key."""
+    for n in spec.consul_numbers:
+        in_node(spec, n, "tee", "/run/stand_in_nas.py", text=(SCRIPTS / "stand_in_nas.py").read_text())
+        in_node(spec, n, "systemd-run", "python3", "/run/stand_in_nas.py")
+        for name, port in {"web-ui": 8080, "api": 8080, "smb": 445, "nfs": 2049}.items():
+            endpoint = f"{node_address(n)}:{port}"
+            check = {"HTTP": f"http://{endpoint}/health"} if port == 8080 else {"TCP": endpoint}
+            service = {"Name": name, "Port": port, "Tags": ["nas"], "Check": {**check, "Interval": "5s"}}
+            api(spec, n).put("/agent/service/register", service)
+    session = api(spec).put("/session/create", {"Name": "nightly-backup"})["ID"]
+    api(spec).put(f"/kv/locks/backup?acquire={session}")
+    if not wait_until(lambda: api(spec).get("/health/state/critical") == [], START_SECONDS, pause=1):
+        raise LabError("the sample services do not pass their checks")
 
 
 class Consul(Service):

@@ -23,7 +23,7 @@ ICON = "life-buoy"
 TOUCHES = ("consul",)
 ELECTION_TIMEOUT = 120.0
 # Neither leaves a part behind if the disk is full.
-_COPY_DIRECTORY = '[ ! -e "$2" ] && { cp -a -- "$1" "$2" || { rm -rf -- "$2"; exit 1; }; }'
+_COPY_DIRECTORY = 'mkdir -m 700 -- "$2" && { cp -aT -- "$1" "$2" || { rm -rf -- "$2"; exit 1; }; }'
 _WRITE_FILE = 'cat >"$1" && chown -- "$2" "$1" || { rm -f -- "$1"; exit 1; }'
 
 
