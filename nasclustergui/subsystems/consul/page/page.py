@@ -7,7 +7,7 @@ from functools import partial
 
 from PySide6.QtCore import Signal
 from PySide6.QtGui import QHideEvent, QShowEvent
-from PySide6.QtWidgets import QComboBox, QSizePolicy, QWidget
+from PySide6.QtWidgets import QComboBox, QWidget
 
 from nasclustergui.core.cluster_lock import LockStatus
 from nasclustergui.core.errors import NasError
@@ -40,7 +40,7 @@ from nasclustergui.ui.pages.page import ServicePage
 from nasclustergui.ui.pages.tabs import Tab
 from nasclustergui.ui.tables.action_table import RowAction
 from nasclustergui.ui.theme.states import DisplayState
-from nasclustergui.ui.widgets.parts import Banner, ProblemBanner, button, combo
+from nasclustergui.ui.widgets.parts import Banner, ProblemBanner, box, button, combo, row
 
 REMOTE_INTERVAL_MS = 5000
 _PROBLEMS_WITHOUT_BANNER = ("consul/service", "consul/node/", "consul/check/", "consul/read")
@@ -91,7 +91,7 @@ class ConsulPage(ServicePage):
         self.datacenter_selector = combo([(_("Datacenter"), "")], _("Datacenter"))
         self.datacenter_selector.setToolTip(_("Datacenter"))
         self.datacenter_selector.setSizeAdjustPolicy(QComboBox.SizeAdjustPolicy.AdjustToContents)
-        self.datacenter_selector.setSizePolicy(QSizePolicy.Policy.Fixed, QSizePolicy.Policy.Fixed)
+        self._selector_box = box(row(None, self.datacenter_selector))
         self.datacenter_selector.currentIndexChanged.connect(self._on_datacenter_selected)
         self.cluster_button = ActionsButton(self._cluster_menu, _("Cluster"), small=False)
         self.register_button = button(
@@ -102,7 +102,7 @@ class ConsulPage(ServicePage):
     # ---- Called by the window
 
     def header_actions(self) -> list[QWidget]:
-        return [self.datacenter_selector, self.cluster_button, self.register_button]
+        return [self._selector_box, self.cluster_button, self.register_button]
 
     def set_state(self, state: ConsulState | None, error: NasError | None = None) -> None:
         shown_state, shown_error = self._readings[""]
