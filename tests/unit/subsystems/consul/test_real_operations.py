@@ -38,6 +38,7 @@ class LoopbackSession:
 
     user = "tester"
     playback = None
+    live = False
     nodes = SimpleNamespace(connect_all=lambda: None, online_names=tuple)
 
     def __init__(self, consul: ConsulCluster, capsys: pytest.CaptureFixture[str]) -> None:
