@@ -187,7 +187,7 @@ def test_the_stated_transaction_limits_fit_and_more_is_refused_whole(store: KeyV
         (2, bytes(kind.max_txn_bytes)),
         (1, bytes(kind.max_value_bytes + 1)),
     ):
-        with pytest.raises((InvalidInput, StoreError), match=r"at most|too large|larger than max|too many"):
+        with pytest.raises((InvalidInput, StoreError), match=r"at most|too large|larger than max|size limit|too many"):
             create("/refused/", count, value)
     assert store.count("/refused/")[0] == 0
     store.txn([], [Delete("/fits/", prefix=True)])
