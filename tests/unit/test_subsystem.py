@@ -60,7 +60,7 @@ def aliases() -> None:
         ),
         ("has_impact", {"consul", "gluster", "balancer", "docker", "etcd", "ceph", "drbd", "k3s"}),
         ("has_lifecycle_steps", {"consul", "balancer", "docker", "monitoring", "scaling", "ceph", "drbd", "k3s"}),
-        ("has_drains", {"etcd"}),
+        ("has_drains", {"consul", "etcd"}),
         ("has_cluster_lock", {"consul", "etcd"}),
         ("has_connection_test", {"etcd"}),
     ],
