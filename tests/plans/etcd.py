@@ -12,6 +12,7 @@ from nasclustergui.core.command import Secret
 from nasclustergui.core.job import Job
 from nasclustergui.keyvalue.cluster_lock.model import plan_break_lock
 from nasclustergui.keyvalue.keys import plans as keys
+from nasclustergui.keyvalue.prefixes import plans as prefixes
 from nasclustergui.keyvalue.prefixes.archive import KeyArchive
 from nasclustergui.keyvalue.prefixes.model import ImportPreview, KeyDifference
 from nasclustergui.remote.etcd.leases import LeaseInfo
@@ -48,11 +49,11 @@ def _keys():
     yield keys.plan_create(b"/app/size", b"3", CLUSTER)
     yield keys.plan_delete(KEY, CLUSTER)
     yield keys.plan_rename(KEY, b"/app/color", CLUSTER)
-    yield changes.plan_delete_prefix(changes.PrefixStats(b"/app/", 9, 1), Path("backup.json"), CLUSTER)
+    yield prefixes.plan_delete_prefix(prefixes.PrefixStats(b"/app/", 9, 1), Path("backup.json"), CLUSTER)
     older = replace(KEY, value=b"green", mod_revision=4)
     difference = KeyDifference(KEY.key, older, KEY)
     preview = ImportPreview(KeyArchive(prefix=b"/app/", keys=(KEY,)), 9, (difference,), 0, 1)
-    yield changes.plan_import(preview, "keys.json", CLUSTER, delete_extra=False, backup=Path("backup.json"))
+    yield prefixes.plan_import(preview, "keys.json", CLUSTER, delete_extra=False, backup=Path("backup.json"))
     versions = (KeyVersion(9, b"red", 2, 1), KeyVersion(4, b"green", 1, 1))
     yield changes.plan_restore(KeyHistory(KEY.key, versions, 9), versions[1], CLUSTER)
     yield changes.plan_restore_keys(
