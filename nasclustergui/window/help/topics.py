@@ -100,12 +100,11 @@ MODULE_TOPICS = {
 }
 # By page ID and tab ID, for tabs that share a module with others.
 TAB_TOPICS = {
-    ("consul", "keys"): "consul-keys",
-    ("consul", "changes"): "consul-keys",
-    ("consul", "prefixes"): "consul-keys",
     ("monitoring", "rules"): "alerts#alert-rules",
     ("monitoring", "silences"): "alerts#acknowledge-and-silence-alerts",
 }
+# By page ID and topic, for views that several pages share.
+SHARED_VIEW_TOPICS = {("consul", "keys"): "consul-keys", ("consul", "history"): "consul-keys"}
 
 
 def class_topic(widget_class: type[QWidget]) -> str:
@@ -123,5 +122,5 @@ def screen_topic(screen: QWidget | None) -> str:
     if isinstance(screen, Page) and hasattr(screen, "page_layout"):
         tabs = screen.page_layout.visible_tabs()
         if topic := TAB_TOPICS.get((screen.page_id, tabs.current_id)) or class_topic(type(tabs.current_content())):
-            return topic
+            return SHARED_VIEW_TOPICS.get((screen.page_id, topic), topic)
     return class_topic(type(screen)) or HOME_TOPIC

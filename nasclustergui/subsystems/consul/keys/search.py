@@ -34,7 +34,7 @@ def key_search_items() -> Iterator[SearchItem]:
     )
     yield SearchItem(
         _("Copy keys between etcd and Consul…"),
-        "store.copy",
+        "consul.copy-keys",
         SearchKind.ACTION,
         "copy",
         subject="Consul",

@@ -152,6 +152,8 @@ class ConsulPage(ServicePage):
         elif action_id == "key":
             self.select_datacenter("")
             self.key_tabs.open_keys().select(subject)
+        elif action_id == "copy-keys":
+            self.command.emit("store.copy")
         elif action_id == "keys-new":
             self.key_tabs.open_keys().create_new()
         elif action_id == "changes":

@@ -1,5 +1,6 @@
 """The Keys tab on three real Consul servers that lose their leader and their quorum."""
 
+from collections.abc import Callable
 from contextlib import closing
 from pathlib import Path
 from types import SimpleNamespace
@@ -13,29 +14,31 @@ from nasclustergui.keyvalue.keys.view.section import KeysSection
 from nasclustergui.keyvalue.section import KeyReader
 from nasclustergui.subsystems.consul.keys.keyspace import ConsulKeySpace
 from nasclustergui.ui.jobs.runner import Jobs
-from tests.lab.app import wait_for
 from tests.support.real_stores import PATIENCE, put_patiently, running_servers
 
 
 @pytest.mark.long
 def test_tree_follows_a_new_leader_and_is_marked_stale_without_quorum(qtbot: QtBot, tmp_path: Path) -> None:
+    def wait_until(condition: Callable[[], object]) -> None:
+        qtbot.waitUntil(lambda: bool(condition()), timeout=round(PATIENCE * 1000))
+
     with running_servers(StoreKind.CONSUL, tmp_path) as servers, closing(servers.connect()) as store:
         keyspace = ConsulKeySpace(SimpleNamespace(key_value_store=lambda _datacenter: store))
         reader = KeyReader(Profile("lab", ()), Jobs(), lambda: keyspace, location=keyspace.location, page_id="consul")
         keys = KeysSection(reader)
         qtbot.addWidget(keys)
         keys.show()
-        assert wait_for(lambda: keys.watcher.live and keys.stack.showing() == "empty", PATIENCE)
+        wait_until(lambda: keys.watcher.live and keys.stack.showing() == "empty")
 
         servers.cluster.kill(servers.cluster.leader())
         put_patiently(store, "/elected", "1")
-        assert wait_for(lambda: keys.watcher.live and keys.model.tree.find(b"/elected"), PATIENCE)
+        wait_until(lambda: keys.watcher.live and keys.model.tree.find(b"/elected"))
 
         second_leader = servers.cluster.leader()
         servers.cluster.kill(second_leader)
-        assert wait_for(lambda: keys.live_badge.label.startswith("No updates since"), PATIENCE)
+        wait_until(lambda: keys.live_badge.label.startswith("No updates since"))
         assert keys.model.tree.find(b"/elected")
 
         servers.cluster.start(second_leader)
         put_patiently(store, "/recovered", "1")
-        assert wait_for(lambda: keys.watcher.live and keys.model.tree.find(b"/recovered"), PATIENCE)
+        wait_until(lambda: keys.watcher.live and keys.model.tree.find(b"/recovered"))
