@@ -270,6 +270,13 @@ def test_lost_quorum_is_recovered_by_starting_the_servers(app: App, cluster: Lab
 
 
 @pytest.mark.long
+def test_client_agent_leaves_with_its_node(cluster: Lab) -> None:
+    command(cluster, "node", "remove", "node4", "--yes", "--confirm=node4")
+    assert sorted(entry["Node"] for entry in api(cluster.spec).get("/catalog/nodes")) == ["node1", "node2", "node3"]
+    assert cluster.exec(4, "systemctl", "is-enabled", "consul", check=False).stdout.strip() == "disabled"
+
+
+@pytest.mark.long
 def test_quorum_is_rebuilt_from_the_last_server_without_a_usable_token(app: App, cluster: Lab, tmp_path: Path) -> None:
     consul = api(cluster.spec)
     consul.put("/kv/precious", 42)
