@@ -77,6 +77,7 @@ nav:
           - user/configuration/certificates.md
           - user/configuration/consul-keys.md
           - user/configuration/cluster-store.md
+          - user/configuration/consul-nodes.md
           - user/configuration/switch-store.md
       - Monitoring:
           - user/monitoring/prometheus.md
@@ -160,6 +161,7 @@ nav:
           - de/configuration/certificates.md
           - de/configuration/consul-keys.md
           - de/configuration/cluster-store.md
+          - de/configuration/consul-nodes.md
           - de/configuration/switch-store.md
       - Überwachung:
           - de/monitoring/prometheus.md

@@ -5,16 +5,22 @@ from __future__ import annotations
 import json
 import sys
 from collections.abc import Iterator
+from contextlib import closing
 from pathlib import Path
 
 import pytest
 
 from nasclustergui.cluster.membership.join.dialogs.join_node import HeartbeatDialog, JoinDialog
 from nasclustergui.cluster.verdict import find_problems
+from nasclustergui.console.exit_codes import Exit
+from nasclustergui.core.job import Job
 from nasclustergui.local.paths import audit_file
+from nasclustergui.local.profiles import load_profile
 from nasclustergui.machines.heartbeat.files import CONSUL_LOGIN_PATH
 from nasclustergui.remote.consul.token import TOKEN_VARIABLE
 from nasclustergui.session.session import Session
+from nasclustergui.subsystems.consul.coordination.dialogs import ConsulCampaignDialog
+from nasclustergui.subsystems.consul.coordination.plans import plan_elect
 from nasclustergui.subsystems.consul.subsystem import CONSUL
 from nasclustergui.subsystems.scaling import plans as scaling
 from nasclustergui.subsystems.scaling.model import ScalingPolicy
@@ -49,7 +55,8 @@ def window(cluster: Lab) -> Iterator[FullWindow]:
     with on_hub(cluster.name):
         opened = FullWindow(cluster.profile_path)
         try:
-            opened.wait_online()
+            opened.wait(lambda: opened.opener.workspace is not None, "the cluster to open")
+            opened.wait(lambda: all(node.online for node in opened.controller.state.nodes.nodes), "all nodes online")
             opened.wait(lambda: opened.controller.state.of(CONSUL) is not None, "Consul to be read")
             yield opened
         finally:
@@ -127,6 +134,48 @@ def test_update_keeps_a_working_token_and_repair_replaces_it(cluster: Lab, windo
     run_shown_plan(window)
     assert node_token(cluster, 2) != token
     assert token_owners(cluster) == ["node1", "node2"]
+
+
+@pytest.mark.long
+def test_election_and_lock_exclude_other_clients(cluster: Lab, window: FullWindow, output: Path) -> None:
+    run_action(window, "consul.show:sessions")
+    table = window.opener.workspace.services["consul"].tables["sessions"]
+    assert table.press("elect")
+    dialog = window.dialog(ConsulCampaignDialog)
+    window.type(dialog.name, "jobs/backup/.lock")
+    window.type(dialog.value, "desk")
+    window.wait(dialog.review_button.isEnabled, "a valid form")
+    window.shot(output, "lab-consul-campaign", dialog)
+    window.click(dialog.review_button)
+    run_shown_plan(window)
+    assert json.loads(cli(cluster, "consul observe jobs/backup/.lock --once --json")) == {"leader": "desk"}
+    native = f"CONSUL_HTTP_TOKEN={MANAGEMENT_TOKEN} consul lock -timeout=2s jobs/backup echo acquired 2>&1 || true"
+    assert "timeout during lock acquisition" in cluster.sh(1, native).stdout
+    window.wait(lambda: table.state.own_sessions, "the session")
+    table.tree.select_key(next(iter(table.state.own_sessions)))
+    window.shot(output, "lab-consul-sessions")
+    assert table.press("release")
+    run_shown_plan(window)
+    assert "acquired" in cluster.sh(1, native).stdout
+    assert "held=true" in cli(
+        cluster, "consul lock jobs/backup", "--", "sh", "-c", "echo held=$CONSUL_LOCK_HELD; exit 42", status=42
+    )
+    assert "Nobody holds" in cli(cluster, "consul unlock jobs/backup --yes --ensure")
+
+
+@pytest.mark.long
+def test_candidate_succeeds_a_foreign_leader_and_resigns_on_close(cluster: Lab) -> None:
+    api = consul.api(cluster.spec, 1)
+    foreign = api.put("/session/create", {"LockDelay": "0s"})["ID"]
+    api.put(f"/kv/service/db/leader?acquire={foreign}", "other")
+    api.put("/kv/service/db/port", 5432)
+    assert "is not a lock" in cli(cluster, "consul elect service/db/port me", "--", "true", status=Exit.INVALID)
+    cli(cluster, f"consul unlock service/db/leader --yes --confirm {foreign[:8]}")
+    assert "There is no leader" in cli(cluster, "consul observe service/db/leader --once", status=Exit.FAILED)
+    with on_hub(cluster.name), closing(Session(load_profile(cluster.profile_path))) as candidate:
+        candidate.executor.run(plan_elect(candidate.profile.name, "service/db/leader", "me"), Job("elect"))
+        assert api.get("/kv/service/db/leader")[0]["Session"] in candidate.of(CONSUL).stores.own_sessions()
+    assert wait_until(lambda: api.get("/kv/service/db/?keys") == ["service/db/port"], 60, pause=0.5)
 
 
 @pytest.mark.long

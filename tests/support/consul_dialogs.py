@@ -4,6 +4,7 @@ from collections.abc import Iterator
 
 from PySide6.QtWidgets import QDialog, QWidget
 
+from nasclustergui.subsystems.consul.coordination.dialogs import ConsulCampaignDialog, ConsulLockDialog
 from nasclustergui.subsystems.consul.maintenance.dialogs import MaintenanceModeDialog
 from nasclustergui.subsystems.consul.recovery.dialogs import QuorumRecoveryDialog
 from nasclustergui.subsystems.consul.services.dialogs import RegisterServiceDialog
@@ -20,6 +21,8 @@ def consul_dialogs(window: QWidget) -> Iterator[QDialog]:
     registration.preset.setCurrentIndex(registration.preset.findData("web"))
     yield registration
     yield MaintenanceModeDialog(context, "node1", "smb")
+    yield ConsulLockDialog(context)
+    yield ConsulCampaignDialog(context)
     yield SaveConsulSnapshotDialog(context)
     yield RestoreConsulSnapshotDialog(context)
     recovery = QuorumRecoveryDialog(context)

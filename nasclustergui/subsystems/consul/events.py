@@ -18,6 +18,7 @@ def events(before: ConsulState, state: ConsulState) -> tuple[Event, ...]:
         *_leader_events(before, state),
         *_member_events(before, state),
         *_service_events(before, state),
+        *_lost_lock_events(before, state),
         *node_events(before.node_records, state.node_records, state.read_at),
     )
 
@@ -67,3 +68,10 @@ def _services_by_node(state: ConsulState) -> dict[str, set[str]]:
         if instance.name != SERVER_SERVICE:
             services.setdefault(instance.node, set()).add(instance.id)
     return services
+
+
+def _lost_lock_events(before: ConsulState, state: ConsulState) -> Iterator[Event]:
+    ended = {session.id for session in before.sessions} - {session.id for session in state.sessions}
+    for session in sorted(ended.intersection(state.own_sessions)):
+        title = _("This window no longer holds {name}").format(name=state.own_sessions[session])
+        yield Event(state.read_at, Severity.WARN, title, _("Stop any work that relied on it."))

@@ -79,7 +79,7 @@ class ConsulManager(Manager[ConsulState]):
         state = self.read_datacenter("", job)
         records = read_node_records(self._node_records, state, self.cluster.profile, self.key_value_store(), job)
         self._node_records = records
-        return replace(state, node_records=records)
+        return replace(state, node_records=records, own_sessions=self.stores.own_sessions())
 
     def read_datacenter(self, name: str, job: Job) -> ConsulState:
         """Read any datacenter, or the profile's own for "". The result is not recorded."""

@@ -224,6 +224,7 @@ class ConsulState:
         has_leader: If not, the instances, checks and sessions are the last that a server knew.
         bootstrap_expect: The number of servers with which the datacenter was set up, or 0.
         absent_agents: Nodes of the profile's Consul section that Consul does not know.
+        own_sessions: The key of each lock or leadership that this process has acquired, by session ID.
         node_records: The heartbeats, drains and maintenance of the cluster's nodes.
     """
 
@@ -239,6 +240,7 @@ class ConsulState:
     absent_agents: tuple[str, ...] = ()
     instances: tuple[ConsulInstance, ...] = ()
     sessions: tuple[ConsulSession, ...] = ()
+    own_sessions: Mapping[str, str] = field(default_factory=dict)
     node_records: NodeRecords = field(default_factory=lambda: NodeRecords(StoreKind.CONSUL))
     read_at: float = 0.0
 

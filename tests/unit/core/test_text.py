@@ -5,8 +5,8 @@ import pytest
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import summarize_names
 from nasclustergui.core.text import decode_text, printable
+from nasclustergui.keyvalue.locks.validation import validate_name
 from nasclustergui.remote.etcd.endpoint import parse_endpoint
-from nasclustergui.subsystems.etcd.coordination.commands import validate_name
 from nasclustergui.subsystems.etcd.members.plans import find_member
 from nasclustergui.subsystems.etcd.model import EtcdState
 from nasclustergui.subsystems.gluster.model import GlusterState

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 from nasclustergui.console.commands import CommandGroup
-from nasclustergui.console.parser import COMMAND_METAVAR
 from nasclustergui.core.i18n import _
 from nasclustergui.keyvalue.cluster_lock.parser import add_cluster_lock_commands
+from nasclustergui.keyvalue.locks.options import add_command_arguments
 from nasclustergui.subsystems.consul.cli.options import add_datacenter_option
 
 
@@ -16,6 +16,20 @@ def add_coordination_commands(commands: CommandGroup) -> None:
     lock = commands.add_command("lock", text, "coordination.cli:lock", {"name": _("lock name")})
     text = _("the session's TTL; the lock persists twice as long if this process is killed")
     lock.add_argument("--ttl", metavar="SECONDS", type=int, default=15, help=text)
-    lock.add_argument("--dry-run", action="store_true", help=_("show the plan without running it"))
-    lock.add_argument("argv", nargs="*", metavar=COMMAND_METAVAR, help=_("a local command to run in the meantime"))
+    add_command_arguments(lock)
+    elect = commands.add_command(
+        "elect", _("campaign and stay leader until Ctrl-C or until the command exits"), "coordination.cli:elect"
+    )
+    observe = commands.add_command(
+        "observe", _("show the leader of an election and follow changes"), "coordination.cli:observe"
+    )
+    for parser in (elect, observe):
+        parser.add_argument("name", metavar="KEY", help=_("election name"))
+    elect.add_argument(
+        "value", metavar="VALUE", help=_("the value that observers see while this process is the leader")
+    )
+    add_command_arguments(elect)
+    observe.add_argument("--once", action="store_true", help=_("show only the current leader"))
+    unlock = commands.add_command("unlock", _("force the release of a lock"), "coordination.cli:unlock", change=True)
+    unlock.add_argument("name", metavar="NAME", help=_("lock name"))
     add_cluster_lock_commands(commands)

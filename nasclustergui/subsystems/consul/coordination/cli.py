@@ -1,4 +1,4 @@
-"""Handlers for `consul txn` and `consul lock`."""
+"""Handlers for `consul txn`, `lock`, `elect`, `observe` and `unlock`."""
 
 from __future__ import annotations
 
@@ -9,16 +9,26 @@ from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_job
 from nasclustergui.console.plan_command import print_plan, run_plan_command
 from nasclustergui.console.terminal import print_json, print_line, print_note
-from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
+from nasclustergui.core.plan import Plan
 from nasclustergui.core.units import size
 from nasclustergui.keyvalue.holding import HeldKey, run_while_held
+from nasclustergui.keyvalue.locks.cli import observe_leader
 from nasclustergui.remote.consul.kv_format import session_id
 from nasclustergui.remote.consul.kv_txn import MAX_REQUEST_BYTES
 from nasclustergui.remote.keyvalue.txn import parse_txn
+from nasclustergui.remote.keyvalue.types import decoded
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.consul.coordination.plans import lock_key, plan_lock, plan_transaction
+from nasclustergui.subsystems.consul.coordination.plans import (
+    election_key,
+    lock_key,
+    plan_elect,
+    plan_lock,
+    plan_transaction,
+)
+from nasclustergui.subsystems.consul.sessions.plans import plan_destroy_session
 from nasclustergui.subsystems.consul.subsystem import CONSUL
 
 _MAX_INPUT_BYTES = 10 * MAX_REQUEST_BYTES  # Enough for a value and its comparison, with every byte escaped.
@@ -38,16 +48,24 @@ def transaction(session: Session, options: Namespace) -> Exit:
 
 
 def lock(session: Session, options: Namespace) -> int:
-    """Hold a lock. There is no confirmation prompt, since nothing remains after this process ends."""
+    return _hold(session, plan_lock(session.profile.name, options.name, options.ttl), lock_key(options.name), options)
+
+
+def elect(session: Session, options: Namespace) -> int:
+    plan = plan_elect(session.profile.name, options.name, options.value)
+    return _hold(session, plan, election_key(options.name), options)
+
+
+def _hold(session: Session, plan: Plan, key: str, options: Namespace) -> int:
+    """Acquire and hold a key. There is no confirmation prompt, since nothing remains after this process ends."""
     stores = session.of(CONSUL).stores
-    plan = plan_lock(session.profile.name, options.name, options.ttl).with_author(session.user)
+    plan = plan.with_author(session.user)
     if options.dry_run:
         session.executor.dry_run(plan, Job(plan.title))
         print_plan(plan)
         return Exit.OK
     run_job(Job(plan.title), lambda job: session.executor.run(plan, job))
-    key = lock_key(options.name)
-    keeper = stores.named_locks[key]
+    keeper = stores.named_locks.pop(key)
     try:
         if options.json:
             print_json({"key": key, "session": session_id(keeper.id)})
@@ -59,3 +77,31 @@ def lock(session: Session, options: Namespace) -> int:
         return run_while_held(held, options.argv, {"CONSUL_LOCK_HELD": "true"})  # As Consul's own command sets it.
     finally:
         keeper.close(seconds=5.0)
+
+
+def observe(session: Session, options: Namespace) -> Exit:
+    key = election_key(options.name)
+    store = session.of(CONSUL).key_value_store()
+
+    def follow(job: Job) -> Exit:
+        def read_leader() -> str | None:
+            entry = store.get(key, job=job)
+            return decoded(entry.value) if entry and entry.lease else None  # a released key keeps its value
+
+        return observe_leader(store, key, read_leader, options, job)
+
+    return run_job(Job("observe", quiet=True), follow)
+
+
+def unlock(session: Session, options: Namespace) -> Exit:
+    """Destroy the session that holds a lock or leads an election."""
+    manager = session.of(CONSUL)
+
+    def build_plan(job: Job) -> Plan:
+        for key in (lock_key(options.name), election_key(options.name.rstrip("/"))):
+            entry = manager.key_value_store().get(key, job=job)
+            if entry and entry.lease:
+                return plan_destroy_session(manager.read(job), session_id(entry.lease), session.profile.name)
+        raise AlreadyInEffect(_("Nobody holds {name}.").format(name=options.name))
+
+    return run_plan_command(session, run_job(Job("plan", quiet=True), build_plan), options)

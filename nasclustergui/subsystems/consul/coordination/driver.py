@@ -1,18 +1,29 @@
-"""Runs transactions and acquires named locks."""
+"""Runs transactions and acquires named locks and leaderships."""
 
 from __future__ import annotations
+
+from http import HTTPStatus
 
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import InvalidInput, OutcomeUnknown, StoreError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
+from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.keyvalue.transactions import run_txn
-from nasclustergui.remote.consul.kv import ConsulStore
+from nasclustergui.remote.consul.kv_format import key_path
 from nasclustergui.remote.keyvalue.txn import TXN_ARGV, Txn, datacenter_of
 from nasclustergui.remote.keyvalue.types import Put
-from nasclustergui.subsystems.consul.coordination.plans import LOCK_ARGV, LOCK_HELD, lock_key
+from nasclustergui.subsystems.consul.coordination.plans import (
+    ELECT_ARGV,
+    ELECTION_TTL,
+    LOCK_ARGV,
+    LOCK_HELD,
+    LOCK_RELEASED,
+    election_key,
+    lock_key,
+)
 from nasclustergui.subsystems.consul.manager import ConsulManager
 
 LOCK_FLAGS = 0x2DDCCBC058A50C18  # Marks a key as a lock; LockFlagValue in Consul's api/lock.go.
@@ -29,13 +40,21 @@ def run_transaction(manager: ConsulManager, _node: str, command: Command, job: J
 
 
 def acquire_lock(manager: ConsulManager, _node: str, command: Command, job: Job) -> Result:
-    """Wait until the lock is free, and acquire it with a session that is renewed from then on."""
     ttl, name = command.argv[-2:]
-    key = lock_key(name)
+    return _acquire(manager, job, name=name, key=lock_key(name), value=manager.cluster.user, ttl=int(ttl))
+
+
+def campaign(manager: ConsulManager, _node: str, command: Command, job: Job) -> Result:
+    name, value = command.argv[-2:]
+    return _acquire(manager, job, name=name, key=election_key(name), value=value, ttl=ELECTION_TTL)
+
+
+def _acquire(manager: ConsulManager, job: Job, *, name: str, key: str, value: str, ttl: int) -> Result:
+    """Wait until the key is free, and acquire it with a session that is renewed from then on."""
     store = manager.key_value_store()
-    keeper = store.keep_lease(int(ttl), job=job)
+    keeper = store.keep_lease(ttl, job=job)
     try:
-        while not _try_lock(store, Put(key, manager.cluster.user, lease=keeper.id, flags=LOCK_FLAGS), job):
+        while not _try_lock(manager, Put(key, value, lease=keeper.id, flags=LOCK_FLAGS), job):
             job.report(_("Waiting for the lock {name}").format(name=name))
             job.sleep(_POLL_INTERVAL)
     except BaseException:
@@ -45,9 +64,10 @@ def acquire_lock(manager: ConsulManager, _node: str, command: Command, job: Job)
     return Result(0, f"{key}\n")
 
 
-def _try_lock(store: ConsulStore, claim: Put, job: Job) -> bool:
+def _try_lock(manager: ConsulManager, claim: Put, job: Job) -> bool:
+    store = manager.key_value_store()
     current = store.get(claim.key, job=job)
-    if current is not None and current.flags != LOCK_FLAGS:
+    if current is not None and current.flags != LOCK_FLAGS and _is_plain_data(manager, claim.key, job):
         raise InvalidInput(_("The key {key} exists and is not a lock.").format(key=current.name), field="name")
     if current is not None and current.lease:
         return current.lease == claim.lease
@@ -61,6 +81,17 @@ def _try_lock(store: ConsulStore, claim: Put, job: Job) -> bool:
         raise
 
 
+def _is_plain_data(manager: ConsulManager, key: str | bytes, job: Job) -> bool:
+    """Return whether the key exists and was never acquired. Candidates that use the HTTP API directly set no flags."""
+    response = manager.client.request("GET", key_path(key), job, accept=(HTTPStatus.NOT_FOUND,))
+    return response.status == HTTPStatus.OK and not response.json()[0]["LockIndex"]
+
+
+def stop_renewing(manager: ConsulManager, step: Step, _job: Job) -> None:
+    if keeper := manager.stores.named_locks.pop(step.args["path"], None):
+        keeper.stop()
+
+
 def verify_lock_held(manager: ConsulManager, condition: Postcondition, job: Job) -> str:
     key = condition.args["path"]
     current = manager.key_value_store().get(key, job=job)
@@ -68,5 +99,6 @@ def verify_lock_held(manager: ConsulManager, condition: Postcondition, job: Job)
     return "" if is_held else _("{name} is no longer held.").format(name=key)
 
 
-RUNS = {TXN_ARGV[StoreKind.CONSUL]: run_transaction, LOCK_ARGV: acquire_lock}
+RUNS = {TXN_ARGV[StoreKind.CONSUL]: run_transaction, LOCK_ARGV: acquire_lock, ELECT_ARGV: campaign}
+FOLLOWS = {LOCK_RELEASED: stop_renewing}
 VERIFIERS = {LOCK_HELD: verify_lock_held}

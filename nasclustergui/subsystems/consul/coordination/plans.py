@@ -1,24 +1,32 @@
-"""Plans for a transaction from standard input and for a named lock."""
+"""Plans for a transaction from standard input and for named locks and elections."""
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import InvalidInput
-from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
-from nasclustergui.core.plan import Consequence, Plan, Risk, Step
+from nasclustergui.core.plan import Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
-from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.core.store_kind import StoreKind
+from nasclustergui.keyvalue.locks.plans import election_plan, lock_plan
+from nasclustergui.keyvalue.locks.validation import validate_name, validate_value
 from nasclustergui.remote.consul.kv import MIN_SESSION_TTL
 from nasclustergui.remote.consul.kv_format import require_writable_key
 from nasclustergui.remote.keyvalue.steps import write_step
 from nasclustergui.remote.keyvalue.txn import Txn
 from nasclustergui.remote.keyvalue.types import Delete, to_bytes
+from nasclustergui.subsystems.consul.model import ConsulState
+from nasclustergui.subsystems.consul.sessions.plans import plan_destroy_session
 
 LOCK_ARGV = ("nasclustergui", "consul", "lock")
+ELECT_ARGV = ("nasclustergui", "consul", "elect")
+LOCK_RELEASED = "lock.released"
 LOCK_HELD = "lock.held"
 MAX_SESSION_TTL = 86400
+ELECTION_TTL = 15  # seconds, the default of Consul's own client
+EXPIRY_FACTOR = 2  # Consul ends a session after up to twice its TTL.
 
 
 def plan_transaction(cluster: str, transaction: Txn, datacenter: str = "") -> Plan:
@@ -55,18 +63,50 @@ def plan_lock(cluster: str, name: str, ttl: int) -> Plan:
     if not MIN_SESSION_TTL <= ttl <= MAX_SESSION_TTL:
         text = _("The TTL of a Consul session must be between {least} and {most} seconds.")
         raise InvalidInput(text.format(least=MIN_SESSION_TTL, most=MAX_SESSION_TTL), field="ttl")
+    step = _acquire_step(_("Acquire the lock"), argv=(*LOCK_ARGV, "--ttl", str(ttl), name), key=lock_key(name))
+    return lock_plan(cluster, step, name=name, ttl=EXPIRY_FACTOR * ttl)
+
+
+def election_key(name: str) -> str:
+    """Return the key for a name with or without a leading slash. Raises InvalidInput."""
+    key = "/" + validate_name(name).removeprefix("/")
+    try:
+        require_writable_key(key)
+    except InvalidInput as error:
+        raise InvalidInput(str(error), hint=error.hint, field="name") from error
+    return key
+
+
+def plan_elect(cluster: str, name: str, value: str) -> Plan:
+    step = _acquire_step(
+        _("Campaign in the election"), argv=(*ELECT_ARGV, name, validate_value(value)), key=election_key(name)
+    )
+    return election_plan(cluster, step, name=name, value=value, ttl=EXPIRY_FACTOR * ELECTION_TTL)
+
+
+def _acquire_step(title: str, *, argv: tuple[str, ...], key: str) -> Step:
     step = Step(
-        title=_("Acquire the lock"),
+        title=title,
         node="",
-        command=Command((*LOCK_ARGV, "--ttl", str(ttl), name), timeout=None, root=False),
+        command=Command(argv, timeout=None, root=False),
         driver=StoreKind.CONSUL.value,
-    ).verified_by(Postcondition(_("The application holds the lock"), LOCK_HELD, {"path": lock_key(name)}))
+        undo_text=_("Released when this window closes"),
+    )
+    return step.verified_by(Postcondition(_("The application holds the lock"), LOCK_HELD, {"path": key}))
+
+
+def plan_release(state: ConsulState, session: str, cluster: str) -> Plan:
+    """Plan giving up a lock or leadership of this window. Unlike a forced release, it needs no typed confirmation."""
+    if session not in state.own_sessions:
+        raise InvalidInput(_("This window holds no lock or leadership with that session."))
+    (destroy,) = plan_destroy_session(state, session, cluster).steps
+    step = replace(destroy, risk=Risk.SAFE, follow=LOCK_RELEASED, args={"path": state.own_sessions[session]})
+    title = _("Release {name}").format(name=state.own_sessions[session])
     return Plan(
-        title=_("Acquire lock {name}").format(name=name),
+        title=title,
         cluster=cluster,
         steps=(step,),
-        consequences=(Consequence(Severity.INFO, _("Other clients that request {name} must wait").format(name=name)),),
-        touches=(resource_path("lock", name),),
-        icon="lock",
+        touches=("consul/sessions",),
+        icon="lock-open",
         takes_cluster_lock=False,
     )

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import threading
+import time
 from collections.abc import Callable
 
 from nasclustergui.core.errors import NotRecorded
@@ -11,8 +12,11 @@ from nasclustergui.core.store_kind import StoreKind, cluster_store
 from nasclustergui.keyvalue.cluster_lock.guard import StoreGuard
 from nasclustergui.remote.consul.client import ConsulClient
 from nasclustergui.remote.consul.kv import ConsulStore
+from nasclustergui.remote.consul.kv_format import session_id
 from nasclustergui.remote.keyvalue.leases import LeaseKeeper
 from nasclustergui.subsystem import Cluster
+
+RELEASE_SECONDS = 1.0
 
 
 class ConsulStores:
@@ -20,7 +24,7 @@ class ConsulStores:
 
     Attributes:
         guard: The cluster lock. It is used only if Consul holds the cluster's keys.
-        named_locks: The sessions of the locks that `consul lock` holds, by key.
+        named_locks: The sessions of the locks and leaderships that this process has acquired, by key.
     """
 
     def __init__(self, cluster: Cluster, client: Callable[[], ConsulClient]) -> None:
@@ -33,6 +37,10 @@ class ConsulStores:
 
     def get(self, datacenter: str = "") -> ConsulStore:
         return self._stores.setdefault(datacenter, ConsulStore(self._client(), datacenter))
+
+    def own_sessions(self) -> dict[str, str]:
+        """Return the keys of `named_locks` by session ID."""
+        return {session_id(keeper.id): key for key, keeper in self.named_locks.copy().items()}
 
     def refresh_cluster_lock(self, job: Job, *, has_leader: bool) -> None:
         """Update the lock's status after a reading. While the cluster is polled, also watch it from now on."""
@@ -47,6 +55,16 @@ class ConsulStores:
             self.guard.follow(self.get(), lambda: cluster.changed(StoreKind.CONSUL.value))
 
     def close(self) -> None:
-        """Stop all watches and renewals. A lock that a plan still holds expires, as the SSH connections close too."""
+        """Release what is held, and stop all watches and renewals.
+
+        The SSH connections close next, so this briefly waits for the releases. A lock that misses them expires.
+        """
+        releases = (self.guard.close, *(keeper.close for keeper in self.named_locks.copy().values()))
+        threads = [threading.Thread(target=release, name="consul-release", daemon=True) for release in releases]
+        deadline = time.monotonic() + RELEASE_SECONDS
+        for thread in threads:
+            thread.start()
+        for thread in threads:
+            thread.join(max(0.0, deadline - time.monotonic()))
         for store in tuple(self._stores.values()):
             store.close()

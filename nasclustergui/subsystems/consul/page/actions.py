@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.consul.coordination.dialogs import lock_actions
 from nasclustergui.subsystems.consul.maintenance.dialogs import MaintenanceModeDialog
 from nasclustergui.subsystems.consul.maintenance.plans import plan_disable_maintenance
 from nasclustergui.subsystems.consul.members.plans import plan_force_leave
@@ -58,7 +59,7 @@ def server_actions() -> list[RowAction]:
 
 
 def session_actions() -> list[RowAction]:
-    return [RowAction("remove", _("Destroy session…"), "trash-2", plan_destroy_session)]
+    return [*lock_actions(), RowAction("remove", _("Destroy session…"), "trash-2", plan_destroy_session)]
 
 
 def cluster_actions() -> list[RowAction]:

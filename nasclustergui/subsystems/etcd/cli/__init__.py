@@ -10,10 +10,10 @@ from __future__ import annotations
 import argparse
 
 from nasclustergui.console.commands import CommandGroup, add_common_options
-from nasclustergui.console.parser import COMMAND_METAVAR
 from nasclustergui.core.i18n import _
 from nasclustergui.keyvalue import arguments
 from nasclustergui.keyvalue.cluster_lock.parser import add_cluster_lock_commands
+from nasclustergui.keyvalue.locks.options import add_command_arguments
 
 DEFAULT_KEPT_REVISIONS = 1000  # revisions that a compaction keeps by default
 
@@ -206,7 +206,7 @@ def _add_coordination_commands(commands: CommandGroup) -> None:
     lock.add_argument(
         "--ttl", metavar="SECONDS", type=int, default=60, help=_("how long the lock persists if this process is killed")
     )
-    _add_command_arguments(lock)
+    add_command_arguments(lock)
     elect = commands.add_command(
         "elect", _("campaign and stay leader until Ctrl-C or until the command exits"), "coordination.cli:elect"
     )
@@ -214,7 +214,7 @@ def _add_coordination_commands(commands: CommandGroup) -> None:
     elect.add_argument(
         "value", metavar="VALUE", help=_("the value that observers see while this process is the leader")
     )
-    _add_command_arguments(elect)
+    add_command_arguments(elect)
     locks = commands.add_command(
         "locks", _("list locks and elections with their holders and waiters"), "coordination.cli:locks"
     )
@@ -233,11 +233,6 @@ def _add_coordination_commands(commands: CommandGroup) -> None:
     heartbeats.add_argument(
         "--watch", metavar="SECONDS", type=float, default=0.0, help=_("observe for this long before reporting")
     )
-
-
-def _add_command_arguments(parser: argparse.ArgumentParser) -> None:
-    parser.add_argument("--dry-run", action="store_true", help=_("show the plan without running it"))
-    parser.add_argument("argv", nargs="*", metavar=COMMAND_METAVAR, help=_("a local command to run in the meantime"))
 
 
 def _add_access_commands(commands: CommandGroup) -> None:

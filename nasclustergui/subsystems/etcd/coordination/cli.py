@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import threading
 import time
 from argparse import Namespace
 from collections.abc import Callable
@@ -20,11 +19,13 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.units import DASH, duration
 from nasclustergui.keyvalue.holding import HeldKey, run_while_held
-from nasclustergui.remote.keyvalue.types import decoded, printable, to_bytes
+from nasclustergui.keyvalue.locks.cli import observe_leader
+from nasclustergui.keyvalue.locks.validation import validate_name
+from nasclustergui.remote.keyvalue.types import decoded, printable
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.etcd.cli.helpers import plan_handler, read_etcd
 from nasclustergui.subsystems.etcd.coordination import plans
-from nasclustergui.subsystems.etcd.coordination.commands import parse_lease_id, validate_name
+from nasclustergui.subsystems.etcd.coordination.commands import parse_lease_id
 from nasclustergui.subsystems.etcd.coordination.model import (
     Contender,
     ContenderQueue,
@@ -231,34 +232,13 @@ def _hold(session: Session, plan: Plan, options: Namespace) -> int:
 
 
 def observe(session: Session, options: Namespace) -> Exit:
-    """Print the leader of an election, and a new line whenever it changes."""
     name = validate_name(options.name)
 
-    def print_leader(store: Store, job: Job, before: str | None) -> str:
-        owner = read_queue(store, name, job).owner
-        leader = decoded(owner.value) if owner is not None else ""
-        if leader != before and options.json:
-            print_json({"leader": leader if owner is not None else None})
-        elif leader != before:
-            print_line(leader if owner is not None else _("There is no leader."))
-        return leader
+    def follow(store: Store, job: Job) -> Exit:
+        def read_leader() -> str | None:
+            owner = read_queue(store, name, job).owner
+            return decoded(owner.value) if owner is not None else None
 
-    if options.once:
-        current_leader = _read_store(session, lambda store, job: print_leader(store, job, before=None))
-        return Exit.OK if current_leader else Exit.FAILED
+        return observe_leader(store.client, f"{name}/", read_leader, options, job)
 
-    def follow(store: Store, job: Job) -> None:
-        changed = threading.Event()
-        watch = store.client.watch_prefix(to_bytes(name) + b"/", lambda _e: changed.set(), lambda _s: changed.set())
-        leader: str | None = None
-        try:
-            while True:
-                leader = print_leader(store, job, leader)
-                while not changed.is_set():
-                    job.sleep(0.1)  # raises when cancelled
-                changed.clear()
-        finally:
-            watch.stop()
-
-    _read_store(session, follow)
-    return Exit.OK
+    return _read_store(session, follow)

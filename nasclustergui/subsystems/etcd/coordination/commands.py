@@ -7,7 +7,7 @@ from functools import partial
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.core.text import printable
+from nasclustergui.keyvalue.locks.validation import validate_name, validate_value
 from nasclustergui.subsystems.etcd.commands import etcdctl, parse_id
 
 LOCK_TTL = 60  # seconds, the default of etcdctl
@@ -29,11 +29,7 @@ def lock(name: str, ttl: int = LOCK_TTL) -> Command:
 
 def elect(name: str, value: str) -> Command:
     """Build the command that campaigns with the given value and stays leader until the application exits."""
-    if not value:
-        raise InvalidInput(
-            _("A candidate needs a value, which other clients see while it is the leader."), field="value"
-        )
-    return etcdctl("elect", validate_name(name), value, timeout=None)
+    return etcdctl("elect", validate_name(name), validate_value(value), timeout=None)
 
 
 def validate_ttl(ttl: int) -> int:
@@ -43,17 +39,6 @@ def validate_ttl(ttl: int) -> int:
             _("The TTL of a lease must be between 1 and {n} seconds.").format(n=_MAX_LEASE_TTL), field="ttl"
         )
     return ttl
-
-
-def validate_name(name: str) -> str:
-    """Return the lock or election name if it is also valid for etcdctl. Raises InvalidInput."""
-    if not name.strip() or name.endswith("/") or any(not char.isprintable() for char in name):
-        text = _("“{name}” is not a valid name for a lock or an election.").format(name=printable(name))
-        hint = _("Use a name such as /cluster/locks/backup, without a trailing “/”.")
-        raise InvalidInput(text, field="name", hint=hint)
-    if name.startswith("-"):
-        raise InvalidInput(_("A name cannot begin with “-”."), field="name")
-    return name
 
 
 def parse_lease_id(text: str) -> int:

@@ -9,9 +9,9 @@ from dataclasses import replace
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext, summarize_names
-from nasclustergui.core.plan import Consequence, Plan, Risk, Step
-from nasclustergui.core.resource_paths import resource_path
+from nasclustergui.core.plan import Consequence, Plan, Risk
 from nasclustergui.keyvalue.keys.schema import node_names_of
+from nasclustergui.keyvalue.locks.plans import election_plan, lock_plan
 from nasclustergui.remote.etcd.leases import LeaseInfo
 from nasclustergui.remote.etcd.txn import txn
 from nasclustergui.remote.keyvalue.types import Compare, CompareTarget, Delete, printable
@@ -106,72 +106,13 @@ def _revoke_consequences(lease: LeaseInfo, ours: bool) -> tuple[Consequence, ...
 
 
 def plan_lock(cluster: str, name: str, ttl: int) -> Plan:
-    """Plan acquiring a lock, waiting if necessary, and holding it until the application exits."""
-    main_step = etcd_step(_("Acquire the lock"), commands.lock(name, ttl), _("Released when this window closes"))
-    held_text = _(
-        "It is held until you release it or close this window, or for {n} more seconds if the application is killed."
-    )
-    consequences = (
-        Consequence(
-            Severity.INFO, _("Other clients that request {name} must wait").format(name=name), held_text.format(n=ttl)
-        ),
-        Consequence(Severity.INFO, _("If the lock is already held, the job waits"), _("“Cancel” leaves the queue.")),
-    )
-    title = _("Acquire lock {name}").format(name=name)
-    cancel_text = _("The request is removed from the queue and nothing is held.")
-    return _waiting_plan(
-        cluster, main_step, consequences, cancel_text, icon="lock", title=title, resource=resource_path("lock", name)
-    )
+    step = etcd_step(_("Acquire the lock"), commands.lock(name, ttl), _("Released when this window closes"))
+    return lock_plan(cluster, step, name=name, ttl=ttl)
 
 
 def plan_elect(cluster: str, name: str, value: str) -> Plan:
-    """Plan campaigning in an election and staying leader until the application exits."""
-    main_step = etcd_step(
-        _("Campaign in the election"), commands.elect(name, value), _("Resigns when this window closes")
-    )
-    warning = _("Clients that observe {name} will see “{value}”").format(name=name, value=value)
-    duration_text = _(
-        "This lasts until you resign or close this window, or for {n} more seconds if the application is killed."
-    )
-    waiting = Consequence(
-        Severity.INFO, _("If there is already a leader, the job waits"), _("“Cancel” withdraws the candidate.")
-    )
-    consequences = (Consequence(Severity.WARN, warning, duration_text.format(n=commands.LOCK_TTL)), waiting)
-    title = _("Campaign in election {name}").format(name=name)
-    cancel_text = _("The candidate is withdrawn.")
-    return _waiting_plan(
-        cluster,
-        main_step,
-        consequences,
-        cancel_text,
-        icon="crown",
-        title=title,
-        resource=resource_path("election", name),
-    )
-
-
-def _waiting_plan(
-    cluster: str,
-    main_step: Step,
-    consequences: Iterable[Consequence],
-    cancel_text: str,
-    icon: str,
-    title: str,
-    resource: str,
-) -> Plan:
-    """Build a plan that may wait indefinitely. It does not take the cluster lock, which would block other changes."""
-    touches = (resource,)  # only other plans for the same lock or election wait for this one
-    return etcd_plan(
-        cluster,
-        main_step,
-        consequences,
-        cancel_text=cancel_text,
-        icon=icon,
-        title=title,
-        touches=touches,
-        seconds=None,
-        takes_cluster_lock=False,
-    )
+    step = etcd_step(_("Campaign in the election"), commands.elect(name, value), _("Resigns when this window closes"))
+    return election_plan(cluster, step, name=name, value=value, ttl=commands.LOCK_TTL)
 
 
 def plan_release(cluster: str, queue: ContenderQueue, contender: Contender, *, ours: bool) -> Plan:

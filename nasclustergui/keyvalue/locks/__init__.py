@@ -1,0 +1,1 @@
+"""What users' locks and elections have in common in etcd and Consul."""
