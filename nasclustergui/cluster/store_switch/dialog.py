@@ -23,7 +23,7 @@ from nasclustergui.ui.widgets.parts import combo
 class CopyKeysDialog(FormDialog):
     def __init__(self, profile: Profile, reader: BackgroundReader[Session], parent: QWidget) -> None:
         description = _("Copies the keys under /cluster/ and compares both stores afterwards.")
-        super().__init__(_("Copy keys between etcd and Consul"), description, profile, QSize(620, 0), parent)
+        super().__init__(_("Copy keys between etcd and Consul"), description, profile, QSize(720, 280), parent)
         self._cluster_profile = profile
         self._reader = reader
         self._comparisons: dict[StoreKind, StoreComparison | NasError] = {}
@@ -37,7 +37,7 @@ class CopyKeysDialog(FormDialog):
         self.direction.currentIndexChanged.connect(self._compare)
         self.switch_box = QCheckBox(_("Switch the cluster to the copy"))
         self.watch(self.switch_box)
-        self.build_layout(self.field("direction", _("Direction"), self.direction), self.switch_box)
+        self.build_layout(self.field("direction", _("Direction"), self.direction), self.switch_box, None)
         self._compare()
 
     @property

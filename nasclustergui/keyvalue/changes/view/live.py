@@ -98,7 +98,7 @@ class LiveFeedView(KeySection):
         body = box(col(row(self.banner, margins=(12, 0, 12, 6)), (build_splitter({listed: 3, self.diff: 1}), 1), gap=0))
         watch_button = tool_button(_("Watch"), "eye", self._on_prefix)
         self.action_bar = ActionBar(
-            [self.pause_button, self.history_button if self.location.kind.has_history else self.restore_button],
+            [self.pause_button, self.history_button],
             menu=lambda: [change_buttons, [self.pause_button, clear]],
             leading=[self.prefix_edit, watch_button, self.heartbeats_checkbox, self.badge, self.status_label],
         )
