@@ -6,8 +6,8 @@ systemctl stop ctdb
 for unit in smbd nmbd winbind; do
   ! systemctl cat $unit >/dev/null 2>&1 || systemctl disable --now $unit
 done
-# Databases of an earlier CTDB cluster could win over the current ones.
-find /var/lib/ctdb/persistent -type f -exec mv --backup=numbered -t "$1" {} +
+# Databases of an earlier CTDB cluster could win over the current ones. Those of an unfinished setup may be in use.
+[ -e "$1/smb.conf.clustered" ] || find /var/lib/ctdb/persistent -type f -exec mv -t "$1" {} +
 {
   # Samba must know that it is clustered before it opens the registry.
   [ "$2" = replace ] || sed '/^\s*include\s*=\s*registry\s*$/I i\   clustering = yes' "$1/smb.conf"

@@ -10,4 +10,4 @@ cat "$1/smb.conf" >/etc/samba/smb.conf
 systemctl daemon-reload
 xargs -r systemctl enable <"$1/enabled"
 xargs -r systemctl start <"$1/active"
-rm -r "$1"
+mv -T --backup=numbered "$1" "${1%.*}.restored"

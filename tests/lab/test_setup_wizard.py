@@ -7,58 +7,33 @@ from contextlib import closing
 from pathlib import Path
 
 import pytest
-from PySide6.QtWidgets import QApplication, QFileDialog
+from PySide6.QtWidgets import QFileDialog
 
 from nasclustergui.cluster.setup.drafts import list_drafts
-from nasclustergui.core.events import Severity
 from nasclustergui.core.outcome import StepState
 from nasclustergui.ui.dialogs.frame import ConfirmationDialog
-from nasclustergui.ui.plans.dialog import PlanDialog
-from nasclustergui.window.credential_prompts import CredentialDialog
-from nasclustergui.window.host_key_dialog import HostKeyDialog, HostKeyRow
 from nasclustergui.window.setup_wizard.wizard import SetupWizard
 from tests.lab.cluster import Lab
 from tests.lab.full_window import FullWindow
 from tests.lab.netns import on_hub
+from tests.lab.setup_wizard import (
+    NUMBERS,
+    TIMEOUT,
+    answer_prompt,
+    confirm_plan,
+    log_in,
+    wait_for_next,
+    wait_until_healthy,
+)
 
 pytestmark = [pytest.mark.lab, pytest.mark.long]
 LAB = {"nodes": 3, "bare": True, "blank_disks": 2, "storage_network": True, "authorized_key": False}
-NUMBERS = (1, 2, 3)
-TIMEOUT = 400
 
 
 @pytest.fixture
 def window(cluster: Lab) -> Iterator[FullWindow]:
     with on_hub(cluster.name), closing(FullWindow()) as opened:
         yield opened
-
-
-def answer_prompt(window: FullWindow, secret: str) -> None:
-    prompt = window.dialog(CredentialDialog, TIMEOUT)
-    window.type(prompt.field, secret)
-    prompt.accept()
-
-
-def wait_for_next(window: FullWindow, wizard: SetupWizard) -> None:
-    window.wait(lambda: wizard.job is None, "the wizard's job", TIMEOUT)
-    assert wizard.next_button.isEnabled(), window.describe()
-
-
-def log_in(window: FullWindow, wizard: SetupWizard, pictures: Path) -> None:
-    window.type(wizard.machines_step.name, "office")
-    window.type(wizard.machines_step.user, "admin")
-    QApplication.clipboard().setText("".join(f"10.77.0.1{n} nas{n}\n" for n in NUMBERS))
-    window.click(wizard.machines_step.nodes.paste_button)
-    window.shot(pictures, "setup-machines", wizard)
-    window.click(wizard.next_button)
-    host_keys = window.dialog(HostKeyDialog, TIMEOUT)
-    for row in host_keys.findChildren(HostKeyRow):
-        row.check.setChecked(True)
-    host_keys.accept()
-    answer_prompt(window, "mistyped")
-    answer_prompt(window, "lab-admin")
-    wait_for_next(window, wizard)
-    window.shot(pictures, "setup-checks", wizard)
 
 
 def describe_cluster(window: FullWindow, wizard: SetupWizard, pictures: Path) -> None:
@@ -77,14 +52,6 @@ def describe_cluster(window: FullWindow, wizard: SetupWizard, pictures: Path) ->
     window.shot(pictures, "setup-summary", wizard)
 
 
-def confirm_plan(window: FullWindow, wizard: SetupWizard) -> None:
-    window.click(wizard.next_button)
-    plan = window.dialog(PlanDialog)
-    if plan.confirm_field is not None:
-        window.type(plan.confirm_field, "office")
-    window.click(plan.run_button)
-
-
 def stop_and_resume(window: FullWindow, wizard: SetupWizard) -> SetupWizard:
     window.click(wizard.close_button)
     window.click(window.dialog(ConfirmationDialog).confirm_button)
@@ -95,12 +62,6 @@ def stop_and_resume(window: FullWindow, wizard: SetupWizard) -> SetupWizard:
     window.wait(lambda: resumed.step is resumed.plan_step, "the plan for the rest", TIMEOUT)
     wait_for_next(window, resumed)
     return resumed
-
-
-def wait_until_healthy(window: FullWindow) -> None:
-    window.wait(lambda: window.opener.workspace, "the cluster to open")
-    window.wait_online()
-    window.wait(lambda: window.controller.verdict.severity is Severity.OK, "a healthy cluster", 180)
 
 
 def test_wizard_creates_a_cluster_that_survives_a_power_cut(

@@ -2,12 +2,28 @@
 
 from __future__ import annotations
 
+from contextlib import closing
+
 import pytest
 
 from nasclustergui.local.profiles import load_profile
 from nasclustergui.machines.addresses import OWN_ADDRESSES
+from nasclustergui.subsystems.share.setup.dialog import SmbSetupDialog
+from nasclustergui.subsystems.share.setup.model import BACKUP, UNFINISHED_BACKUP
+from nasclustergui.ui.plans.dialog import PlanDialog
+from nasclustergui.window.services_dialog import ServicesDialog
 from tests.lab.cluster import Lab
-from tests.lab.services.shares import MOUNT_POINT, SMB_PASSWORD, SMB_USER, VOLUME, create_share, wait_for_ctdb
+from tests.lab.full_window import FullWindow
+from tests.lab.netns import on_hub
+from tests.lab.services.shares import (
+    FLOATING_ADDRESSES,
+    MOUNT_POINT,
+    SMB_PASSWORD,
+    SMB_USER,
+    VOLUME,
+    create_share,
+    wait_for_ctdb,
+)
 from tests.lab.smb_cluster import (
     SETUP,
     WritingClient,
@@ -21,6 +37,7 @@ from tests.lab.smb_cluster import (
 
 pytestmark = pytest.mark.lab
 LAB = {"nodes": 4, "joined": 3, "disks": 1, "shares_installed": True}
+TIMEOUT = 400
 OWN_CONFIG = "[global]\nworkgroup = OLD\ninclude = registry\n[Büro scans]\npath = /srv\ncomment = no final newline"
 
 
@@ -37,10 +54,23 @@ def standalone(cluster: Lab) -> Lab:
 def clustered(standalone: Lab) -> Lab:
     run_app(standalone, "etcd", "put", "/cluster/config/smb/workgroup", "OFFICE", "--yes")
     assert "Büro scans" in run_app(standalone, *SETUP, "--dry-run")
-    run_app(standalone, *SETUP, "--yes")
+    set_up_in_window(standalone)
     assert_own_shares_work(standalone)
     create_share(standalone.spec)
     return standalone
+
+
+def set_up_in_window(lab: Lab) -> None:
+    with on_hub(lab.name), closing(FullWindow(lab.profile_path)) as window:
+        window.wait(window.frame.sidebar.add_service_button.isVisible, "the sidebar")
+        window.click(window.frame.sidebar.add_service_button)
+        window.click(window.dialog(ServicesDialog).install_buttons["share"])
+        dialog = window.dialog(SmbSetupDialog)
+        window.wait(lambda: dialog.facts, "the nodes", TIMEOUT)
+        window.type(dialog.addresses, " ".join(FLOATING_ADDRESSES))
+        window.click(dialog.review_button)
+        window.dialog(PlanDialog, TIMEOUT).accept()
+        window.wait(lambda: "share" in window.frame.pages, "the Shares page", TIMEOUT)
 
 
 def assert_own_shares_work(lab: Lab) -> None:
@@ -82,6 +112,17 @@ def test_every_node_serves_and_a_second_run_changes_nothing(clustered: Lab) -> N
 
 
 @pytest.mark.long
+def test_setup_without_its_last_step_is_repeated(clustered: Lab) -> None:
+    before = clustered.exec(2, "cat", "/etc/samba/smb.conf").stdout
+    for n in (1, 2, 3):
+        clustered.exec(n, "mv", BACKUP, UNFINISHED_BACKUP)
+    run_app(clustered, *SETUP, "--yes")
+    assert clustered.exec(2, "cat", "/etc/samba/smb.conf").stdout == before
+    assert_own_shares_work(clustered)
+    assert smbclient(clustered, wait_for_floating_address(clustered, 1), "ls").returncode == 0
+
+
+@pytest.mark.long
 @pytest.mark.parametrize("is_leader", [True, False])
 def test_silent_death_loses_no_acknowledged_file(clustered: Lab, is_leader: bool) -> None:
     n = leader(clustered) if is_leader else leader(clustered) % 3 + 1
@@ -96,7 +137,6 @@ def test_rolling_reboot_moves_the_addresses_first_and_loses_no_file(clustered: L
         client.wait_for_writes(3)
         output = run_app(clustered, "node", "maintain", "all", "--reboot", "--yes")
         client.wait_for_writes(3)
-    print("OUTAGE", client.longest_outage())
     assert all(f"Move the floating addresses away from node{n}" in output for n in (1, 2, 3))
     wait_for_ctdb(clustered.spec)
     assert client.lost_files() == []
