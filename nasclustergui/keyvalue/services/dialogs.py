@@ -21,6 +21,8 @@ from nasclustergui.core.services import (
 from nasclustergui.ui.plans.form import PlanForm
 from nasclustergui.ui.widgets.check_box_grid import check_box_grid
 from nasclustergui.ui.widgets.fields import combo, side_by_side
+from nasclustergui.ui.widgets.parts import box, col
+from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
 
 class ServiceRegistrationForm(PlanForm):
@@ -30,7 +32,7 @@ class ServiceRegistrationForm(PlanForm):
     """
 
     def __init__(self, description: str, profile: Profile, nodes: Sequence[str], parent: QWidget) -> None:
-        super().__init__(_("Register a service"), description, profile, QSize(760, 0), parent=parent)
+        super().__init__(_("Register a service"), description, profile, QSize(760, 560), parent=parent)
         self.preset = combo([(_("Custom"), ""), (_("Web UI"), "web"), ("API", "api"), ("SMB", "smb"), ("NFS", "nfs")])
         self.name = QLineEdit()
         self.port = QSpinBox(minimum=1, maximum=MAX_PORT, value=80)
@@ -51,7 +53,7 @@ class ServiceRegistrationForm(PlanForm):
         self._lay_out()
 
     def _lay_out(self) -> None:
-        self.build_form(
+        body = col(
             side_by_side(
                 self.field("preset", _("Preset"), self.preset),
                 self.field("name", _("Name"), self.name),
@@ -71,7 +73,11 @@ class ServiceRegistrationForm(PlanForm):
             self.tls_skip_verify,
             self.field("nodes", _("Nodes"), check_box_grid(self.nodes.values())),
             self.replace_existing,
+            self.consequences_panel,
+            None,
+            gap=12,
         )
+        self.build_layout((FormScrollArea(box(body)), 1))
 
     def definition(self) -> ServiceDefinition:
         return ServiceDefinition(

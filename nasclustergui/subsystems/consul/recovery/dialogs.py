@@ -17,7 +17,8 @@ from nasclustergui.subsystems.consul.recovery.plans import plan_rebuild_quorum, 
 from nasclustergui.ui.dialogs.form import DialogContext
 from nasclustergui.ui.plans.form import PlanForm
 from nasclustergui.ui.tables.cell import CellKind
-from nasclustergui.ui.widgets.parts import Cell, Row, Tree, button
+from nasclustergui.ui.widgets.parts import Cell, Row, Tree, box, button, col
+from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
 
 class QuorumRecoveryDialog(PlanForm):
@@ -31,7 +32,8 @@ class QuorumRecoveryDialog(PlanForm):
         self.rebuild = QCheckBox(_("The missing servers are permanently lost: rebuild the quorum without them"))
         self.watch(self.rebuild)
         self.check_button = button(_("Check again"), icon="refresh-cw", on_click=self._start_survey)
-        self.build_layout((self.servers, 1), self.rebuild, self.consequences_panel, buttons=[self.check_button])
+        body = col((self.servers, 1), self.rebuild, self.consequences_panel, gap=12)
+        self.build_layout((FormScrollArea(box(body)), 1), buttons=[self.check_button])
         self._start_survey()
 
     def make_plan(self) -> Plan:
