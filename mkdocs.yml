@@ -69,6 +69,7 @@ nav:
           - user/configuration/keys.md
           - user/configuration/history.md
           - user/configuration/consul.md
+          - user/configuration/consul-operations.md
           - user/configuration/drift.md
           - user/configuration/members.md
           - user/configuration/node-roles.md
@@ -153,6 +154,7 @@ nav:
           - de/configuration/keys.md
           - de/configuration/history.md
           - de/configuration/consul.md
+          - de/configuration/consul-operations.md
           - de/configuration/drift.md
           - de/configuration/members.md
           - de/configuration/node-roles.md
@@ -203,6 +205,7 @@ nav:
           - design/alerts.md
           - design/ceph.md
           - design/consul.md
+          - design/consul-operations.md
           - design/discovery.md
           - design/docker.md
           - design/drbd.md
