@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import replace
+from typing import Any
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.command import Command, Result, check_result
 from nasclustergui.core.job import Job
+from nasclustergui.core.parallel import gather_or_raise
 from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import Reader
@@ -15,6 +17,8 @@ from nasclustergui.recording.states import recorded
 from nasclustergui.subsystem import Cluster, Manager
 from nasclustergui.subsystems.share.drivers import DRIVERS
 from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.nfs.model import NfsState
+from nasclustergui.subsystems.share.nfs.read import read_nfs
 from nasclustergui.subsystems.share.read import POLL_TIMEOUT, READ_TIMEOUT, SambaReader
 
 
@@ -23,6 +27,7 @@ class ShareManager(Manager[ShareState]):
         self.cluster = cluster
         self.nodes = cluster.nodes
         self._samba = SambaReader(cluster.nodes)
+        self._nfs = NfsState()
 
     @recorded
     def read(self, job: Job) -> ShareState:
@@ -38,8 +43,16 @@ class ShareManager(Manager[ShareState]):
         return self.read(job)
 
     def _read(self, job: Job, timeout: float) -> ShareState:
-        state = self._samba.read(self.cluster.profile, job, timeout)
-        return replace(state, read_at=wall_time())
+        profile = self.cluster.profile
+        nodes = [self.nodes[name] for name in profile.share.nodes if name in self.nodes]
+        readers: dict[str, Callable[[Job], Any]] = {
+            "samba": lambda inner: self._samba.read(profile, inner, timeout),
+            "nfs": lambda inner: read_nfs(nodes, self._nfs, inner, timeout),
+        }
+        results = gather_or_raise(readers, job)
+        state: ShareState = replace(results["samba"], nfs=results["nfs"], read_at=wall_time())
+        self._nfs = state.nfs
+        return state
 
     def expire(self) -> None:
         self._samba.expire()

@@ -10,6 +10,7 @@ from functools import cached_property
 
 from nasclustergui.core.errors import NotFound
 from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.share.nfs.model import NfsState
 
 DRIVER = "share"
 
@@ -283,6 +284,7 @@ class ShareState:
     shares: tuple[SmbShare, ...] = ()
     sessions: tuple[SmbSession, ...] = ()
     read_at: float = 0.0
+    nfs: NfsState = field(default_factory=NfsState)
 
     @property
     def addresses(self) -> tuple[PublicAddress, ...]:

@@ -35,6 +35,9 @@ class ShareSubsystem(Subsystem["ShareState", "ShareManager"]):
     version = lazy_hook("overview")
     print_status = lazy_hook("status_text")
 
+    drifts = lazy_hook("nfs.drift")
+    plan_consequence = lazy_hook("volume_users")
+
     def connect(self, cluster: Cluster) -> ShareManager:
         from nasclustergui.subsystems.share.manager import ShareManager
 

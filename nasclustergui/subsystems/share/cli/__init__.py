@@ -5,7 +5,7 @@ from __future__ import annotations
 import argparse
 
 from nasclustergui.console.commands import CommandGroup, add_common_options
-from nasclustergui.subsystems.share.cli import setup_arguments, smb_arguments
+from nasclustergui.subsystems.share.cli import nfs_arguments, setup_arguments, smb_arguments
 
 
 def add(parser: argparse.ArgumentParser) -> None:
@@ -13,3 +13,4 @@ def add(parser: argparse.ArgumentParser) -> None:
     commands = CommandGroup(subparsers, "nasclustergui.subsystems.share", add_common_options)
     setup_arguments.add_commands(commands)
     smb_arguments.add_commands(commands)
+    nfs_arguments.add_commands(commands)

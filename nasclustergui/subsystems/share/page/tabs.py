@@ -9,6 +9,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.share.ctdb.view import ShareNodesTable
 from nasclustergui.subsystems.share.manager import ShareManager
+from nasclustergui.subsystems.share.nfs.view import ExportsTable
 from nasclustergui.subsystems.share.sessions.view import OpenFilesTable, SessionsTable
 from nasclustergui.subsystems.share.smb.view import SharesTable
 from nasclustergui.subsystems.share.users.view import UsersTable
@@ -25,6 +26,7 @@ class ShareTab(NamedTuple):
 def share_tabs() -> list[ShareTab]:
     return [
         ShareTab("smb", _("SMB shares"), SharesTable),
+        ShareTab("nfs", _("NFS exports"), ExportsTable),
         ShareTab("sessions", _("Sessions"), SessionsTable),
         ShareTab("files", _("Open files"), OpenFilesTable),
         ShareTab("users", _("Users and groups"), UsersTable),

@@ -1,0 +1,1 @@
+"""NFS exports of GlusterFS volumes, served by NFS-Ganesha at the floating addresses of CTDB."""

@@ -1,0 +1,67 @@
+"""The `share nfs` commands."""
+
+from __future__ import annotations
+
+from argparse import Namespace
+from functools import partial
+from typing import Any
+
+from nasclustergui.console.exit_codes import Exit
+from nasclustergui.console.job_runner import run_query
+from nasclustergui.console.plan_command import run_plan_command
+from nasclustergui.console.table import print_result
+from nasclustergui.console.terminal import print_note
+from nasclustergui.core.i18n import _
+from nasclustergui.session.session import Session
+from nasclustergui.subsystems.share.cli.state import read_state
+from nasclustergui.subsystems.share.nfs import plans
+from nasclustergui.subsystems.share.nfs.columns import export_columns, export_rows
+from nasclustergui.subsystems.share.nfs.model import NfsExport, Squash
+from nasclustergui.subsystems.share.nfs.setup import plan_setup_nfs, read_setup_facts
+from nasclustergui.subsystems.share.nfs.status_text import nfs_json
+from nasclustergui.subsystems.share.nfs.validation import split_clients
+from nasclustergui.ui.tables.columns import build_text_rows
+
+
+def list_exports(session: Session, options: Namespace) -> Exit:
+    state = read_state(session)
+    for server in state.nfs.servers:
+        if server.error:
+            print_note(server.error)
+    rows = build_text_rows(export_columns(), export_rows(state))
+    print_result(options, nfs_json(state), rows, empty_text=_("No NFS exports"))
+    return Exit.OK
+
+
+def set_up(session: Session, options: Namespace) -> Exit:
+    state = read_state(session)
+    facts = run_query(session, _("Set up NFS"), partial(read_setup_facts, session, state))
+    return run_plan_command(session, plan_setup_nfs(state, facts, session.profile.name), options)
+
+
+def create(session: Session, options: Namespace) -> Exit:
+    export = NfsExport(options.name, options.volume, directory=options.directory, **_given_settings(options))
+    plan = plans.plan_create_export(read_state(session), export, session.profile.name)
+    return run_plan_command(session, plan, options)
+
+
+def edit(session: Session, options: Namespace) -> Exit:
+    plan = plans.plan_change_export(read_state(session), options.name, _given_settings(options), session.profile.name)
+    return run_plan_command(session, plan, options)
+
+
+def delete(session: Session, options: Namespace) -> Exit:
+    plan = plans.plan_delete_export(read_state(session), options.name, session.profile.name)
+    return run_plan_command(session, plan, options)
+
+
+def _given_settings(options: Namespace) -> dict[str, Any]:
+    settings = {
+        "read_write": options.rw and split_clients(" ".join(options.rw)),
+        "read_only": options.ro and split_clients(" ".join(options.ro)),
+        "squash": options.squash and Squash(options.squash),
+        "anonymous_uid": options.anonymous_uid,
+        "anonymous_gid": options.anonymous_gid,
+        "versions": options.versions and tuple(map(int, options.versions.split(","))),
+    }
+    return {field: value for field, value in settings.items() if value is not None}

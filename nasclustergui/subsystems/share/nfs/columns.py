@@ -1,0 +1,83 @@
+"""The rows and columns of the table of NFS exports."""
+
+from __future__ import annotations
+
+from typing import NamedTuple
+
+from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.nfs.model import NfsExport, Squash
+from nasclustergui.subsystems.share.nfs.servers import clustered_servers
+from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
+from nasclustergui.ui.theme.states import DisplayState
+from nasclustergui.ui.theme.status_badge import StatusBadge
+
+
+class ExportRow(NamedTuple):
+    """`export` is None for an export that the application does not manage."""
+
+    path: str
+    status: StatusBadge
+    location: str
+    clients: str
+    export: NfsExport | None = None
+
+
+def export_rows(state: ShareState) -> list[ExportRow]:
+    managed = [
+        ExportRow(
+            path=export.path,
+            status=_status(state, export),
+            location=f"{export.volume}:/{export.directory}",
+            clients=", ".join((*export.read_write, *(f"{client} (ro)" for client in export.read_only))),
+            export=export,
+        )
+        for export in state.nfs.exports
+    ]
+    foreign = [
+        ExportRow(
+            path=f"{server.node}:{export.path}",
+            status=StatusBadge(DisplayState.INFO, _("Not managed")),
+            location=_("Kernel NFS server") if export.in_kernel else "NFS-Ganesha",
+            clients=", ".join(export.clients),
+        )
+        for server in state.nfs.servers
+        for export in server.foreign_exports
+    ]
+    return managed + foreign
+
+
+def _status(state: ShareState, export: NfsExport) -> StatusBadge:
+    servers = clustered_servers(state)
+    serving = len(state.nfs.serving_nodes(export))
+    label = _("{n} of {total} nodes").format(n=serving, total=len(servers))
+    if serving < len(servers):
+        return StatusBadge(DisplayState.WARNING if serving else DisplayState.CRITICAL, label)
+    if any(server.in_grace for server in servers):
+        return StatusBadge(DisplayState.WAITING, _("Grace period"))
+    return StatusBadge(DisplayState.OK, label)
+
+
+def squash_labels() -> dict[Squash, str]:
+    return {Squash.ROOT: _("Only root"), Squash.ALL: _("All users"), Squash.NONE: _("No users")}
+
+
+def export_columns() -> list[Column[ExportRow]]:
+    return [
+        Column(_("Path"), lambda row: row.path, kind=ColumnKind.NAME, width=190, icon="folder"),
+        Column(_("Status"), lambda row: row.status, kind=ColumnKind.STATE, width=160),
+        Column(_("Location"), lambda row: row.location, kind=ColumnKind.ELIDED, width=190),
+        Column(_("Clients"), lambda row: row.clients or None, kind=ColumnKind.ELIDED, width=STRETCH),
+        Column(_("Squash"), lambda row: row.export and squash_labels()[row.export.squash], width=120, hide_below=900),
+        Column(_("Versions"), lambda row: row.export and ", ".join(map(str, row.export.versions)), hide_below=800),
+    ]
+
+
+def mount_command(state: ShareState, export: NfsExport) -> str:
+    """Return the command for a Linux client, or "" if no floating address is known."""
+    if not state.addresses:
+        return ""
+    address = state.addresses[export.id % len(state.addresses)].address
+    host = f"[{address}]" if ":" in address else address
+    options = "vers=4" if 4 in export.versions else "vers=3,tcp,nolock"
+    return f"mount -t nfs -o hard,{options} {host}:{export.path} /mnt"

@@ -1,0 +1,87 @@
+"""Write Ganesha's configuration file, and read back the settings that it was generated from."""
+
+from __future__ import annotations
+
+import json
+from ipaddress import ip_network
+
+from nasclustergui.core.codec import to_plain
+from nasclustergui.machines.files import parse_settings
+from nasclustergui.subsystems.share.nfs.model import ALL_CLIENTS, NFS_VERSIONS, NfsConfig, NfsExport, Squash
+
+CONFIG_FILE = "/etc/ganesha/nascluster.conf"
+NFS_PORT = 2049
+MOUNT_PORT = 20048
+GRACE_SECONDS = 30
+_SETTINGS_PREFIX = "# settings: "
+_SQUASH_OPTIONS = {Squash.ROOT: "root_squash", Squash.ALL: "all_squash", Squash.NONE: "no_root_squash"}
+
+
+def render_config(config: NfsConfig) -> str:
+    """Return the file for validated settings. It is the same on all nodes."""
+    minor_versions = ", ".join(map(str, range(NFS_VERSIONS.index(config.highest_version))))
+    server = f"""\
+# Written by NAS Cluster GUI. Changes to this file are overwritten.
+NFS_CORE_PARAM {{
+    Protocols = {"3, 4" if minor_versions else "3"};
+    MNT_Port = {MOUNT_PORT};
+    Mount_Path_Pseudo = true;
+    Clustered = true;
+    Enable_NLM = false;
+    Enable_RQUOTA = false;
+    Enable_UDP = false;
+    Allow_Set_Io_Flusher_Fail = true;
+}}
+NFSv4 {{
+    Minor_Versions = {minor_versions or "0"};
+    Lease_Lifetime = {GRACE_SECONDS};
+    Grace_Period = {GRACE_SECONDS};
+    RecoveryRoot = "/var/lib/nascluster/nfs-recovery";
+    Server_Scope = "nascluster";
+    Only_Numeric_Owners = true;
+}}
+"""
+    exports = "".join(map(_render_export, config.exports))
+    return f"{server}{exports}{_SETTINGS_PREFIX}{json.dumps(to_plain(config))}\n"
+
+
+def parse_config(node: str, text: str) -> NfsConfig:
+    """Return the settings in the file's last comment. Raises UnexpectedOutput."""
+    settings = text.rpartition(f"\n{_SETTINGS_PREFIX}")[2].partition("\n")[0]
+    return parse_settings(NfsConfig, settings, node=node, path=CONFIG_FILE)
+
+
+def _render_export(export: NfsExport) -> str:
+    access = dict.fromkeys(export.read_write, "RW") | dict.fromkeys(export.read_only, "RO")
+    versions = ", ".join(map(str, export.versions))
+    # Ganesha applies the first block that matches.
+    clients = "".join(
+        f"    CLIENT {{ Clients = {network}; Access_Type = {access[network]}; Protocols = {versions}; }}\n"
+        for network in sorted(access, key=_prefix_length, reverse=True)
+    )
+    return f"""\
+EXPORT {{
+    Export_Id = {export.id};
+    Path = "{export.path}";
+    Pseudo = "{export.path}";
+    Protocols = {versions};
+    Transports = TCP;
+    SecType = sys;
+    Disable_ACL = true;
+    PrivilegedPort = true;
+    Squash = {_SQUASH_OPTIONS[export.squash]};
+    Anonymous_Uid = {export.anonymous_uid};
+    Anonymous_Gid = {export.anonymous_gid};
+    Access_Type = None;
+{clients}    FSAL {{
+        Name = GLUSTER;
+        Hostname = "localhost";
+        Volume = "{export.volume}";
+        Volpath = "/{export.directory}";
+    }}
+}}
+"""
+
+
+def _prefix_length(network: str) -> int:
+    return 0 if network == ALL_CLIENTS else ip_network(network).prefixlen

@@ -1,0 +1,64 @@
+"""What changes to NFS mean for clients."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator
+
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.plan import Consequence
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, GRACE_SECONDS, render_config
+from nasclustergui.subsystems.share.nfs.model import ALL_CLIENTS, NfsExport, NfsServer, NfsState, Squash
+
+
+def failover_text() -> str:
+    text = _(
+        "Mounts and open files stay valid. NFS 4 clients of all nodes cannot open or lock files for about "
+        "{seconds} seconds. A lock is lost if its client cannot reclaim it in that time."
+    )
+    return text.format(seconds=GRACE_SECONDS)
+
+
+def failover_note() -> Consequence:
+    return Consequence(Severity.INFO, _("When a floating address moves, NFS clients pause"), failover_text())
+
+
+def clients_text(state: NfsState) -> str:
+    """Name the connected clients. NFS does not tell which exports they have mounted."""
+    clients = sorted({client for server in state.servers for client in server.clients})
+    return _("NFS clients of any export: {clients}.").format(clients=summarize_names(clients, 10)) if clients else ""
+
+
+def overwrite_warnings(servers: Iterable[NfsServer]) -> Iterator[Consequence]:
+    for server in servers:
+        if server.config and server.config_text != render_config(server.config):
+            title = _("Manual changes to {file} on {node} are overwritten").format(file=CONFIG_FILE, node=server.node)
+            yield Consequence(Severity.WARN, title)
+
+
+def export_warnings(state: ShareState, export: NfsExport) -> Iterator[Consequence]:
+    if ALL_CLIENTS in (*export.read_write, *export.read_only):
+        text = _("NFS asks for no password, and trusts the user IDs that a client sends.")
+        yield Consequence(Severity.WARN, _("Every computer that reaches the cluster has access"), text)
+    if export.squash is Squash.NONE:
+        yield Consequence(Severity.WARN, _("File permissions do not restrict root on the clients"))
+    shares = [
+        share.name
+        for share in state.shares
+        if share.volume == export.volume and _overlap(share.directory, export.directory)
+    ]
+    if shares:
+        title = _("The same files are shared over SMB: {shares}").format(shares=summarize_names(shares, 5))
+        text = _(
+            "NFS ignores SMB's user lists, exclusive opens and oplocks. Do not edit a file through both protocols "
+            "at the same time."
+        )
+        yield Consequence(Severity.WARN, title, text)
+    if 3 in export.versions:
+        yield Consequence(Severity.INFO, _("NFS 3 clients cannot lock files, and must mount with “nolock”"))
+
+
+def _overlap(first: str, second: str) -> bool:
+    shorter, longer = sorted((first, second), key=len)
+    return not shorter or f"{longer}/".startswith(f"{shorter}/")

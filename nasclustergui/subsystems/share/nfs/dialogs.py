@@ -1,0 +1,118 @@
+"""The dialogs that set up NFS, and that create or edit an export."""
+
+from __future__ import annotations
+
+from dataclasses import asdict
+
+from PySide6.QtCore import QSize
+from PySide6.QtWidgets import QLineEdit, QSpinBox
+
+from nasclustergui.core.errors import InvalidInput, NasError
+from nasclustergui.core.i18n import _
+from nasclustergui.core.plan import Plan
+from nasclustergui.subsystems.share.manager import ShareManager
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.nfs.columns import squash_labels
+from nasclustergui.subsystems.share.nfs.model import NfsExport, Squash
+from nasclustergui.subsystems.share.nfs.plans import plan_change_export, plan_create_export
+from nasclustergui.subsystems.share.nfs.servers import require_config
+from nasclustergui.subsystems.share.nfs.setup import NfsSetupFacts, plan_setup_nfs, read_setup_facts
+from nasclustergui.subsystems.share.nfs.validation import MAX_ID, split_clients
+from nasclustergui.ui.dialogs.form import DialogContext
+from nasclustergui.ui.plans.form import PlanForm
+from nasclustergui.ui.widgets.parts import combo, side_by_side
+
+_SIZE = QSize(680, 0)
+_VERSIONS = ((4,), (3, 4), (3,))
+
+
+class NfsSetupDialog(PlanForm):
+    def __init__(self, context: DialogContext[ShareState, ShareManager]) -> None:
+        description = _("NFS-Ganesha runs on every CTDB node, and clients mount from the floating addresses.")
+        super().__init__(_("Set up NFS"), description, profile=context.profile, size=_SIZE, parent=context.parent)
+        self._state = context.state
+        self._facts: NfsSetupFacts | NasError = InvalidInput(_("Checking the nodes…"))
+        self.build_form()
+        reading = context.reader.read(
+            self,
+            lambda manager, job: read_setup_facts(manager.cluster, context.state, job),
+            done=self.show_facts,
+            failed=self.show_facts,
+        )
+        self.finished.connect(lambda _result: reading.cancel())
+
+    def show_facts(self, facts: NfsSetupFacts | NasError) -> None:
+        self._facts = facts
+        self.refresh()
+
+    def make_plan(self) -> Plan:
+        if isinstance(self._facts, NasError):
+            raise self._facts
+        return plan_setup_nfs(self._state, self._facts, self._cluster_name)
+
+
+class NfsExportDialog(PlanForm):
+    """Edits the export `name`, or creates one."""
+
+    def __init__(self, context: DialogContext[ShareState, ShareManager], name: str = "") -> None:
+        config = require_config(context.state)
+        export = config.export(name) if name else NfsExport(name="", volume="")
+        title = _("Change export {name}").format(name=export.name) if name else _("Create export")
+        description = _("Only the listed clients have access. Squashed users act as the anonymous user.")
+        super().__init__(title, description, profile=context.profile, size=_SIZE, parent=context.parent)
+        self._state = context.state
+        self._initial = export
+        self.name = QLineEdit(export.name)
+        volumes = sorted({mount.volume for node in context.state.nodes for mount in node.mounts})
+        self.volume = combo((volume, volume) for volume in ([export.volume] if name else volumes))
+        self.directory = QLineEdit(export.directory, placeholderText=_("The whole volume"))
+        for editor in (self.name, self.volume, self.directory):
+            editor.setEnabled(not name)
+        self.read_write = QLineEdit(", ".join(export.read_write))
+        self.read_only = QLineEdit(", ".join(export.read_only))
+        self.squash = combo((label, squash.value) for squash, label in squash_labels().items())
+        self.squash.setCurrentIndex(self.squash.findData(export.squash.value))
+        self.anonymous_uid = QSpinBox(minimum=1, maximum=MAX_ID, value=export.anonymous_uid)
+        self.anonymous_gid = QSpinBox(minimum=1, maximum=MAX_ID, value=export.anonymous_gid)
+        self.versions = combo((", ".join(map(str, versions)), versions) for versions in _VERSIONS)
+        self.versions.setCurrentIndex(_VERSIONS.index(export.versions))
+        self._add_fields()
+
+    def _add_fields(self) -> None:
+        example = _("For example 192.168.1.0/24, or * for all clients.")
+        self.build_form(
+            side_by_side(
+                self.field("name", _("Name"), self.name),
+                self.field("volume", _("Volume"), self.volume),
+                self.field("directory", _("Directory"), self.directory),
+            ),
+            side_by_side(
+                self.field("read_write", _("Clients that may write"), self.read_write, example),
+                self.field("read_only", _("Clients that may only read"), self.read_only),
+            ),
+            side_by_side(
+                self.field("versions", _("Versions"), self.versions),
+                self.field("squash", _("Squash"), self.squash),
+                self.field("anonymous_uid", _("Anonymous UID"), self.anonymous_uid),
+                self.field("anonymous_gid", _("Anonymous GID"), self.anonymous_gid),
+            ),
+        )
+
+    def make_plan(self) -> Plan:
+        export = NfsExport(
+            name=self.name.text().strip(),
+            volume=self.volume.currentData() or "",
+            directory=self.directory.text(),
+            read_write=split_clients(self.read_write.text()),
+            read_only=split_clients(self.read_only.text()),
+            squash=Squash(self.squash.currentData()),
+            anonymous_uid=self.anonymous_uid.value(),
+            anonymous_gid=self.anonymous_gid.value(),
+            versions=tuple(self.versions.currentData()),
+            id=self._initial.id,
+        )
+        if not self._initial.name:
+            return plan_create_export(self._state, export, self._cluster_name)
+        # Only the edited fields, so that another administrator's changes are kept.
+        changes = dict(asdict(export).items() - asdict(self._initial).items())
+        return plan_change_export(self._state, export.name, changes, self._cluster_name)

@@ -1,0 +1,63 @@
+"""Problems of the NFS exports, judged by what the running servers report."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from nasclustergui.core.events import Action, Problem, Severity
+from nasclustergui.core.i18n import _, ngettext, summarize_names
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.nfs.model import NfsServer
+from nasclustergui.subsystems.share.nfs.servers import clustered_servers
+
+
+def nfs_problems(state: ShareState) -> Iterator[Problem]:
+    if state.nfs.config is None:
+        return
+    for server in clustered_servers(state):
+        if problem := _server_problem(state, server):
+            yield problem
+
+
+def _server_problem(state: ShareState, server: NfsServer) -> Problem | None:
+    """Return the node's most important problem."""
+    node = server.node
+    missing = [export for export in state.nfs.exports if not server.serves(export)]
+    fails_clients = any(state.addresses_on(node) or not state.nfs.serving_nodes(export) for export in missing)
+    log = _("See /var/log/ganesha/ganesha.log on the node.")
+    repair = Action("share.nfs.setup", label=_("Set up NFS…"))
+    action = Action("share.nfs", label=_("Show"))
+    if server.error:
+        title = _("The NFS server of {node} cannot be read")
+        text = server.error
+    elif server.config != state.nfs.config:
+        title = _("{node} does not have the current NFS exports")
+        text = _("Clients get different access when a floating address moves to this node.")
+        action = repair
+    elif not server.responds:
+        title = _("NFS-Ganesha on {node} does not respond")
+        text = log
+        action = repair
+    elif missing:
+        title = _("{node} does not serve all NFS exports")
+        text = _("Missing: {exports}. Check that the volume is started and that the directory exists.")
+        text = text.format(exports=summarize_names((export.path for export in missing), 5))
+    elif server.restarts:
+        title = ngettext(
+            "NFS-Ganesha on {node} was restarted after {n} crash",
+            "NFS-Ganesha on {node} was restarted after {n} crashes",
+            server.restarts,
+        )
+        text = log
+    else:
+        return None
+    return Problem(
+        key=f"share/nfs/{node}",
+        severity=Severity.CRITICAL if fails_clients else Severity.WARN,
+        title=title.format(node=node, n=server.restarts),
+        text=text,
+        action=action,
+        subject=node,
+        explained_by=node,
+        nodes=(node,),
+    )

@@ -1,0 +1,129 @@
+"""NFS exports, and the state of the NFS servers on the share nodes."""
+
+from __future__ import annotations
+
+from dataclasses import dataclass
+from enum import StrEnum
+
+from nasclustergui.core.errors import NotFound
+from nasclustergui.core.i18n import _
+
+UNIT = "nfs-ganesha"
+NFS_VERSIONS = ("3", "4.0", "4.1", "4.2")
+NOBODY = 65534
+ALL_CLIENTS = "*"
+
+
+class Squash(StrEnum):
+    """Which users of a client act as the anonymous user."""
+
+    ROOT = "root"
+    ALL = "all"
+    NONE = "none"
+
+
+@dataclass(frozen=True)
+class NfsExport:
+    """A directory of a volume that clients mount as ADDRESS:/NAME.
+
+    Attributes:
+        directory: Without a leading slash; "" for the whole volume.
+        read_write: Client addresses and networks, like `read_only`. The most specific one applies.
+        versions: Major NFS versions.
+        id: Part of every file handle, so it is the same on all nodes and never reused. 0 for a new export.
+    """
+
+    name: str
+    volume: str
+    directory: str = ""
+    read_write: tuple[str, ...] = ()
+    read_only: tuple[str, ...] = ()
+    squash: Squash = Squash.ROOT
+    anonymous_uid: int = NOBODY
+    anonymous_gid: int = NOBODY
+    versions: tuple[int, ...] = (4,)
+    id: int = 0
+
+    @property
+    def path(self) -> str:
+        return f"/{self.name}"
+
+
+@dataclass(frozen=True)
+class NfsConfig:
+    """What all nodes should serve. `revision` counts the changes, and provides the IDs of new exports."""
+
+    exports: tuple[NfsExport, ...] = ()
+    highest_version: str = NFS_VERSIONS[-1]
+    revision: int = 0
+
+    def find_export(self, name: str) -> NfsExport | None:
+        return next((export for export in self.exports if name in (export.name, export.path)), None)
+
+    def export(self, name: str) -> NfsExport:
+        if export := self.find_export(name):
+            return export
+        raise NotFound(_("There is no export named {name}.").format(name=name))
+
+
+@dataclass(frozen=True)
+class ForeignExport:
+    """An export that was configured by other means. `clients` is known only for the kernel's server."""
+
+    path: str
+    in_kernel: bool = False
+    clients: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True)
+class NfsServer:
+    """What one node reports.
+
+    Attributes:
+        error: Why it cannot be read. `config` is then the last known one.
+        config: None unless the application has set up NFS on it.
+        config_text: The configuration file as it is on the node.
+        responds: Whether Ganesha answers NFS requests.
+        restarts: How often systemd has restarted Ganesha after it ended unexpectedly.
+        served_ids: The exports that the running Ganesha has loaded.
+        has_foreign_server: Whether the kernel's server runs, or Ganesha has a configuration of its own.
+        clients: The addresses that are connected to port 2049.
+    """
+
+    node: str
+    error: str = ""
+    config: NfsConfig | None = None
+    config_text: str = ""
+    is_active: bool = False
+    starts_at_boot: bool = False
+    responds: bool = False
+    in_grace: bool = False
+    restarts: int = 0
+    served_ids: tuple[int, ...] = ()
+    has_foreign_server: bool = False
+    foreign_exports: tuple[ForeignExport, ...] = ()
+    clients: tuple[str, ...] = ()
+
+    def serves(self, export: NfsExport) -> bool:
+        return self.responds and self.config is not None and export.id in self.served_ids
+
+
+@dataclass(frozen=True)
+class NfsState:
+    servers: tuple[NfsServer, ...] = ()
+
+    @property
+    def config(self) -> NfsConfig | None:
+        """The newest configuration on any node, or None if NFS is not set up."""
+        configs = (server.config for server in self.servers if server.config)
+        return max(configs, key=lambda config: config.revision, default=None)
+
+    @property
+    def exports(self) -> tuple[NfsExport, ...]:
+        return self.config.exports if self.config else ()
+
+    def server(self, node: str) -> NfsServer:
+        return next((server for server in self.servers if server.node == node), NfsServer(node))
+
+    def serving_nodes(self, export: NfsExport) -> list[str]:
+        return [server.node for server in self.servers if server.serves(export)]

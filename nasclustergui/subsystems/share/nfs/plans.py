@@ -1,0 +1,135 @@
+"""Plans that create, change and delete NFS exports."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import replace
+from typing import Any
+
+from nasclustergui.core.command import Command
+from nasclustergui.core.errors import AlreadyInEffect, NameTaken
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _
+from nasclustergui.core.plan import Consequence, Plan, Risk, Step, in_parallel
+from nasclustergui.core.postcondition import command_succeeds
+from nasclustergui.core.recipe import replannable
+from nasclustergui.machines.scripts import shell
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.mounts import mount_point, mount_steps
+from nasclustergui.subsystems.share.nfs.consequences import clients_text, export_warnings, overwrite_warnings
+from nasclustergui.subsystems.share.nfs.model import NfsExport
+from nasclustergui.subsystems.share.nfs.servers import clustered_servers, require_config
+from nasclustergui.subsystems.share.nfs.steps import TOUCHES, config_step
+from nasclustergui.subsystems.share.nfs.validation import validate_export
+from nasclustergui.subsystems.share.nfs.version import require_offered
+
+# Without it, Ganesha does not notice changes that were made through another node.
+_INVALIDATES_CACHES = 'gluster volume info "$1" | grep -qx "features.cache-invalidation: on"'
+_PREPARE_VOLUME = f"""gluster volume info "$1" | grep -qx 'Status: Started' ||
+  {{ echo "$1 is not started." >&2; exit 1; }}
+{_INVALIDATES_CACHES} || gluster --mode=script volume set "$1" features.cache-invalidation on"""
+_CREATE_DIRECTORY = """set -e
+mountpoint "$1" >&2
+cd -P "$1"
+[ "$(realpath -m -- "$2")" = "$PWD/$2" ] || { echo "The path contains a symbolic link." >&2; exit 1; }
+[ -d "./$2" ] || install -d -m 775 -o "$3" -g "$4" -- "$2"
+"""
+
+
+@replannable
+def plan_create_export(state: ShareState, export: NfsExport, cluster: str) -> Plan:
+    config = require_config(state)
+    export = replace(validate_export(export), id=config.revision + 1)
+    if existing := config.find_export(export.name):
+        error = AlreadyInEffect if existing == replace(export, id=existing.id) else NameTaken
+        raise error(_("Export {name} already exists.").format(name=export.name), field="name")
+    plan = _plan_exports(
+        state,
+        (*config.exports, export),
+        cluster,
+        title=_("Create export {name}").format(name=export.name),
+        consequences=export_warnings(state, export),
+        undo=_("Delete the export. Its files are kept."),
+        risk=Risk.SAFE,
+    )
+    return replace(plan, steps=(*_volume_steps(state, export, plan.nodes), *plan.steps))
+
+
+@replannable
+def plan_change_export(state: ShareState, name: str, changes: Mapping[str, Any], cluster: str) -> Plan:
+    """Plan new values for some fields of `NfsExport`. Its name and location cannot change."""
+    config = require_config(state)
+    before = config.export(name)
+    export = validate_export(replace(before, **changes))
+    if export == before:
+        raise AlreadyInEffect(_("The export already has these settings."))
+    at_once = Consequence(Severity.INFO, _("The change also applies to existing mounts"), clients_text(state.nfs))
+    return _plan_exports(
+        state,
+        tuple(export if other is before else other for other in config.exports),
+        cluster,
+        title=_("Change export {name}").format(name=export.name),
+        consequences=(*export_warnings(state, export), at_once),
+        undo=_("Edit the export again."),
+        risk=Risk.CAUTION,
+    )
+
+
+@replannable
+def plan_delete_export(state: ShareState, name: str, cluster: str) -> Plan:
+    config = require_config(state)
+    export = config.export(name)
+    stale = Consequence(Severity.WARN, _("Its mounts fail with “Stale file handle”"), clients_text(state.nfs))
+    plan = _plan_exports(
+        state,
+        tuple(other for other in config.exports if other is not export),
+        cluster,
+        title=_("Delete export {name}").format(name=export.name),
+        consequences=(stale, Consequence(Severity.OK, _("All files remain on the volume"))),
+        undo=_("Create the export again. Clients must then mount it again."),
+        risk=Risk.CAUTION,
+    )
+    return replace(plan, confirmation_name=export.name)
+
+
+def _plan_exports(
+    state: ShareState,
+    exports: tuple[NfsExport, ...],
+    cluster: str,
+    *,
+    title: str,
+    consequences: Iterable[Consequence],
+    undo: str,
+    risk: Risk,
+) -> Plan:
+    before = require_config(state)
+    require_offered(exports, before.highest_version)
+    config = replace(before, exports=exports, revision=before.revision + 1)
+    servers = clustered_servers(state)
+    return Plan(
+        title=title,
+        cluster=cluster,
+        steps=in_parallel(title, (replace(config_step(server, config), risk=risk) for server in servers)),
+        consequences=(*overwrite_warnings(servers), *consequences),
+        undo=undo,
+        touches=TOUCHES,
+        seconds=10.0,
+        rollback=True,
+    )
+
+
+def _volume_steps(state: ShareState, export: NfsExport, nodes: tuple[str, ...]) -> Iterator[Step]:
+    """Prepare the volume. Ganesha does not use the mount, but the nodes tell from it that the volume is available."""
+    volume = export.volume
+    title = _("Enable cache invalidation on volume {volume}").format(volume=volume)
+    prepare = replace(shell(_PREPARE_VOLUME, volume, timeout=150.0), lock="gluster")
+    is_enabled = command_succeeds(_("Cache invalidation is enabled"), shell(_INVALIDATES_CACHES, volume))
+    yield Step(title, nodes[0], prepare, "nodes").verified_by(is_enabled)
+    root = mount_point(volume)
+    mounted = {node.name for node in state.nodes if (mount := node.mount_of(root)) and mount.is_mounted}
+    yield from mount_steps(volume, (node for node in nodes if node not in mounted))
+    if export.directory:
+        path = f"{root}/{export.directory}"
+        create = shell(_CREATE_DIRECTORY, root, export.directory, str(export.anonymous_uid), str(export.anonymous_gid))
+        exists = command_succeeds(_("{path} exists").format(path=path), Command(("test", "-d", path)))
+        yield Step(_("Create {path} if it is missing").format(path=path), nodes[0], create, "nodes").verified_by(exists)

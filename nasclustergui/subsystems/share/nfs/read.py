@@ -1,0 +1,80 @@
+"""Ask the NFS servers on the share nodes what they serve."""
+
+from __future__ import annotations
+
+import json
+import re
+from base64 import b64decode
+from collections.abc import Iterable
+from dataclasses import replace
+from functools import partial
+
+from nasclustergui.core.command import Result
+from nasclustergui.core.errors import NasError
+from nasclustergui.core.job import Job
+from nasclustergui.core.parallel import gather
+from nasclustergui.core.resources import compact_script
+from nasclustergui.machines.scripts import require_tagged_lines, shell, unexpected_output_error
+from nasclustergui.remote.node import Node
+from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, parse_config
+from nasclustergui.subsystems.share.nfs.model import ForeignExport, NfsServer, NfsState
+
+_QUERIES = 3  # That read.sh makes in a row
+_PSEUDO_ROOT_ID = 0
+
+
+def read_nfs(nodes: Iterable[Node], previous: NfsState, job: Job, timeout: float) -> NfsState:
+    """Read all nodes. One that fails keeps its configuration from `previous`."""
+    results = gather({node.name: partial(read_server, node, timeout=timeout) for node in nodes}, job)
+    servers = (
+        NfsServer(name, error=str(result), config=previous.server(name).config)
+        if isinstance(result, NasError)
+        else result
+        for name, result in results.items()
+    )
+    return NfsState(tuple(servers))
+
+
+def read_server(node: Node, job: Job, timeout: float = 15.0) -> NfsServer:
+    command = shell(compact_script("share", "nfs/read.sh"), CONFIG_FILE, f"{timeout:g}", timeout=_QUERIES * timeout)
+    return parse_server(node.name, node.run(replace(command, recorded=False, only_reads=True), job))
+
+
+def parse_server(node: str, result: Result) -> NfsServer:
+    """Parse the output of resources/share/nfs/read.sh. Raises UnexpectedOutput."""
+    tags = require_tagged_lines(node, result)
+    try:
+        text = b64decode(tags.get("config", [""])[0]).decode(errors="replace")
+        entries = json.loads(tags["served"][0])["data"][1] if "served" in tags else []
+        served = {int(entry[0]): str(entry[1]) for entry in entries if entry[0] != _PSEUDO_ROOT_ID}
+        restarts = int(tags.get("NRestarts", ["0"])[0])
+    except (ValueError, LookupError, TypeError) as error:
+        raise unexpected_output_error(node, result) from error
+    config = parse_config(node, text) if text else None
+    own_ids = {export.id for export in config.exports} if config else set()
+    foreign = [ForeignExport(path) for export_id, path in served.items() if export_id not in own_ids]
+    clients = {peer.rpartition(":")[0].strip("[]").removeprefix("::ffff:") for peer in tags.get("client", ())}
+    return NfsServer(
+        node=node,
+        config=config,
+        config_text=text,
+        is_active=tags.get("ActiveState") == ["active"],
+        starts_at_boot=tags.get("UnitFileState") == ["enabled"],
+        responds="responds" in tags,
+        in_grace="grace" in tags,
+        restarts=restarts,
+        served_ids=tuple(sorted(served)),
+        has_foreign_server="kernel_server" in tags or "foreign_config" in tags or bool(foreign and not config),
+        foreign_exports=(*foreign, *_parse_kernel_exports(tags.get("kernel_export", ()))),
+        clients=tuple(sorted(clients - {"127.0.0.1"})),
+    )
+
+
+def _parse_kernel_exports(lines: Iterable[str]) -> list[ForeignExport]:
+    """Parse /var/lib/nfs/etab, which has a line "PATH<tab>CLIENT(OPTIONS)" for each client."""
+    clients: dict[str, list[str]] = {}
+    for line in lines:
+        escaped_path, _tab, client = line.partition("\t")
+        path = re.sub(r"\\([0-7]{3})", lambda match: chr(int(match[1], 8)), escaped_path)
+        clients.setdefault(path, []).append(client.partition("(")[0])
+    return [ForeignExport(path, in_kernel=True, clients=tuple(names)) for path, names in clients.items()]

@@ -1,0 +1,30 @@
+"""Which nodes serve NFS, and what a change requires of them."""
+
+from __future__ import annotations
+
+from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.nfs.model import NfsConfig, NfsServer
+
+
+def clustered_servers(state: ShareState) -> list[NfsServer]:
+    """Return the nodes that must serve the exports, because a floating address can move to them."""
+    return [server for server in state.nfs.servers if server.config or state.member(server.node)]
+
+
+def require_reachable_servers(state: ShareState) -> list[NfsServer]:
+    servers = clustered_servers(state)
+    for server in servers:
+        if server.error:
+            hint = _("All nodes must be reachable, or one would return with outdated exports.")
+            raise InvalidInput(server.error, hint=hint)
+    return servers
+
+
+def require_config(state: ShareState) -> NfsConfig:
+    """Return the configuration if it can be changed on all nodes."""
+    servers = require_reachable_servers(state)
+    if state.nfs.config is None or not all(server.config for server in servers):
+        raise InvalidInput(_("NFS is not set up on all share nodes."), hint=_("Set up NFS first."))
+    return state.nfs.config

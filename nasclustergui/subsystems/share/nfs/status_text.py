@@ -1,0 +1,30 @@
+"""NFS in the output of commands."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from nasclustergui.core.codec import to_plain
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.nfs.columns import mount_command
+
+
+def nfs_json(state: ShareState) -> dict[str, Any]:
+    nfs = state.nfs
+    exports = [
+        to_plain(export) | {"served_by": nfs.serving_nodes(export), "mount_command": mount_command(state, export)}
+        for export in nfs.exports
+    ]
+    servers = [
+        {
+            "node": server.node,
+            "error": server.error or None,
+            "responds": server.responds,
+            "in_grace": server.in_grace,
+            "restarts": server.restarts,
+            "clients": list(server.clients),
+            "unmanaged_exports": to_plain(server.foreign_exports),
+        }
+        for server in nfs.servers
+    ]
+    return {"highest_version": nfs.config and nfs.config.highest_version, "exports": exports, "servers": servers}

@@ -1,0 +1,64 @@
+"""Steps that configure Ganesha on a node."""
+
+from __future__ import annotations
+
+from nasclustergui.core.command import Command
+from nasclustergui.core.i18n import _
+from nasclustergui.core.plan import SHOW_STDIN, FileChange, Risk, Step
+from nasclustergui.core.postcondition import Postcondition, command_succeeds
+from nasclustergui.machines.files import file_has_content
+from nasclustergui.machines.postconditions import START_TIMEOUT
+from nasclustergui.machines.scripts import shell
+from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, render_config
+from nasclustergui.subsystems.share.nfs.model import UNIT, NfsConfig, NfsServer
+
+TOUCHES = ("share/nfs",)
+_APPLY_CONFIG = """set -e
+cat >"$1.new"
+[ "$(wc -c <"$1.new")" = "$2" ]
+sync "$1.new"
+mv "$1.new" "$1"
+systemctl "$3" "$4"
+"""
+# Arguments: the IDs of the exports that must be served, and of those that must not.
+_SERVES = r"""fail() { echo "$1" >&2; grep -E ':(CRIT|FATAL) ' /var/log/ganesha/ganesha.log | tail -n 2 >&2; exit 1; }
+timeout 5 rpcinfo -a 127.0.0.1.8.1 -T tcp nfs >/dev/null || fail "NFS-Ganesha does not respond."
+served=$(busctl --json=short call org.ganesha.nfsd \
+  /org/ganesha/nfsd/ExportMgr org.ganesha.nfsd.exportmgr ShowExports) || exit
+is_served() { echo "$served" | grep -qF "[$1,\"/"; }
+for id in $1; do is_served "$id" || fail "Export $id is not served."; done
+for id in $2; do ! is_served "$id" || fail "Export $id is still served."; done"""
+
+
+def config_step(server: NfsServer, config: NfsConfig, *, restart: bool = False) -> Step:
+    """Return the step that writes the configuration and makes Ganesha load it. Exports change without a restart."""
+    before = server.config
+    restart = restart or not server.responds or before is None or before.highest_version != config.highest_version
+    text = render_config(config)
+    return Step(
+        title=_("Configure and restart NFS-Ganesha") if restart else _("Update the exports"),
+        node=server.node,
+        command=_apply_command(text, restart=restart),
+        driver="nodes",
+        risk=Risk.CAUTION if restart and server.responds and before else Risk.SAFE,
+        undo_text=_("Undo: restore the previous file") if before else "",
+        undo=_apply_command(server.config_text, restart=restart) if before else None,
+        args=SHOW_STDIN,
+        file_change=FileChange(CONFIG_FILE, server.config_text.encode(), text.encode()),
+        postconditions=(file_has_content(CONFIG_FILE, text), _exports_are_served(server, config)),
+        undo_postconditions=(file_has_content(CONFIG_FILE, server.config_text),) if before else (),
+    )
+
+
+def _apply_command(text: str, *, restart: bool) -> Command:
+    content = text.encode()
+    return shell(_APPLY_CONFIG, CONFIG_FILE, str(len(content)), "restart" if restart else "reload", UNIT, stdin=content)
+
+
+def _exports_are_served(server: NfsServer, config: NfsConfig) -> Postcondition:
+    """Require all exports but those that already fail, so that a stopped volume does not block other changes."""
+    unchanged = server.config.exports if server.config and server.responds else ()
+    required = [export.id for export in config.exports if server.serves(export) or export not in unchanged]
+    removed = sorted(set(server.served_ids) - {export.id for export in config.exports})
+    command = shell(_SERVES, " ".join(map(str, required)), " ".join(map(str, removed)))
+    return command_succeeds(_("NFS-Ganesha responds and serves the exports"), command, timeout=START_TIMEOUT)

@@ -1,0 +1,73 @@
+"""Check an export before it becomes part of Ganesha's configuration."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable
+from dataclasses import replace
+from ipaddress import ip_network
+
+from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.share.mounts import LOCK_DIRECTORY
+from nasclustergui.subsystems.share.nfs.model import ALL_CLIENTS, NfsExport
+
+MAX_ID = 2**31 - 1  # Of users and groups
+_MAX_DIRECTORY_BYTES = 900
+
+
+def split_clients(text: str) -> tuple[str, ...]:
+    return tuple(text.replace(",", " ").split())
+
+
+def validate_export(export: NfsExport) -> NfsExport:
+    """Return the export in its canonical form. Raises InvalidInput with the field."""
+    name = export.name.removeprefix("/")
+    if not re.fullmatch(r"[A-Za-z0-9][A-Za-z0-9._-]{0,63}", name):
+        text = _("An export's name has up to 64 letters (a to z), digits, dots, hyphens and underscores.")
+        raise InvalidInput(text, field="name")
+    if not re.fullmatch(r"\w[\w-]*", export.volume, re.ASCII):
+        raise InvalidInput(_("Choose a volume."), field="volume")
+    read_write = _parse_clients(export.read_write, field="read_write")
+    read_only = _parse_clients(export.read_only, field="read_only")
+    if not read_write and not read_only:
+        raise InvalidInput(_("Name at least one client address or network."), field="read_write")
+    if both := set(read_write) & set(read_only):
+        text = _("{network} cannot be both writable and read-only.").format(network=min(both))
+        raise InvalidInput(text, field="read_only")
+    if not export.versions or not set(export.versions) <= {3, 4}:
+        raise InvalidInput(_("Choose NFS 3, NFS 4 or both."), field="versions")
+    if not all(0 < number <= MAX_ID for number in (export.anonymous_uid, export.anonymous_gid)):
+        raise InvalidInput(_("The anonymous IDs must be between 1 and {maximum}.").format(maximum=MAX_ID))
+    return replace(
+        export,
+        name=name,
+        directory=_parse_directory(export.directory),
+        read_write=read_write,
+        read_only=read_only,
+        versions=tuple(sorted(set(export.versions))),
+    )
+
+
+def _parse_directory(text: str) -> str:
+    parts = [part for part in text.split("/") if part]
+    if not text.isprintable() or set(text) & set('"\\') or {".", "..", LOCK_DIRECTORY} & set(parts):
+        raise InvalidInput(_("This directory cannot be exported."), field="directory")
+    return "/".join(parts)
+
+
+def _parse_clients(clients: Iterable[str], field: str) -> tuple[str, ...]:
+    return tuple(sorted({_parse_client(client, field) for client in clients}))
+
+
+def _parse_client(text: str, field: str) -> str:
+    if text == ALL_CLIENTS:
+        return text
+    try:
+        network = ip_network(text)
+    except ValueError:
+        network = None
+    if network is None or network.network_address.is_unspecified or "%" in text:  # An IPv6 zone can be any text.
+        hint = _("For example 192.168.1.0/24, or * for all clients.")
+        raise InvalidInput(_("“{text}” is not an IP address or network.").format(text=text), hint=hint, field=field)
+    return str(network.network_address if network.num_addresses == 1 else network)

@@ -1,0 +1,39 @@
+"""Tell a plan that stops or deletes a volume which shares, exports and clients depend on it."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _, join_sentences, summarize_names
+from nasclustergui.core.plan import Consequence, Plan
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.nfs.consequences import clients_text
+
+_MAX_NAMES = 10
+
+
+def plan_consequence(state: ShareState, plan: Plan) -> Consequence | None:
+    for step in plan.steps:
+        match [word for word in step.command.argv if not word.startswith("--")]:
+            case ["gluster", "volume", "stop" | "delete", volume, *_rest]:
+                if text := join_sentences(*_describe_users(state, volume)):
+                    title = _("Shares depend on volume {volume}").format(volume=volume)
+                    return Consequence(Severity.CRITICAL, title, text)
+    return None
+
+
+def _describe_users(state: ShareState, volume: str) -> Iterator[str]:
+    lock_words = state.ctdb.cluster_lock.split() if state.ctdb else []
+    lock_mounts = (node.mount_of(word) for node in state.nodes for word in lock_words)
+    if any(mount and mount.volume == volume for mount in lock_mounts):
+        yield _("It holds CTDB's cluster lock, so the shares and exports of all volumes stop.")
+    if shares := [share for share in state.shares if share.volume == volume]:
+        yield _("SMB shares: {names}.").format(names=summarize_names((share.name for share in shares), _MAX_NAMES))
+        if users := {f"{session.user} ({session.client})" for share in shares for session in state.sessions_of(share)}:
+            yield _("Connected users: {names}.").format(names=summarize_names(sorted(users), _MAX_NAMES))
+        if any(node.error or node.sessions_error for node in state.nodes):
+            yield _("The sessions of some nodes are unknown.")
+    if paths := [export.path for export in state.nfs.exports if export.volume == volume]:
+        yield _("NFS exports: {names}.").format(names=summarize_names(paths, _MAX_NAMES))
+        yield clients_text(state.nfs)

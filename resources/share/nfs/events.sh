@@ -1,0 +1,97 @@
+#!/bin/sh
+# Written by NAS Cluster GUI. Starts NFS-Ganesha ("serve") and handles CTDB's events for it.
+# It runs before 10.interface, so that the grace period begins before an address arrives.
+config=/etc/ganesha/nascluster.conf
+shared=/var/lib/nascluster/nfs-shared     # Links to the directory of CTDB's cluster lock.
+recovery=/var/lib/nascluster/nfs-recovery # Links to this node's list of NFS 4 clients in that directory.
+runtime=/run/nascluster-nfs
+mkdir -p $runtime
+
+ganesha() { busctl --timeout=5 --json=short call org.ganesha.nfsd "$@"; }
+responds() { timeout 4 rpcinfo -a "$1.8.1" -T "$2" nfs >/dev/null 2>&1; } # 8.1 is port 2049.
+is_available() { mountpoint -q "/srv/gluster/$1" && stat -f "/srv/gluster/$1" >/dev/null 2>&1; }
+exports() { awk -F '[ ;"]+' '$2 == "Export_Id" { id = $4 } $2 == "Volume" { print id, $4 }' $config; }
+# A volume can hang, and CTDB bans a node whose events take too long.
+within() { timeout "$1" setsid --fork --wait flock -w "$1" "$runtime/$2.lock" "$0" "$2" >/dev/null 2>&1; }
+
+serve() {
+    until [ "$(findmnt -n -o FSTYPE -T $shared/ | tail -n 1)" = fuse.glusterfs ]; do sleep 1; done
+    # Clients wait for a server that is down, but get errors from one that lacks their export.
+    seconds=0
+    [ -e $runtime/started ] || for volume in $(exports | cut -d ' ' -f 2); do
+        until is_available "$volume" || [ $((seconds += 1)) -gt 60 ]; do sleep 1; done
+    done
+    own=$shared/nfs/$(cat /etc/machine-id)-$(uname -n)
+    mkdir -p "$own" && ln -sfn "$own" $recovery || exit
+    touch $runtime/started
+    # The epoch tells clients to resend uncommitted writes. By default, nodes that start together have the same one.
+    exec ganesha.nfsd -F -f $config -L /var/log/ganesha/ganesha.log -I 1 -E "$(shuf -i 1-2147483647 -n 1)"
+}
+
+# Let the clients of all nodes reclaim their state here. Each server calls itself node 1, and the others node 2.
+start_grace() {
+    others=$recovery/v4recov/node2
+    rm -rf $others
+    mkdir -p $others
+    for clients in "$shared"/nfs/*/v4recov/node1 "$shared"/nfs/*/v4old/node1; do
+        cp -r "$clients/." $others
+    done
+    [ -z "$(ls $others)" ] || ganesha /org/ganesha/nfsd/admin org.ganesha.nfsd.admin grace s 4:2
+}
+
+# Ganesha skips an export whose volume is unavailable, and does not try again.
+load_missing_exports() {
+    served=$(ganesha /org/ganesha/nfsd/ExportMgr org.ganesha.nfsd.exportmgr ShowExports) || return
+    exports | while read -r id volume; do
+        case $served in
+            *"[$id,\"/"*) ;;
+            *) is_available "$volume" && systemctl reload nfs-ganesha && break ;;
+        esac
+    done
+}
+
+healthy_peer_responds() {
+    ctdb status | awk '$3 == "OK" && !/THIS NODE/ { print $2 }' | while read -r address; do
+        case $address in *:*) transport=tcp6 ;; *) transport=tcp ;; esac
+        { responds "$address" $transport && echo "$address"; } &
+    done | grep -q .
+}
+
+monitor() {
+    if responds 127.0.0.1 tcp; then
+        : >$runtime/failures
+        within 3 load_missing_exports
+        # CTDB resets the connections that it knows after a takeover. Later releases find them by themselves.
+        # shellcheck source=/dev/null
+        grep -q update_tickles "${0%/*}/10.interface.script" || (. "$CTDB_BASE/functions" && update_tickles 2049)
+        return 0
+    fi
+    [ -e $runtime/failures ] || echo >$runtime/failures # It has not responded since the boot.
+    echo >>$runtime/failures
+    failures=$(wc -l <$runtime/failures)
+    [ $((failures % 8)) != 0 ] || systemctl --no-block try-restart nfs-ganesha
+    # An unhealthy node loses its addresses. If NFS fails everywhere, that would only take SMB down too.
+    if [ "$failures" -ge 2 ] && healthy_peer_responds; then
+        echo "NFS-Ganesha does not respond"
+        return 1
+    fi
+}
+
+case $1 in
+    serve) serve ;;
+    start_grace) start_grace ;;
+    load_missing_exports) load_missing_exports ;;
+    monitor) monitor || exit ;;
+    takeip) within 15 start_grace ;;
+    releaseip) # Only a restart frees the locks of the clients that move.
+        if ss -Htn state established "src [$3]:2049" | grep -q .; then
+            systemctl --no-block try-restart nfs-ganesha
+        fi
+        ;;
+    ipreallocated) # No node may grant a lock that a moved client is about to reclaim.
+        holders=$(timeout 3 ctdb -X ip)
+        [ "$holders" = "$(cat $runtime/holders 2>/dev/null)" ] || within 5 start_grace
+        echo "$holders" >$runtime/holders
+        ;;
+esac
+exit 0

@@ -1,0 +1,83 @@
+"""An NFS client for lab tests, based on libnfs. It must be used in the hub's network namespace."""
+
+import ctypes
+import os
+from collections.abc import Iterator
+from contextlib import contextmanager
+from ctypes import byref, c_char_p, c_uint64, c_void_p
+from ctypes.util import find_library
+
+TIMEOUT_MS = 60_000
+MAX_FILE_BYTES = 1 << 20
+WRITE_BYTES = 3000  # libnfs 4.0 cannot encode larger NFS 4 requests
+
+
+class NfsClient:
+    """One mount of an export. Failed calls raise OSError."""
+
+    def __init__(self, address: str, export: str, *, version: int = 4, uid: int = 0) -> None:
+        self._library = ctypes.CDLL(find_library("nfs"))
+        self._library.nfs_init_context.restype = c_void_p
+        self._library.nfs_get_error.restype = c_char_p
+        self._context = c_void_p(self._library.nfs_init_context())
+        self._library.nfs4_set_client_name(self._context, os.urandom(8).hex().encode())
+        self._library.nfs_set_timeout(self._context, TIMEOUT_MS)
+        self._library.nfs_set_autoreconnect(self._context, 0)
+        self._library.nfs_set_dircache(self._context, 0)
+        self._library.nfs_set_uid(self._context, uid)
+        self._library.nfs_set_gid(self._context, uid)
+        self._call("set_version", version)
+        self._call("mount", address.encode(), export.encode())
+
+    def close(self) -> None:
+        self._library.nfs_destroy_context(self._context)
+
+    def write(self, path: str, content: bytes) -> None:
+        """Create a file, and return when the server has committed it."""
+        handle = c_void_p()
+        self._call("create", path.encode(), os.O_WRONLY, 0o644, byref(handle))
+        for offset in range(0, len(content), WRITE_BYTES):
+            chunk = content[offset : offset + WRITE_BYTES]
+            self._call("write", handle, c_uint64(len(chunk)), chunk)
+        self._call("fsync", handle)
+        self._call("close", handle)
+
+    def read(self, path: str) -> bytes:
+        buffer = ctypes.create_string_buffer(MAX_FILE_BYTES)
+        with self._opened(path, os.O_RDONLY) as handle:
+            size = self._call("read", handle, c_uint64(MAX_FILE_BYTES), buffer)
+        return buffer.raw[:size]
+
+    @contextmanager
+    def locked(self, path: str) -> Iterator[None]:
+        """Hold an exclusive lock on the first byte of a file, without waiting for it."""
+        try_lock, unlock = 1, 2  # enum nfs4_lock_op
+        with self._opened(path, os.O_RDWR) as handle:
+            self._call("lockf", handle, try_lock, c_uint64(1))
+            yield
+            self._call("lockf", handle, unlock, c_uint64(1))
+
+    def churn(self, name: str) -> None:
+        """Create, list, rename, read and delete a file, which makes the server allocate and release its handles."""
+        content = os.urandom(2 * WRITE_BYTES)
+        self.write(f"/{name}.new", content)
+        directory = c_void_p()
+        self._call("opendir", b"/", byref(directory))
+        self._library.nfs_closedir(self._context, directory)
+        self._call("rename", f"/{name}.new".encode(), f"/{name}".encode())
+        assert self.read(f"/{name}") == content
+        self._call("unlink", f"/{name}".encode())
+
+    @contextmanager
+    def _opened(self, path: str, flags: int) -> Iterator[c_void_p]:
+        handle = c_void_p()
+        self._call("open", path.encode(), flags, byref(handle))
+        yield handle
+        self._call("close", handle)
+
+    def _call(self, function: str, *args: object) -> int:
+        status: int = getattr(self._library, f"nfs_{function}")(self._context, *args)
+        if status < 0:
+            reason = (self._library.nfs_get_error(self._context) or b"").decode(errors="replace")
+            raise OSError(-status, f"{function}: {reason}")
+        return status
