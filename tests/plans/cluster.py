@@ -6,7 +6,8 @@ from dataclasses import replace
 from functools import partial
 
 from nasclustergui.cluster.drift import report as drift
-from nasclustergui.cluster.drift.node_settings import plan_set_timezone, plan_set_workgroup
+from nasclustergui.cluster.drift.node_settings import plan_set_timezone
+from nasclustergui.cluster.drift.samba_names import plan_set_samba_name
 from nasclustergui.cluster.impact.engine import SubsystemEffect
 from nasclustergui.cluster.maintenance.model import MaintenanceRecord, MaintenanceWork
 from nasclustergui.cluster.maintenance.plans import plan_end_maintenance, plan_maintenance, plan_resume_maintenance
@@ -15,6 +16,7 @@ from nasclustergui.cluster.reboot.decision import RebootAnswer, RebootDecision
 from nasclustergui.core.drift import Drift, Ignored
 from nasclustergui.core.impact import Effect, Harm
 from nasclustergui.core.store_kind import StoreKind
+from nasclustergui.keyvalue.central_config import WORKGROUP_KEY
 from tests.unit.cluster.maintenance.test_plans import BOOTS, FACTS, REBOOT
 
 CLUSTER = "lab"
@@ -36,7 +38,9 @@ def examples():
     yield plan_prepare_reboot(RebootDecision(("node1",), RebootAnswer.NO, "", reasons), CLUSTER)
 
     zone = Drift("zone", "Time zone", enforce=partial(plan_set_timezone, "node1", "Europe/Berlin", "Etc/UTC"))
-    workgroup = Drift("workgroup", "Workgroup", adopt=partial(plan_set_workgroup, "node1", "OFFICE"))
+    workgroup = Drift(
+        "workgroup", "Workgroup", adopt=partial(plan_set_samba_name, WORKGROUP_KEY, {"node1": "HOME"}, "OFFICE")
+    )
     ignored = Drift("versions", "Versions", ignored=Ignored("admin", 1000.0, "upgrade under way"))
     for shared in (True, False):
         found = drift.DriftReport((zone, workgroup, ignored), store=StoreKind.ETCD if shared else None)

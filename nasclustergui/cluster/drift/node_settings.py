@@ -1,4 +1,4 @@
-"""Drift in the nodes' own settings: cluster-wide values from etcd, and package versions that should match."""
+"""Drift in the nodes' own settings: the central configuration, and package versions that should match."""
 
 from __future__ import annotations
 
@@ -7,8 +7,9 @@ from collections.abc import Iterator, Mapping
 from functools import partial
 from typing import NamedTuple
 
+from nasclustergui.cluster.drift.samba_names import SambaIdentity, read_identity, samba_drift
 from nasclustergui.core.command import Command, Result
-from nasclustergui.core.drift import Drift, DriftPlanner, most_common
+from nasclustergui.core.drift import Drift, most_common
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.events import Action, Severity
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
@@ -17,13 +18,16 @@ from nasclustergui.core.parallel import gather
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition, command_succeeds
 from nasclustergui.core.resource_paths import resource_path
+from nasclustergui.keyvalue.central_config import (
+    NETBIOS_NAME_KEY,
+    TIMEZONE_KEY,
+    WORKGROUP_KEY,
+    CentralConfig,
+    read_central_config,
+)
 from nasclustergui.machines.scripts import parse_tagged_lines, shell, unexpected_output_error
-from nasclustergui.remote.keyvalue.types import KeyValue
 from nasclustergui.session.session import Session
 
-CONFIG_PREFIX = "/cluster/config/"
-TIMEZONE_KEY = f"{CONFIG_PREFIX}global/timezone"
-WORKGROUP_KEY = f"{CONFIG_PREFIX}smb/workgroup"
 PACKAGES = ["glusterfs-server", "etcd-server", "haproxy", "keepalived", "docker.io", "docker-ce", "samba"]
 
 # A time zone can have several names (UTC, Etc/UTC), so zones are compared by a checksum of their rules.
@@ -42,23 +46,6 @@ echo "@end"
 # systemd, it may change the clock itself.
 _SET_TIMEZONE_SCRIPT = r"""file=/usr/share/zoneinfo/$1; [ -f "$file" ] || { echo "$file: no such file" >&2; exit 1; }
 ln -sfn "$file" /etc/localtime.new && mv -fT /etc/localtime.new /etc/localtime && echo "$1" > /etc/timezone"""
-# With an empty argument, reverts the last change. smbd reloads the file without dropping its clients.
-_SET_WORKGROUP_SCRIPT = r"""file=/etc/samba/smb.conf
-reload_samba() { systemctl try-reload-or-restart smbd; systemctl try-restart nmbd; }
-restore() { mv -f "$file.old" "$file"; reload_samba; }
-[ "$1" ] || { restore; exit; }
-cp -p "$file" "$file.old" || exit
-awk -v name="$1" '/^[ \t]*\[/ {
-    inside = tolower($0) ~ /^[ \t]*\[[ \t]*global[ \t]*\]/; print
-    if (inside && !done++) print "   workgroup = " name
-    next
-  }
-  !inside || tolower($0) !~ /^[ \t]*workgroup[ \t]*=/' "$file.old" > "$file"
-[ "$(testparm -s --parameter-name=workgroup 2>/dev/null)" = "$1" ] && reload_samba && exit
-restore
-echo "smb.conf overrides the workgroup elsewhere" >&2
-exit 1
-"""
 
 
 class NodeSettings(NamedTuple):
@@ -67,32 +54,31 @@ class NodeSettings(NamedTuple):
     Attributes:
         timezone: The name of its time zone.
         timezone_checksum: A checksum of that zone's rules.
-        desired_timezone_checksum: The same checksum for the zone that is set in etcd.
-        workgroup: The Windows workgroup, or "" without Samba.
+        desired_timezone_checksum: The same checksum for the zone in the central configuration.
+        workgroup: The Windows workgroup; "" if it cannot be read, and None without Samba.
     """
 
     timezone: str
     timezone_checksum: str
     desired_timezone_checksum: str = ""
     package_versions: Mapping[str, str] = {}
-    workgroup: str = ""
+    workgroup: str | None = None
 
 
 def read_node_drift(session: Session, job: Job) -> Iterator[Drift]:
     """Yield the drift of all nodes, including an entry for each node that does not respond."""
-    keys: dict[str, KeyValue] = {}
-    if session.profile.etcd.endpoints:
-        keys = {item.name: item for item in session.etcd_client().get_prefix(CONFIG_PREFIX, job=job).items}
-    command = shell(_READ_SETTINGS_SCRIPT, keys[TIMEZONE_KEY].text if TIMEZONE_KEY in keys else "", *PACKAGES)
+    config = read_central_config(session, job)
+    command = shell(_READ_SETTINGS_SCRIPT, config.value(TIMEZONE_KEY), *PACKAGES)
     results = gather({name: partial(_read_settings, session, name, command) for name in session.nodes}, job)
     for name, answer in results.items():
         if isinstance(answer, NasError):
             yield not_compared_drift(name, answer)
     machines = {name: answer for name, answer in results.items() if isinstance(answer, NodeSettings)}
     if machines:
-        yield from _timezone_drift(machines, keys.get(TIMEZONE_KEY))
+        yield from _timezone_drift(machines, config)
         yield from _version_drift(machines)
-        yield from _workgroup_drift(machines, keys.get(WORKGROUP_KEY))
+    if config.value(WORKGROUP_KEY) or config.value(NETBIOS_NAME_KEY):
+        yield from _read_samba_drift(session, machines, config, job)
 
 
 def not_compared_drift(name: str, error: NasError) -> Drift:
@@ -118,12 +104,13 @@ def parse_settings(node: str, result: Result) -> NodeSettings:
         timezone_checksum=rules,
         desired_timezone_checksum=tags.get("wanted", [""])[0],
         package_versions=packages,
-        workgroup=tags.get("workgroup", [""])[0],
+        workgroup=tags["workgroup"][0] if "workgroup" in tags else None,
     )
 
 
-def _timezone_drift(machines: Mapping[str, NodeSettings], key: KeyValue | None) -> Iterator[Drift]:
-    """Compare each time zone with the one in etcd, or else with the most common one."""
+def _timezone_drift(machines: Mapping[str, NodeSettings], config: CentralConfig) -> Iterator[Drift]:
+    """Compare each time zone with the central one, or else with the most common one."""
+    key = config.entries.get(TIMEZONE_KEY)
     most_common_checksum = most_common(item.timezone_checksum for item in machines.values())
     zone = (
         key.text
@@ -142,15 +129,8 @@ def _timezone_drift(machines: Mapping[str, NodeSettings], key: KeyValue | None) 
                 running_value=machine.timezone,
                 explanation=reason,
                 enforce=partial(plan_set_timezone, node, zone, machine.timezone),
-                adopt=_adopt_planner(TIMEZONE_KEY, key, machine.timezone),
+                adopt=config.adopt_planner(TIMEZONE_KEY, machine.timezone),
             )
-
-
-def _adopt_planner(name: str, key: KeyValue | None, value: str) -> DriftPlanner:
-    """Return a function that plans to write `value` to the etcd key `name`, whose current entry is `key`."""
-    from nasclustergui.keyvalue.keys.plans import plan_save
-
-    return partial(plan_save, name.encode(), key, value.encode())
 
 
 def plan_set_timezone(node: str, zone: str, before: str, cluster: str) -> Plan:
@@ -224,51 +204,16 @@ def _version_drift(machines: Mapping[str, NodeSettings]) -> Iterator[Drift]:
             yield drift._replace(severity=Severity.INFO, repair_action=show)
 
 
-def _workgroup_drift(machines: Mapping[str, NodeSettings], key: KeyValue | None) -> Iterator[Drift]:
-    reason = _("Windows clients look for the node in a different workgroup.")
-    for node, machine in machines.items():
-        if key and machine.workgroup and machine.workgroup.upper() != key.text.upper():
-            yield Drift(
-                key=f"nodes/workgroup/{node}",
-                setting=_("Windows workgroup"),
-                node=node,
-                desired_value=key.text,
-                file_value=machine.workgroup,
-                explanation=reason,
-                enforce=partial(plan_set_workgroup, node, key.text),
-                adopt=_adopt_planner(WORKGROUP_KEY, key, machine.workgroup),
-            )
-
-
-def plan_set_workgroup(node: str, name: str, cluster: str) -> Plan:
-    """Plan a workgroup change. Raises InvalidInput if the name is not valid."""
-    from nasclustergui.keyvalue.keys.schema import require_valid_value
-
-    require_valid_value(WORKGROUP_KEY.encode(), name.encode())
-    title = _("Set the workgroup of {node} to {name}").format(node=node, name=name)
-    step = Step(
-        title=title,
-        node=node,
-        command=shell(_SET_WORKGROUP_SCRIPT, name),
-        driver="nodes",
-        risk=Risk.CAUTION,
-        undo_text=_("Undo: restore the previous file"),
-        undo=shell(_SET_WORKGROUP_SCRIPT, ""),
-    )
-    read_back = Command(("testparm", "-s", "--parameter-name=workgroup"))
-    description = _("Samba is configured with the workgroup {name}").format(name=name)
-    step = step.verified_by(command_succeeds(description, read_back, output=name))
-    text = _("Open files are unaffected.")
-    consequence = Consequence(Severity.INFO, _("Samba on {node} reloads its configuration").format(node=node), text)
-    undo = _("The previous file is kept as smb.conf.old.")
-    touches = (resource_path("node", node, "system"),)
-    return Plan(
-        title=title,
-        cluster=cluster,
-        steps=(step,),
-        consequences=(consequence,),
-        undo=undo,
-        touches=touches,
-        seconds=3.0,
-        icon="file-text",
-    )
+def _read_samba_drift(
+    session: Session, machines: Mapping[str, NodeSettings], config: CentralConfig, job: Job
+) -> Iterator[Drift]:
+    servers = {name: SambaIdentity(machine.workgroup) for name, machine in machines.items() if machine.workgroup}
+    if session.playback is None:  # Earlier recordings have only the workgroup.
+        names = [name for name, machine in machines.items() if machine.workgroup is not None]
+        for name, answer in gather({name: partial(read_identity, session.nodes[name]) for name in names}, job).items():
+            if isinstance(answer, NasError):
+                servers.pop(name, None)
+                yield not_compared_drift(f"Samba, {name}", answer)
+            else:
+                servers[name] = answer
+    yield from samba_drift(servers, config)

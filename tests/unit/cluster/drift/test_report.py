@@ -30,6 +30,8 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import NodeProfile, Profile
+from nasclustergui.core.store_kind import StoreKind
+from nasclustergui.keyvalue.central_config import CentralConfig
 from nasclustergui.recording.file import RecordingFile
 from nasclustergui.recording.metadata import recording_metadata
 from nasclustergui.recording.playback import Playback
@@ -174,7 +176,7 @@ def test_time_zones_are_compared_with_etcd_by_their_rules() -> None:
         "node2": NodeSettings("Etc/UTC", "u", "b"),
         "node3": NodeSettings("UTC", "u", "b"),
     }
-    found = list(node_settings._timezone_drift(nodes, berlin))
+    found = list(node_settings._timezone_drift(nodes, CentralConfig({TIMEZONE_KEY: berlin}, StoreKind.ETCD)))
     assert [(each.node, each.desired_value, each.running_value) for each in found] == [
         ("node2", "Europe/Berlin", "Etc/UTC"),
         ("node3", "Europe/Berlin", "UTC"),
@@ -185,10 +187,11 @@ def test_time_zones_are_compared_with_etcd_by_their_rules() -> None:
     assert command.argv[-1] == "Europe/Berlin"
     assert "timedatectl" not in str(command), "it may move the clock of a machine that others share"
     assert "Etc/UTC" in found[0].adopt("lab").steps[0].line
-    [alone] = node_settings._timezone_drift(nodes, None)
+    [alone] = node_settings._timezone_drift(nodes, CentralConfig({}, None))
     assert (alone.node, alone.desired_value) == ("node1", "Etc/UTC")
     [wrong] = node_settings._timezone_drift(
-        {"node1": NodeSettings("UTC", "u"), "node2": NodeSettings("X", "x")}, replace(berlin, value=b"../x")
+        {"node1": NodeSettings("UTC", "u"), "node2": NodeSettings("X", "x")},
+        CentralConfig({TIMEZONE_KEY: replace(berlin, value=b"../x")}, StoreKind.ETCD),
     )
     assert wrong.enforce
     with pytest.raises(InvalidInput):
