@@ -14,6 +14,7 @@ from nasclustergui.cluster.alerts.grouping import AlertGroup, group_problems
 from nasclustergui.cluster.discovery.findings import discovery_problems, dismissed_summary, unscanned_nodes
 from nasclustergui.cluster.membership.leave.spare import spare_node_suggestion
 from nasclustergui.cluster.nodes.machine.health import machine_problems
+from nasclustergui.cluster.smb_balancers import smb_balancer_problems
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.events import Action, Event, Problem, Severity, TimelineEventKind, Urgency
@@ -67,6 +68,7 @@ def find_problems(state: ClusterState) -> tuple[Problem, ...]:
         problems.extend(_mark_stale(subsystem.problems(subsystem_state, state.offline_nodes), subsystem.id, state))
     problems.extend(machine_problems(state))
     problems.extend(discovery_problems(state))
+    problems.extend(smb_balancer_problems(state))
     names = {"nodes": _("Nodes")} | {subsystem.id: subsystem.name for subsystem in subsystems()}
     problems.extend(
         _unreadable_problem(name, names[name], error, state.read_at.get(name)) for name, error in state.errors.items()

@@ -34,12 +34,14 @@ def preset(
 ) -> tuple[BalancerSpec, tuple[str, ...]]:
     """Return a preset with all nodes as servers, bound to `address`, and notes on its limitations.
 
+    The SMB preset uses only the share nodes, if the profile has any.
     If `state` is given and the service's port is in use on an HAProxy node, another port is proposed.
     """
     port, spec = PRESETS[kind]
+    share_nodes = [node for node in profile.nodes if kind == "smb" and node.name in profile.share.nodes]
     servers = tuple(
         ServerSpec(node.name, join_host_port(node.host, port), backup=kind == "smb" and index > 0)
-        for index, node in enumerate(profile.nodes)
+        for index, node in enumerate(share_nodes or profile.nodes)
     )
     spec = replace(spec, servers=servers, redispatch=True)
     if spec.path:
@@ -85,6 +87,10 @@ def _limitations(kind: str) -> tuple[str, ...]:
         "If an HAProxy node is also a backend server, choose a port that is free there, or bind the service "
         "to the node's own address."
     )
+    shares_note = _(
+        "Clustered shares need no load balancer: their floating addresses move between the nodes. "
+        "See the Shares page, or “nasclustergui share setup”."
+    )
     return {
         "web": (
             port_note,
@@ -95,6 +101,7 @@ def _limitations(kind: str) -> tuple[str, ...]:
             _("A request that is in progress when a node fails is not retried; the caller has to repeat it."),
         ),
         "smb": (
+            shares_note,
             port_note,
             _("All clients go to the first server, and the others are backups."),
             smb_locks_warning(),
@@ -102,10 +109,12 @@ def _limitations(kind: str) -> tuple[str, ...]:
             address_note,
         ),
         "nfs": (
+            shares_note,
             port_note,
             _("Only NFS 4 is supported: version 3 needs additional ports."),
             _("When a node fails, its clients continue on another one, which does not have their locks."),
             _("The kernel NFS server rejects the load balancer unless its exports have the “insecure” option."),
+            _("Exports of the Shares page cannot be mounted through a load balancer."),
             address_note,
         ),
     }[kind]

@@ -18,6 +18,7 @@ from nasclustergui.core.plan import Consequence, Plan
 from nasclustergui.core.units import count
 from nasclustergui.session.drains import reject_drained_nodes
 from nasclustergui.session.session import Session
+from nasclustergui.session.volume_users import with_affected_shares
 from nasclustergui.subsystems.gluster.brick_paths.model import (
     BrickPath,
     BrickPathState,
@@ -63,11 +64,12 @@ def run(session: Session, options: Namespace) -> Exit:
     match options.action:
         case "start":
             plan = plans.plan_start(volume, state, cluster, force=bool(options.force))
+            return run_plan_command(session, plan, options)
         case "stop":
             plan = plans.plan_stop(volume, state, cluster, run_query(session, read_connected_clients, volume))
         case _:
             plan = plans.plan_delete(volume, state, cluster, run_query(session, read_connected_clients, volume))
-    return run_plan_command(session, plan, options)
+    return run_plan_command(session, with_affected_shares(session, plan), options)
 
 
 def _plan_with_bricks(session: Session, options: Namespace) -> Plan:

@@ -29,7 +29,7 @@ def drifts(state: ShareState | None, _manager: object, cluster: Cluster, job: Jo
                 setting=CONFIG_FILE,
                 node=server.node,
                 explanation=_("The file was edited by hand, or the node missed a change."),
-                repair_action=Action("share.nfs.setup", label=_("Set up NFS…")),
+                repair_action=Action("share.nfs.setup", subject="", label=_("Set up NFS…")),
             )
     central = read_central_config(cluster, job)
     version = central.value(NFS_VERSION_KEY)

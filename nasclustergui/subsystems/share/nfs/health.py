@@ -25,8 +25,8 @@ def _server_problem(state: ShareState, server: NfsServer) -> Problem | None:
     missing = [export for export in state.nfs.exports if not server.serves(export)]
     fails_clients = any(state.addresses_on(node) or not state.nfs.serving_nodes(export) for export in missing)
     log = _("See /var/log/ganesha/ganesha.log on the node.")
-    repair = Action("share.nfs.setup", label=_("Set up NFS…"))
-    action = Action("share.nfs", label=_("Show"))
+    repair = Action("share.nfs.setup", subject="", label=_("Set up NFS…"))
+    action = Action("share.nfs", subject="", label=_("Show"))
     if server.error:
         title = _("The NFS server of {node} cannot be read")
         text = server.error

@@ -22,12 +22,8 @@ from nasclustergui.subsystems.share.nfs.servers import clustered_servers, requir
 from nasclustergui.subsystems.share.nfs.steps import TOUCHES, config_step
 from nasclustergui.subsystems.share.nfs.validation import validate_export
 from nasclustergui.subsystems.share.nfs.version import require_offered
+from nasclustergui.subsystems.share.volume_options import volume_options_consequence, volume_options_step
 
-# Without it, Ganesha does not notice changes that were made through another node.
-_INVALIDATES_CACHES = 'gluster volume info "$1" | grep -qx "features.cache-invalidation: on"'
-_PREPARE_VOLUME = f"""gluster volume info "$1" | grep -qx 'Status: Started' ||
-  {{ echo "$1 is not started." >&2; exit 1; }}
-{_INVALIDATES_CACHES} || gluster --mode=script volume set "$1" features.cache-invalidation on"""
 _CREATE_DIRECTORY = """set -e
 mountpoint "$1" >&2
 cd -P "$1"
@@ -48,7 +44,7 @@ def plan_create_export(state: ShareState, export: NfsExport, cluster: str) -> Pl
         (*config.exports, export),
         cluster,
         title=_("Create export {name}").format(name=export.name),
-        consequences=export_warnings(state, export),
+        consequences=(*export_warnings(state, export), volume_options_consequence(export.volume)),
         undo=_("Delete the export. Its files are kept."),
         risk=Risk.SAFE,
     )
@@ -121,10 +117,8 @@ def _plan_exports(
 def _volume_steps(state: ShareState, export: NfsExport, nodes: tuple[str, ...]) -> Iterator[Step]:
     """Prepare the volume. Ganesha does not use the mount, but the nodes tell from it that the volume is available."""
     volume = export.volume
-    title = _("Enable cache invalidation on volume {volume}").format(volume=volume)
-    prepare = replace(shell(_PREPARE_VOLUME, volume, timeout=150.0), lock="gluster")
-    is_enabled = command_succeeds(_("Cache invalidation is enabled"), shell(_INVALIDATES_CACHES, volume))
-    yield Step(title, nodes[0], prepare, "nodes").verified_by(is_enabled)
+    # Ganesha needs the same options as Samba. With write-behind, a client can read a file that is cut short.
+    yield volume_options_step(volume, nodes[0])
     root = mount_point(volume)
     mounted = {node.name for node in state.nodes if (mount := node.mount_of(root)) and mount.is_mounted}
     yield from mount_steps(volume, (node for node in nodes if node not in mounted))
