@@ -2,11 +2,15 @@
 
 import ctypes
 import os
-from collections.abc import Iterator
-from contextlib import contextmanager
+import time
+from collections.abc import Callable, Iterator, Sequence
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing, contextmanager
 from ctypes import byref, c_char_p, c_uint64, c_void_p
 from ctypes.util import find_library
+from typing import TypeVar
 
+T = TypeVar("T")
 TIMEOUT_MS = 60_000
 MAX_FILE_BYTES = 1 << 20
 WRITE_BYTES = 3000  # libnfs 4.0 cannot encode larger NFS 4 requests
@@ -81,3 +85,28 @@ class NfsClient:
             reason = (self._library.nfs_get_error(self._context) or b"").decode(errors="replace")
             raise OSError(-status, f"{function}: {reason}")
         return status
+
+
+def after_grace(request: Callable[[], T]) -> T:
+    """Repeat a request while the server is in its grace period, as a kernel's client would."""
+    deadline = time.monotonic() + 180
+    while True:
+        try:
+            return request()
+        except OSError as error:
+            if "NFS4ERR_GRACE" not in str(error) or time.monotonic() > deadline:
+                raise
+        time.sleep(1)
+
+
+def churn_concurrently(addresses: Sequence[str], export: str, rounds: int) -> None:
+    """Let an NFS 3 and an NFS 4 client for each address work in the same directory. Raises their first error."""
+
+    def work(address: str, version: int) -> None:
+        with closing(NfsClient(address, export, version=version)) as client:
+            for _round in range(rounds):
+                after_grace(lambda: client.churn(os.urandom(8).hex()))
+
+    with ThreadPoolExecutor(2 * len(addresses)) as pool:
+        for future in [pool.submit(work, address, version) for address in addresses for version in (3, 4)]:
+            future.result()

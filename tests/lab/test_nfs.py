@@ -1,0 +1,161 @@
+"""NFS exports on a CTDB cluster that was configured by hand, with libnfs as the client."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Iterator
+from contextlib import closing
+from pathlib import Path
+
+import pytest
+
+from nasclustergui.console.exit_codes import Exit
+from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE
+from tests.lab.backports import add_backports
+from tests.lab.cluster import Lab
+from tests.lab.docker_cli import CommandLine
+from tests.lab.netns import on_hub
+from tests.lab.nfs_client import NfsClient, after_grace, churn_concurrently
+from tests.lab.procs import wait_until
+from tests.lab.roots import NodeOS
+from tests.lab.services.shares import FLOATING_ADDRESSES, MOUNT_POINT, SMB_PASSWORD, SMB_USER, wait_for_ctdb
+from tests.lab.smb_cluster import floating_addresses_on, smbclient
+
+pytestmark = pytest.mark.lab
+LAB = {"nodes": 3, "disks": 1, "shares": True}
+ADDRESS = FLOATING_ADDRESSES[0]
+ALL_NODES = ["node1", "node2", "node3"]
+CREATE_TEAM = (
+    "share nfs create team --volume files --directory team --rw 10.77.0.0/24 --versions 3,4 --anonymous-uid 2001 --yes"
+)
+
+
+@pytest.fixture(scope="module")
+def run(cluster: Lab) -> Iterator[CommandLine]:
+    if cluster.spec.os == NodeOS.DEBIAN13:
+        add_backports(cluster)
+    command_line = CommandLine(cluster)
+    command_line("share nfs setup --yes")
+    command_line(CREATE_TEAM)
+    with on_hub(cluster.name):
+        yield command_line
+
+
+def wait_until_served(run: CommandLine, name: str, nodes: list[str] = ALL_NODES) -> None:
+    def serving_nodes() -> list[str]:
+        return next(export for export in run.data("share nfs list")["exports"] if export["name"] == name)["served_by"]
+
+    assert wait_until(lambda: serving_nodes() == nodes, 180, pause=2), run("share nfs list --json")
+
+
+def test_nfs_and_smb_see_the_same_files_on_every_node(cluster: Lab, run: CommandLine, tmp_path: Path) -> None:
+    file = tmp_path / "letter"
+    for text in ("first draft", "the second, longer draft"):
+        file.write_text(text)
+        assert smbclient(cluster, ADDRESS, f"put {file} letter").returncode == 0
+        for address, version in zip(FLOATING_ADDRESSES, (4, 4, 3), strict=True):
+            with closing(NfsClient(address, "/team", version=version)) as client:
+                assert after_grace(lambda: client.read("/letter")) == text.encode()
+    with closing(NfsClient(FLOATING_ADDRESSES[1], "/team")) as client:
+        client.write("/reply", b"thank you")
+    assert "thank you" in smbclient(cluster, ADDRESS, "get reply -").stdout
+    assert "already set up" in run("share nfs setup --yes --ensure")
+    assert "already exists" in run(f"{CREATE_TEAM} --ensure")
+    stop_plan = run("gluster volume stop files --dry-run")
+    assert all(text in stop_plan for text in ("SMB shares: team", "NFS exports: /team", "cluster lock"))
+
+
+def test_lock_excludes_a_client_of_another_node(cluster: Lab, run: CommandLine) -> None:
+    first, second = (NfsClient(cluster.address(n), "/team") for n in (1, 2))
+    with closing(first), closing(second):
+        after_grace(lambda: first.write("/ledger", b"0"))
+        after_grace(lambda: second.read("/ledger"))
+        with first.locked("/ledger"):
+            with pytest.raises(OSError, match="DENIED"), second.locked("/ledger"):
+                pass
+            print("SMB", smbclient(cluster, cluster.address(3), "open ledger; get ledger -"))
+
+
+def test_access_rules_apply_to_existing_mounts(cluster: Lab, run: CommandLine) -> None:
+    directory = "Büro [1]/it's; } #$(x)"
+    clients = "--rw 10.77.0.0/24,fd00:1::/64,2001:db8::5,10.0.0.0/8"
+    run(f"share nfs create odd --volume files --directory {shlex.quote(directory)} {clients} --yes")
+    with closing(NfsClient(ADDRESS, "/odd")) as root, closing(NfsClient(ADDRESS, "/odd", uid=3000)) as stranger:
+        after_grace(lambda: root.write("/squashed", b"x"))
+        assert cluster.exec(2, "stat", "-c", "%u", f"{MOUNT_POINT}/{directory}/squashed").stdout == "65534\n"
+        with pytest.raises(OSError, match="ACCESS"):
+            stranger.write("/denied", b"x")
+        with pytest.raises(OSError, match="ACCES"):
+            NfsClient(ADDRESS, "/odd", version=3)
+        run("share nfs edit odd --rw * --ro 10.77.0.1 --yes")
+        assert root.read("/squashed") == b"x"
+        with pytest.raises(OSError, match="ROFS"):
+            root.write("/denied", b"x")
+        run("share nfs edit odd --rw 192.0.2.0/24 --ro '' --yes")
+        with pytest.raises(OSError, match="ACCESS"):
+            root.read("/squashed")
+        with pytest.raises(OSError, match="NOENT"):
+            NfsClient(ADDRESS, "/odd")
+        run("share nfs delete odd --yes")
+        with pytest.raises(OSError, match="STALE"):
+            root.read("/squashed")
+    assert cluster.exec(1, "cat", f"{MOUNT_POINT}/{directory}/squashed").stdout == "x"
+
+
+@pytest.mark.long
+def test_concurrent_clients_get_no_error_and_crash_no_server(run: CommandLine) -> None:
+    churn_concurrently(FLOATING_ADDRESSES[:2], "/team", rounds=100)
+    assert [server["restarts"] for server in run.data("share nfs list")["servers"]] == [0, 0, 0]
+
+
+@pytest.mark.long
+def test_central_names_reach_the_running_samba(cluster: Lab, run: CommandLine) -> None:
+    sid = cluster.exec(1, "net", "getlocalsid").stdout.split()[-1]
+    run("drift --enforce nodes/netbios-name/node1 --yes")
+    cluster.exec(1, "net", "conf", "setparm", "global", "workgroup", "REGISTRY")
+    run("etcd put /cluster/config/smb/workgroup office --yes")
+    run("drift --enforce nodes/workgroup/node1 --yes")
+    for n in (1, 2, 3):
+        login = f"--user={SMB_USER}%{SMB_PASSWORD}"
+        answer = cluster.hub("rpcclient", login, "--command=lsaquery 5; lsaquery 3", cluster.address(n)).stdout
+        assert all(text in answer for text in ("NASLAB", sid, "OFFICE")), answer
+
+
+@pytest.mark.long
+def test_central_nfs_version_reaches_the_running_ganesha(cluster: Lab, run: CommandLine) -> None:
+    run("etcd put /cluster/config/nfs/version 3 --yes")
+    assert "team uses NFS 4" in run("drift --enforce share/nfs/version --yes", Exit.INVALID)
+    run("share nfs edit team --versions 3 --yes")
+    run("drift --enforce share/nfs/version --yes")
+    assert cluster.sh(2, "rpcinfo -t localhost nfs 4", check=False).returncode
+    run("etcd put /cluster/config/nfs/version 4.1 --yes")
+    run("drift --enforce share/nfs/version --yes")
+    cluster.sh(2, f"rpcinfo -t localhost nfs 4 && grep 'Minor_Versions = 0, 1;' {CONFIG_FILE}")
+    run("share nfs edit team --versions 3,4 --yes")
+
+
+@pytest.mark.long
+def test_crashed_server_restarts_and_loads_an_export_when_its_volume_returns(cluster: Lab, run: CommandLine) -> None:
+    cluster.sh(1, "gluster volume create spare node1:/bricks/d1/spare && gluster volume start spare")
+    run("share nfs create spare --volume spare --ro 10.77.0.1 --yes")
+    cluster.exec(1, "gluster", "--mode=script", "volume", "stop", "spare")
+    cluster.exec(2, "systemctl", "kill", "--signal=KILL", "nfs-ganesha")
+    wait_until_served(run, "team")
+    listing = run.data("share nfs list")
+    assert [server["restarts"] for server in listing["servers"]] == [0, 1, 0]
+    assert "node2" not in listing["exports"][-1]["served_by"]
+    run("share nfs create brief --volume files --ro 10.77.0.1 --yes")
+    run("share nfs delete brief --yes")
+    cluster.exec(1, "gluster", "volume", "start", "spare")
+    wait_until_served(run, "spare")
+    run("share nfs delete spare --yes")
+
+
+@pytest.mark.long
+def test_hung_server_loses_its_address_until_it_is_repaired(cluster: Lab, run: CommandLine) -> None:
+    cluster.exec(3, "systemctl", "kill", "--signal=STOP", "nfs-ganesha")
+    wait_until_served(run, "team", ["node1", "node2"])
+    assert wait_until(lambda: not floating_addresses_on(cluster, 3), 180, pause=1)
+    run("share nfs setup --yes --ensure")
+    wait_until_served(run, "team")
+    wait_for_ctdb(cluster.spec)
