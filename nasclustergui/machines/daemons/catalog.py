@@ -31,6 +31,7 @@ ETCD = ClusterService("etcd", "etcd", ("etcd",))
 # Each resource that is up has a kernel thread "drbd_w_RESOURCE"; "drbd0_worker" before DRBD 8.4.
 DRBD = ClusterService("drbd", "DRBD", ("drbd_w_*", "drbd0_worker", "drbd-reactor"))
 CTDB = ClusterService("ctdb", "CTDB", ("ctdbd",))
+NFS_GANESHA = ClusterService("nfs-ganesha", "NFS-Ganesha", ("ganesha.nfsd",))
 HAPROXY = ClusterService("haproxy", "HAProxy", ("haproxy", "hapee-lb"), stateless=True)
 KEEPALIVED = ClusterService("keepalived", "keepalived", ("keepalived",))
 DOCKER = ClusterService("docker", "Docker", ("dockerd",))
@@ -54,7 +55,7 @@ CATALOG = (
     CTDB,
     ClusterService("pacemaker", "Pacemaker", ("pacemakerd",)),
     ClusterService("corosync", "Corosync", ("corosync", "corosync-qnetd")),
-    ClusterService("nfs-ganesha", "NFS-Ganesha", ("ganesha.nfsd",)),
+    NFS_GANESHA,
     ClusterService("patroni", "Patroni", ("patroni",)),
     ClusterService("minio", "MinIO", ("minio",)),
     ClusterService("moosefs", "MooseFS", ("mfsmaster", "mfschunkserver")),

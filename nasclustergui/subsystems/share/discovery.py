@@ -9,7 +9,7 @@ from typing import TYPE_CHECKING
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import NodeService, with_service_nodes
-from nasclustergui.machines.daemons.catalog import CTDB, ClusterService
+from nasclustergui.machines.daemons.catalog import CTDB, NFS_GANESHA, ClusterService
 from nasclustergui.machines.daemons.coverage import DaemonInventory, Gap, missing_node_gap, unchecked_service_gap
 from nasclustergui.machines.daemons.detection import Detection, Neighbour, ProfileOffer, is_local
 from nasclustergui.machines.daemons.model import NodeDaemons
@@ -19,10 +19,11 @@ if TYPE_CHECKING:
     from nasclustergui.subsystems.share.model import ShareState
 
 SAMBA = ClusterService("samba", "Samba", ("smbd",))
-SERVICES = (CTDB, SAMBA)
+SERVICES = (CTDB, SAMBA, NFS_GANESHA)
 
 
 def find_gaps(state: ShareState | None, inventory: DaemonInventory) -> Iterator[Gap]:
+    yield from _ganesha_gaps(state, inventory)
     for node, daemons in inventory.nodes_running(CTDB):
         if any(daemon.in_container for daemon in daemons):
             yield unchecked_service_gap(
@@ -44,6 +45,14 @@ def find_gaps(state: ShareState | None, inventory: DaemonInventory) -> Iterator[
         for member, name in zip(members, names, strict=True):
             if not name:
                 yield missing_node_gap(CTDB, member.address, _("Its mounts and users cannot be checked."))
+
+
+def _ganesha_gaps(state: ShareState | None, inventory: DaemonInventory) -> Iterator[Gap]:
+    for node, daemons in inventory.nodes_running(NFS_GANESHA):
+        is_foreign = state is not None and state.nfs.server(node).has_foreign_server
+        if is_foreign or node not in inventory.profile.share.nodes or any(daemon.in_container for daemon in daemons):
+            reason = _("Only the exports of the Shares page are checked.")
+            yield unchecked_service_gap(NFS_GANESHA, node, reason, _("Check it with its own tools before a reboot."))
 
 
 def detect(node: SshNode, scan: NodeDaemons, job: Job) -> Detection:
@@ -69,9 +78,9 @@ def extend_profile(inventory: DaemonInventory, _detections: Mapping[str, Detecti
 
 
 def _unlisted_nodes(inventory: DaemonInventory) -> dict[str, ClusterService]:
-    """Return each unlisted node with the first of `SERVICES` that it runs outside a container."""
+    """Return each unlisted node with CTDB, or else Samba, if it runs that outside a container."""
     found: dict[str, ClusterService] = {}
-    for service in SERVICES:
+    for service in (CTDB, SAMBA):
         for node, daemons in inventory.nodes_running(service):
             if node not in inventory.profile.share.nodes and not all(daemon.in_container for daemon in daemons):
                 found.setdefault(node, service)

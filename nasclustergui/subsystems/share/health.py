@@ -8,6 +8,7 @@ from nasclustergui.core.events import Problem
 from nasclustergui.core.state_cache import cached_while_unchanged
 from nasclustergui.subsystems.share.ctdb.health import ctdb_problems
 from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.nfs.health import nfs_problems
 from nasclustergui.subsystems.share.smb.health import share_problems
 from nasclustergui.subsystems.share.users.health import account_problems
 
@@ -21,6 +22,7 @@ def _sorted_problems(state: ShareState) -> list[Problem]:
     found = [
         *ctdb_problems(state),
         *share_problems(state),
+        *nfs_problems(state),
         *account_problems(state),
     ]
     return sorted(found, key=lambda problem: -problem.severity)

@@ -8,6 +8,7 @@ from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.impact import Effect, FailureScenario, Harm
 from nasclustergui.subsystems.share.availability import healthy_nodes, serving_nodes
 from nasclustergui.subsystems.share.model import PublicAddress, ShareState
+from nasclustergui.subsystems.share.nfs.impact import nfs_impact
 from nasclustergui.subsystems.share.texts import connected_text, unsaved_files_text
 
 
@@ -16,11 +17,13 @@ def impact(state: ShareState, scenario: FailureScenario) -> Iterator[Effect]:
     yield from _share_effects(state, scenario)
     yield from _address_effects(state, scenario)
     yield from _session_effects(state, scenario)
+    yield from nfs_impact(state.nfs, scenario)
 
 
 def critical_node_sets(state: ShareState, losses: int) -> Iterator[frozenset[str]]:
     node_sets = {frozenset(serving_nodes(state, share)) for share in state.shares if share.is_cluster_wide}
     node_sets.update(possible_holders(state, address) for address in state.addresses)
+    node_sets.update(frozenset(state.nfs.serving_nodes(export)) for export in state.nfs.exports)
     return (nodes for nodes in node_sets if 0 < len(nodes) <= losses)
 
 

@@ -14,6 +14,8 @@ from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystem import Cluster, LifecycleEvent, LifecycleSteps
 from nasclustergui.subsystems.share.manager import ShareManager
 from nasclustergui.subsystems.share.model import DRIVER, CtdbFlag, ShareState
+from nasclustergui.subsystems.share.nfs.impact import pending_exports
+from nasclustergui.subsystems.share.nfs.membership import with_nfs_removal, with_nfs_setup
 from nasclustergui.subsystems.share.setup.membership import join_steps, leave_steps
 from nasclustergui.subsystems.share.setup.read import read_smb_facts
 
@@ -25,9 +27,11 @@ _IS_ENABLED = "ctdb nodestatus | grep '^pnn:' | grep -v DISABLED"
 
 def read_lifecycle_steps(cluster: Cluster, node: str, event: LifecycleEvent, job: Job) -> LifecycleSteps:
     if event is LifecycleEvent.JOIN:
-        return join_steps(read_smb_facts(cluster, job), node)
+        facts = read_smb_facts(cluster, job)
+        return with_nfs_setup(join_steps(facts, node), facts.state, cluster.nodes, job)
     if event is LifecycleEvent.LEAVE:
-        return leave_steps(read_smb_facts(cluster, job), node)
+        facts = read_smb_facts(cluster, job)
+        return with_nfs_removal(leave_steps(facts, node), facts.state, node)
     return LifecycleSteps()
 
 
@@ -81,6 +85,7 @@ def pending_recovery(
     was_healthy = _is_healthy(before, node) if before else current.is_clustered
     if was_healthy and (not _is_healthy(state, node) or (state.ctdb and state.ctdb.in_recovery)):
         yield "CTDB"
+    yield from pending_exports(state.nfs, node)
     if before and (earlier := before.node(node)):
         unmounted = {mount.path for mount in current.mounts if not mount.is_mounted}
         yield from (mount.path for mount in earlier.mounts if mount.is_mounted and mount.path in unmounted)

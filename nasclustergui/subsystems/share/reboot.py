@@ -12,6 +12,7 @@ from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.share.manager import ShareManager
 from nasclustergui.subsystems.share.model import ShareNode, ShareState
 from nasclustergui.subsystems.share.mounts import MOUNT_ROOT, mount_unit
+from nasclustergui.subsystems.share.nfs.impact import nfs_boot_effects
 
 # The arguments are the service's possible units, separated by spaces, and then the mount points.
 _MISSING_AT_BOOT = f"""
@@ -32,6 +33,7 @@ echo @end
 def check_reboot(
     state: ShareState, manager: ShareManager, cluster: Cluster, nodes: frozenset[str], job: Job
 ) -> Iterator[Effect]:
+    yield from nfs_boot_effects(state.nfs, nodes)
     for node in state.nodes:
         if node.name in nodes and (node.ctdb_running or node.smbd_running):
             command = shell(_MISSING_AT_BOOT, "ctdb" if node.ctdb_running else "smbd smb", *_needed_mounts(state, node))

@@ -23,6 +23,10 @@ def search_items(state: ShareState) -> Iterator[SearchItem]:
         category = _("SMB share")
         yield SearchItem(share.name, f"share.smb:{share.name}", icon="folder", category=category, keywords=share.path)
         yield _action(_("Edit…"), f"share.smb.edit:{share.name}", icon="pencil", subject=share.name, category=category)
+    yield _action(_("Create export…"), "share.nfs.create", icon="plus", subject="NFS", keywords="create new export")
+    yield _action(_("Set up NFS…"), "share.nfs.setup", icon="wrench", subject="NFS", keywords="set up install ganesha")
+    for export in state.nfs.exports:
+        yield SearchItem(export.path, f"share.nfs:{export.path}", icon="folder", category=_("NFS export"))
     for user in smb_users(state):
         category = _("SMB user")
         yield SearchItem(user.name, f"share.users:{user.name}", icon="user", category=category)

@@ -10,15 +10,13 @@ from PySide6.QtWidgets import QLineEdit, QSpinBox
 from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
-from nasclustergui.subsystems.share.manager import ShareManager
-from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.columns import squash_labels
 from nasclustergui.subsystems.share.nfs.model import NfsExport, Squash
 from nasclustergui.subsystems.share.nfs.plans import plan_change_export, plan_create_export
 from nasclustergui.subsystems.share.nfs.servers import require_config
 from nasclustergui.subsystems.share.nfs.setup import NfsSetupFacts, plan_setup_nfs, read_setup_facts
 from nasclustergui.subsystems.share.nfs.validation import MAX_ID, split_clients
-from nasclustergui.ui.dialogs.form import DialogContext
+from nasclustergui.subsystems.share.table import ShareDialogContext
 from nasclustergui.ui.plans.form import PlanForm
 from nasclustergui.ui.widgets.parts import combo, side_by_side
 
@@ -27,7 +25,7 @@ _VERSIONS = ((4,), (3, 4), (3,))
 
 
 class NfsSetupDialog(PlanForm):
-    def __init__(self, context: DialogContext[ShareState, ShareManager]) -> None:
+    def __init__(self, context: ShareDialogContext) -> None:
         description = _("NFS-Ganesha runs on every CTDB node, and clients mount from the floating addresses.")
         super().__init__(_("Set up NFS"), description, profile=context.profile, size=_SIZE, parent=context.parent)
         self._state = context.state
@@ -54,7 +52,7 @@ class NfsSetupDialog(PlanForm):
 class NfsExportDialog(PlanForm):
     """Edits the export `name`, or creates one."""
 
-    def __init__(self, context: DialogContext[ShareState, ShareManager], name: str = "") -> None:
+    def __init__(self, context: ShareDialogContext, name: str = "") -> None:
         config = require_config(context.state)
         export = config.export(name) if name else NfsExport(name="", volume="")
         title = _("Change export {name}").format(name=export.name) if name else _("Create export")
@@ -63,7 +61,7 @@ class NfsExportDialog(PlanForm):
         self._state = context.state
         self._initial = export
         self.name = QLineEdit(export.name)
-        volumes = sorted({mount.volume for node in context.state.nodes for mount in node.mounts})
+        volumes = sorted(volume.name for volume in context.state.volumes.values() if volume.is_started)
         self.volume = combo((volume, volume) for volume in ([export.volume] if name else volumes))
         self.directory = QLineEdit(export.directory, placeholderText=_("The whole volume"))
         for editor in (self.name, self.volume, self.directory):

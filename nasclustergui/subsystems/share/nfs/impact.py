@@ -12,16 +12,15 @@ from nasclustergui.subsystems.share.nfs.model import NfsState
 
 def nfs_impact(state: NfsState, scenario: FailureScenario) -> Iterator[Effect]:
     lost = [server for server in state.servers if server.node in scenario.nodes]
-    clustered = [server for server in lost if server.config]
-    unavailable = [f"{server.node}:{export.path}" for server in lost for export in server.foreign_exports]
-    if clustered:
-        unavailable += (
-            export.path for export in state.exports if set(state.serving_nodes(export)) <= scenario.offline_nodes
-        )
-    for path in unavailable:
-        title = _("NFS export {path} would be unavailable").format(path=path)
-        yield Effect(Harm.OUTAGE, title, _("No other node is known to take it over."))
-    if count := len({client for server in clustered for client in server.clients}):
+    unavailable = _("NFS export {path} would be unavailable")
+    for export in state.exports:
+        serving = set(state.serving_nodes(export))
+        if serving & scenario.nodes and serving <= scenario.offline_nodes:
+            yield Effect(Harm.OUTAGE, unavailable.format(path=export.path))
+    for server in lost:
+        for foreign in server.foreign_exports:  # No node could take it over, so this must not rule out every reboot.
+            yield Effect(Harm.DEGRADED, unavailable.format(path=f"{server.node}:{foreign.path}"))
+    if count := len({client for server in lost if server.config for client in server.clients}):
         title = ngettext("{n} NFS client would pause", "{n} NFS clients would pause", count)
         yield Effect(Harm.DEGRADED, title.format(n=count), failover_text())
 
@@ -32,8 +31,8 @@ def nfs_boot_effects(state: NfsState, nodes: Collection[str]) -> Iterator[Effect
             title = _("The NFS server of {node} cannot be read").format(node=server.node)
             yield Effect(Harm.UNKNOWN, title, server.error)
         elif server.config and not server.starts_at_boot:
-            title = _("NFS-Ganesha would not start on {node}").format(node=server.node)
-            yield Effect(Harm.UNKNOWN, title, todo=_("Run the setup again to complete it."))
+            title = _("{name} would not start again on {node}").format(name="NFS-Ganesha", node=server.node)
+            yield Effect(Harm.OUTAGE, title, todo=_("Run the setup again to complete it."))
 
 
 def pending_exports(state: NfsState, node: str) -> Iterator[str]:

@@ -7,7 +7,7 @@ from dataclasses import replace
 from typing import Any
 
 from nasclustergui.core.command import Command
-from nasclustergui.core.errors import AlreadyInEffect, NameTaken
+from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step, in_parallel
@@ -39,6 +39,9 @@ def plan_create_export(state: ShareState, export: NfsExport, cluster: str) -> Pl
     if existing := config.find_export(export.name):
         error = AlreadyInEffect if existing == replace(export, id=existing.id) else NameTaken
         raise error(_("Export {name} already exists.").format(name=export.name), field="name")
+    if export.volume not in state.volumes or not state.volumes[export.volume].is_started:
+        text = _("There is no started volume named “{volume}”.").format(volume=export.volume)
+        raise InvalidInput(text, field="volume")
     plan = _plan_exports(
         state,
         (*config.exports, export),
@@ -48,7 +51,8 @@ def plan_create_export(state: ShareState, export: NfsExport, cluster: str) -> Pl
         undo=_("Delete the export. Its files are kept."),
         risk=Risk.SAFE,
     )
-    return replace(plan, steps=(*_volume_steps(state, export, plan.nodes), *plan.steps))
+    steps = (*_volume_steps(state, export, plan.nodes), *plan.steps)
+    return replace(plan, steps=steps, touches=(*TOUCHES, f"gluster/{export.volume}/settings"))
 
 
 @replannable

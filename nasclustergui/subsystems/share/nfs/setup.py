@@ -28,7 +28,6 @@ from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.remote.node import Node
 from nasclustergui.subsystem import Cluster, LifecycleSteps
 from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.mounts import mount_steps
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, MOUNT_PORT, NFS_PORT, render_config
 from nasclustergui.subsystems.share.nfs.consequences import failover_note, overwrite_warnings
 from nasclustergui.subsystems.share.nfs.model import UNIT, NfsConfig, NfsServer
@@ -159,13 +158,10 @@ def read_join_steps(state: ShareState, node: Node, job: Job) -> LifecycleSteps:
     return LifecycleSteps(tuple(steps), tuple(_warnings(facts)))
 
 
-def leave_steps(state: ShareState, node: str) -> tuple[Step, ...]:
-    server = state.nfs.server(node)
-    if server.error or server.config is None:
-        return ()
+def removal_step(node: str) -> Step:
     paths = (*_files(), CONFIG_FILE)
     step = Step(_("Stop NFS-Ganesha and remove its exports"), node, shell(_REMOVE, UNIT, *paths), "nodes")
-    return (step.verified_by(unit_is_stopped(UNIT), files_are_deleted(*paths)),)
+    return step.verified_by(unit_is_stopped(UNIT), files_are_deleted(*paths))
 
 
 def _files() -> dict[str, str]:
@@ -185,8 +181,6 @@ def _node_steps(server: NfsServer, facts: NfsNodeFacts, config: NfsConfig, direc
     yield from firewall_steps(node, facts.firewall, _PORTS)
     is_incomplete = facts.needs_packages or not (facts.has_current_files and server.starts_at_boot and server.config)
     if is_incomplete:
-        for volume in dict.fromkeys(export.volume for export in config.exports):
-            yield from mount_steps(volume, [node])
         yield write_files_step(node, _("Write the unit and CTDB's event script for NFS"), _files())
         enable = Step(_("Start NFS-Ganesha at boot"), node, shell(_ENABLE, directory, _EVENT_SCRIPT, UNIT), "nodes")
         yield enable.verified_by(unit_is_enabled(UNIT))

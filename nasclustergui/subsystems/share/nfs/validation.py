@@ -9,11 +9,10 @@ from ipaddress import ip_network
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.share.mounts import LOCK_DIRECTORY
 from nasclustergui.subsystems.share.nfs.model import ALL_CLIENTS, NfsExport
+from nasclustergui.subsystems.share.smb.validation import validate_directory
 
 MAX_ID = 2**31 - 1  # Of users and groups
-_MAX_DIRECTORY_BYTES = 900
 
 
 def split_clients(text: str) -> tuple[str, ...]:
@@ -26,8 +25,8 @@ def validate_export(export: NfsExport) -> NfsExport:
     if not re.fullmatch(r"[A-Za-z0-9][A-Za-z0-9._-]{0,63}", name):
         text = _("An export's name has up to 64 letters (a to z), digits, dots, hyphens and underscores.")
         raise InvalidInput(text, field="name")
-    if not re.fullmatch(r"\w[\w-]*", export.volume, re.ASCII):
-        raise InvalidInput(_("Choose a volume."), field="volume")
+    directory = export.directory.strip("/")
+    validate_directory(directory)
     read_write = _parse_clients(export.read_write, field="read_write")
     read_only = _parse_clients(export.read_only, field="read_only")
     if not read_write and not read_only:
@@ -42,18 +41,11 @@ def validate_export(export: NfsExport) -> NfsExport:
     return replace(
         export,
         name=name,
-        directory=_parse_directory(export.directory),
+        directory=directory,
         read_write=read_write,
         read_only=read_only,
         versions=tuple(sorted(set(export.versions))),
     )
-
-
-def _parse_directory(text: str) -> str:
-    parts = [part for part in text.split("/") if part]
-    if not text.isprintable() or set(text) & set('"\\') or {".", "..", LOCK_DIRECTORY} & set(parts):
-        raise InvalidInput(_("This directory cannot be exported."), field="directory")
-    return "/".join(parts)
 
 
 def _parse_clients(clients: Iterable[str], field: str) -> tuple[str, ...]:

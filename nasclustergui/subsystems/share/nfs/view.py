@@ -6,42 +6,56 @@ from collections.abc import Sequence
 
 from PySide6.QtWidgets import QApplication
 
-from nasclustergui.core.i18n import _
+from nasclustergui.core.errors import NasError
+from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.share.manager import ShareManager
+from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.columns import ExportRow, export_columns, export_rows, mount_command
 from nasclustergui.subsystems.share.nfs.dialogs import NfsExportDialog, NfsSetupDialog
 from nasclustergui.subsystems.share.nfs.plans import plan_delete_export
+from nasclustergui.subsystems.share.table import SambaTable
 from nasclustergui.ui.jobs.background_reader import BackgroundReader
-from nasclustergui.ui.pages.section import build_table
-from nasclustergui.ui.tables.action_table import ActionTable, RowAction
-from nasclustergui.ui.tables.columns import build_rows
+from nasclustergui.ui.tables.action_table import RowAction
+from nasclustergui.ui.tables.columns import Column
 from nasclustergui.ui.widgets.buttons import Button, button
 
 
-class ExportsTable(ActionTable):
+class ExportsTable(SambaTable[ExportRow]):
+    title = N_("NFS exports")
+
     def __init__(self, reader: BackgroundReader[ShareManager], profile: Profile) -> None:
-        super().__init__(
-            reader=reader,
-            profile=profile,
-            loading_text=_("Loading exports…"),
-            tree=build_table(_("NFS exports"), export_columns()),
-            rows=lambda state, stale: build_rows(export_columns(), export_rows(state), lambda row: row.path, stale),
-            actions=(
-                RowAction("create", _("Create export…"), "plus", NfsExportDialog, kind="primary", table_wide=True),
-                RowAction("edit", _("Edit…"), "pencil", NfsExportDialog, applies_to=_is_managed),
-                RowAction("copy", _("Copy mount command"), "copy", applies_to=_is_managed, button=False),
-                RowAction("setup", _("Set up NFS…"), "wrench", NfsSetupDialog, table_wide=True, button=False),
-                RowAction("remove", _("Delete…"), "trash-2", plan_delete_export, applies_to=_is_managed, kind="danger"),
-            ),
-        )
+        super().__init__(reader, profile)
         self._setup_button = button(_("Set up NFS…"), "primary", on_click=lambda: self.press("setup"))
         self._create_button = button(_("Create export…"), "primary", on_click=lambda: self.press("create"))
         self.action_requested.connect(lambda _id, _row: QApplication.clipboard().setText(self.status_text()))
 
+    def columns(self, state: ShareState) -> list[Column[ExportRow]]:
+        return export_columns()
+
+    def items(self, state: ShareState) -> Sequence[ExportRow]:
+        return export_rows(state)
+
+    def item_key(self, item: ExportRow) -> str:
+        return item.path
+
+    def read_error(self, state: ShareState) -> NasError | None:
+        errors = [server.error for server in state.nfs.servers]
+        return NasError(errors[0]) if errors and all(errors) else None
+
+    def build_actions(self) -> list[RowAction]:
+        return [
+            RowAction("create", _("Create export…"), "plus", NfsExportDialog, kind="primary", table_wide=True),
+            RowAction("edit", _("Edit…"), "pencil", NfsExportDialog, applies_to=_is_managed),
+            RowAction("copy", _("Copy mount command"), "copy", applies_to=_is_managed, button=False),
+            RowAction("setup", _("Set up NFS…"), "wrench", NfsSetupDialog, table_wide=True, button=False),
+            RowAction("remove", _("Delete…"), "trash-2", plan_delete_export, applies_to=_is_managed, kind="danger"),
+        ]
+
     def status_text(self) -> str:
-        row = self.tree.current_row()
-        return mount_command(self.state, row.data.export) if row and _is_managed(row.data) else ""
+        config = self.state.nfs.config if self.state else None
+        export = config.find_export(self.tree.current_key()) if config else None
+        return mount_command(self.state, export) if export else ""
 
     def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
         text = _("An export lets Linux and macOS clients mount a volume or one of its directories.")
