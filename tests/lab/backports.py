@@ -20,7 +20,7 @@ def add_backports(lab: Lab) -> None:
     directory = roots.build_once(roots.cache_path("backports", (*roots.DEBIAN13_PACKAGES, *PACKAGES)), _build)
     archive = subprocess.check_output(["tar", "-c", "-C", directory, "."])
     for n in lab.spec.numbers:
-        subprocess.run(inside.ssh_command(lab.spec, n, ["sh", "-ec", _ADD_SOURCE]), input=archive, check=True)
+        subprocess.run(inside.node_command(lab.spec, n, ["sh", "-ec", _ADD_SOURCE]), input=archive, check=True)
         if not lab.spec.bare:
             lab.exec(n, "rm", "-f", "/etc/apt/sources.list")  # The mirror is outside the lab.
 
