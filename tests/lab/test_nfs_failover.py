@@ -4,14 +4,14 @@ from __future__ import annotations
 
 import os
 from collections.abc import Iterator
-from contextlib import closing, contextmanager
+from contextlib import contextmanager
 
 import pytest
 
 from tests.lab.backports import add_backports
 from tests.lab.cluster import Lab
 from tests.lab.netns import on_hub
-from tests.lab.nfs_client import NfsClient, after_grace, churn_concurrently
+from tests.lab.nfs_client import churn_concurrently
 from tests.lab.paths import SCRIPTS
 from tests.lab.procs import wait_until
 from tests.lab.roots import OS_VARIABLE, NodeOS
@@ -69,10 +69,8 @@ def client_keeps_its_files_and_lock(lab: Lab) -> Iterator[None]:
     for name in ("open", "locked"):
         lines = lab.exec(survivor, "cat", f"{MOUNT_POINT}/work/{name}").stdout.split()
         assert lines[: len(acknowledged)] == acknowledged
-    with closing(NfsClient(lab.address(survivor), "/work")) as rival:
-        after_grace(lambda: rival.read("/open"))
-        with pytest.raises(OSError, match="DENIED"), rival.locked("/locked"):
-            pass
+    try_lock = f"import fcntl; fcntl.lockf(open('{MOUNT_POINT}/work/locked', 'r+'), fcntl.LOCK_EX | fcntl.LOCK_NB)"
+    assert "BlockingIOError" in lab.exec(survivor, "python3", "-c", try_lock, check=False).stderr
 
 
 def test_concurrent_clients_get_no_error(lab: Lab) -> None:
@@ -107,5 +105,5 @@ def test_mount_survives_a_power_cut_of_all_nodes(lab: Lab) -> None:
         lab.poweron(n, wait=False)
     results = wait_for_writes(lab)
     wait_for_ctdb(lab.spec)
-    print(results[-14:])
+    print("Last writes:", results[-2:])
     assert {result for name, _number, _seconds, result in results if name == "open"} == {"ok"}

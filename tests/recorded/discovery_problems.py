@@ -10,6 +10,7 @@ from nasclustergui.core.profile import EtcdProfile
 from nasclustergui.machines.daemons.model import Daemon, NodeDaemons
 from nasclustergui.session.discovery import DiscoveryState, Dismissal
 from nasclustergui.session.state import ClusterState
+from nasclustergui.subsystems.balancer.model import BackendServer, Balancer, BalancerState
 from tests.recorded.states import having
 from tests.support import cluster_scenes
 
@@ -33,8 +34,19 @@ def without_etcd(state: ClusterState) -> ClusterState:
     return replace(having(state, etcd=None, scaling=None), profile=replace(state.profile, etcd=EtcdProfile()))
 
 
+def balanced_smb(*daemons: Daemon) -> ClusterState:
+    """Return a cluster whose load balancer spreads SMB clients over two nodes that run these daemons."""
+    servers = tuple(BackendServer(f"node{n}", address=f"10.20.0.1{n}:445", node=f"node{n}") for n in (1, 2))
+    balancer = Balancer("smb", "smb", ("10.20.0.100:445",), mode="tcp", servers=servers)
+    scan = NodeDaemons(daemons, ports=(445,))
+    return running(
+        having(cluster_scenes.healthy(), balancer=BalancerState(balancers=(balancer,))), node1=scan, node2=scan
+    )
+
+
 def troubles() -> Iterator[tuple[str, ClusterState]]:
     healthy = cluster_scenes.healthy()
     yield "Ceph runs unchecked", running(healthy, node4=(CEPH,))
     yield "etcd is not in the profile", running(without_etcd(healthy), node1=(ETCD,), node2=(ETCD,))
+    yield "SMB is balanced without CTDB", balanced_smb()
     yield "a node cannot be scanned", running(healthy, node1=NodeDaemons(error="node1: no answer within 15 s"))

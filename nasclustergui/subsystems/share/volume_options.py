@@ -55,6 +55,14 @@ def volume_options_step(volume: str, node: str) -> Step:
     return step.verified_by(command_succeeds(description, _command(_ARE_SET, volume, expected)))
 
 
+def no_quick_read_step(volume: str, node: str) -> Step:
+    """Return the step that keeps NFS-Ganesha from serving the old content of a small file that was just changed."""
+    options = {"performance.quick-read": "off"}
+    title = _("Turn off quick-read on volume {volume}").format(volume=volume)
+    step = Step(title, node, _command(_CHANGE_FUNCTION + 'change set "$volume" "$@"', volume, options), "nodes")
+    return step.verified_by(command_succeeds(_("quick-read is off"), _command(_ARE_SET, volume, options)))
+
+
 def with_options_undo(step: Step, volume: str, previous: Mapping[str, str], group_options: Iterable[str]) -> Step:
     """Let `volume_options_step` be undone, given the volume's options and the names of those in the group "samba"."""
     # In reverse, because later options of the group depend on earlier ones.

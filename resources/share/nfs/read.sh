@@ -7,7 +7,7 @@ if [ "$(cat /proc/fs/nfsd/threads 2>/dev/null || echo 0)" != 0 ]; then
 fi
 [ ! -f "$1" ] || echo "@config $(base64 -w 0 "$1")"
 if command -v ganesha.nfsd >/dev/null; then
-    systemctl show -p ActiveState -p UnitFileState -p NRestarts nfs-ganesha | sed 's/^/@/; s/=/ /'
+    systemctl show -p UnitFileState -p NRestarts nfs-ganesha | sed 's/^/@/; s/=/ /'
     [ -f "$1" ] || ! grep -Eiqs '^\s*(EXPORT\b|%include|%dir|%url)' /etc/ganesha/ganesha.conf || echo @foreign_config
     ganesha="busctl --timeout=$2 --json=short call org.ganesha.nfsd /org/ganesha/nfsd"
     if served=$($ganesha/ExportMgr org.ganesha.nfsd.exportmgr ShowExports); then

@@ -32,6 +32,10 @@ NFS_CORE_PARAM {{
     Enable_UDP = false;
     Allow_Set_Io_Flusher_Fail = true;
 }}
+# With cached directories, a listing fails or crashes the server if another node deletes a file meanwhile.
+MDCACHE {{
+    Dir_Chunk = 0;
+}}
 NFSv4 {{
     Minor_Versions = {minor_versions or "0"};
     Lease_Lifetime = {GRACE_SECONDS};

@@ -94,7 +94,6 @@ class NfsServer:
     error: str = ""
     config: NfsConfig | None = None
     config_text: str = ""
-    is_active: bool = False
     starts_at_boot: bool = False
     responds: bool = False
     in_grace: bool = False

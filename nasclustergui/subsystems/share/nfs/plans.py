@@ -22,7 +22,11 @@ from nasclustergui.subsystems.share.nfs.servers import clustered_servers, requir
 from nasclustergui.subsystems.share.nfs.steps import TOUCHES, config_step
 from nasclustergui.subsystems.share.nfs.validation import validate_export
 from nasclustergui.subsystems.share.nfs.version import require_offered
-from nasclustergui.subsystems.share.volume_options import volume_options_consequence, volume_options_step
+from nasclustergui.subsystems.share.volume_options import (
+    no_quick_read_step,
+    volume_options_consequence,
+    volume_options_step,
+)
 
 _CREATE_DIRECTORY = """set -e
 mountpoint "$1" >&2
@@ -123,6 +127,7 @@ def _volume_steps(state: ShareState, export: NfsExport, nodes: tuple[str, ...]) 
     volume = export.volume
     # Ganesha needs the same options as Samba. With write-behind, a client can read a file that is cut short.
     yield volume_options_step(volume, nodes[0])
+    yield no_quick_read_step(volume, nodes[0])
     root = mount_point(volume)
     mounted = {node.name for node in state.nodes if (mount := node.mount_of(root)) and mount.is_mounted}
     yield from mount_steps(volume, (node for node in nodes if node not in mounted))

@@ -58,7 +58,6 @@ def parse_server(node: str, result: Result) -> NfsServer:
         node=node,
         config=config,
         config_text=text,
-        is_active=tags.get("ActiveState") == ["active"],
         starts_at_boot=tags.get("UnitFileState") == ["enabled"],
         responds="responds" in tags,
         in_grace="grace" in tags,

@@ -1,0 +1,18 @@
+"""Example plans for NFS."""
+
+from collections.abc import Iterator
+from dataclasses import replace
+
+from nasclustergui.core.plan import Plan
+from nasclustergui.subsystems.share.nfs import plans
+from nasclustergui.subsystems.share.nfs.setup import plan_setup_nfs
+from nasclustergui.subsystems.share.nfs.version import plan_set_nfs_version
+from tests.support.nfs import BUILDS, NOT_SET_UP, SERVING, setup_facts
+
+
+def examples() -> Iterator[Plan]:
+    yield plan_setup_nfs(NOT_SET_UP, setup_facts(), "lab")
+    yield plans.plan_create_export(SERVING, replace(BUILDS, name="films", volume="media"), "lab")
+    yield plans.plan_change_export(SERVING, "builds", {"read_only": ()}, "lab")
+    yield plans.plan_delete_export(SERVING, "builds", "lab")
+    yield plan_set_nfs_version(SERVING, "4.1", "lab")

@@ -1,0 +1,45 @@
+"""States of a small office's NFS exports."""
+
+from dataclasses import replace
+from typing import Any
+
+from nasclustergui.machines.firewall.model import FirewallFacts
+from nasclustergui.machines.packages import PackageFacts, PackageManager
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.nfs.config import render_config
+from nasclustergui.subsystems.share.nfs.model import NfsConfig, NfsExport, NfsServer, NfsState
+from nasclustergui.subsystems.share.nfs.setup import PACKAGES, NfsNodeFacts, NfsSetupFacts
+from tests.support.shares import NODES, OFFICE
+
+BUILDS = NfsExport("builds", "files", "builds", read_write=("10.20.0.0/24",), read_only=("10.20.0.57",), id=1)
+CONFIG = NfsConfig((BUILDS,), revision=1)
+NOT_SET_UP = replace(OFFICE, nfs=NfsState(tuple(map(NfsServer, NODES))))
+
+
+def with_servers(state: ShareState, *nodes: str, **changes: Any) -> ShareState:
+    servers = (replace(server, **changes) if server.node in nodes else server for server in state.nfs.servers)
+    return replace(state, nfs=NfsState(tuple(servers)))
+
+
+def setup_facts(codename: str = "trixie", release: str = "6.5-5") -> NfsSetupFacts:
+    packages = PackageFacts(PackageManager.APT, dict.fromkeys(PACKAGES, release))
+    return NfsSetupFacts(tuple(NfsNodeFacts(node, packages, FirewallFacts(), codename) for node in NODES))
+
+
+SERVING = with_servers(
+    NOT_SET_UP,
+    *NODES,
+    config=CONFIG,
+    config_text=render_config(CONFIG),
+    starts_at_boot=True,
+    responds=True,
+    served_ids=(1,),
+)
+# Each state by the title of its problem.
+TROUBLES = {
+    "The NFS server of node2 cannot be read": with_servers(SERVING, "node2", error="No route.", responds=False),
+    "node2 does not have the current NFS exports": with_servers(SERVING, "node2", config=None),
+    "NFS-Ganesha on node2 does not respond": with_servers(SERVING, "node2", responds=False),
+    "node2 does not serve all NFS exports": with_servers(SERVING, "node2", served_ids=()),
+    "NFS-Ganesha on node2 was restarted after 2 crashes": with_servers(SERVING, "node2", restarts=2),
+}
