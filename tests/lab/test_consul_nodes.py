@@ -63,10 +63,8 @@ def window(cluster: Lab) -> Iterator[FullWindow]:
             opened.close()
 
 
-def cli(
-    lab: Lab, words: str, *command: str, profile: Path | None = None, token: str = MANAGEMENT_TOKEN, status: int = 0
-) -> str:
-    program = ("env", f"{TOKEN_VARIABLE}={token}", sys.executable, "-m", "nasclustergui")
+def cli(lab: Lab, words: str, *command: str, profile: Path | None = None, status: int = 0) -> str:
+    program = ("env", f"{TOKEN_VARIABLE}={MANAGEMENT_TOKEN}", sys.executable, "-m", "nasclustergui")
     arguments = (*words.split(), "--cluster", str(profile or lab.profile_path), *command)
     done = lab.hub(*program, *arguments, check=False, timeout=300)
     assert done.returncode == status, done.stdout + done.stderr
@@ -204,7 +202,10 @@ def test_scaling_survives_the_loss_of_its_leader(cluster: Lab, session: Session)
 @pytest.mark.long
 def test_dead_and_running_nodes_are_removed(cluster: Lab) -> None:
     assert wait_until(lambda: "node3" not in registered_roles(cluster), 90, pause=2.0)
+    swarm_nodes = "docker node ls --format '{{.Hostname}} {{.Status}}'"
+    assert wait_until(lambda: "node3 Down" in cluster.sh(1, swarm_nodes).stdout, 90, pause=1.0)
     cli(cluster, "node remove node3 --yes --confirm node3")
+    assert "node3" not in cluster.sh(1, swarm_nodes).stdout
     cli(cluster, "node drain node2 --yes")
     assert "already being drained" in cli(cluster, "node drain node2 --yes --ensure")
     cli(cluster, "node undrain node2 --yes")

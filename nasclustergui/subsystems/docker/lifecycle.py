@@ -23,7 +23,7 @@ def lifecycle_steps(state: DockerState, node: str, event: LifecycleEvent) -> Lif
         not state.swarm_id
         or (member is None) != (event == LifecycleEvent.JOIN)  # only a non-member can join; the rest need a member
         or engine is None
-        or engine.docker_missing
+        or (engine.docker_missing and event != LifecycleEvent.LEAVE)  # a dead member may never have been seen running
     ):
         return LifecycleSteps()
     try:
