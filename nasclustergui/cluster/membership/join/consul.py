@@ -101,3 +101,12 @@ def login_removal_steps(facts: JoinFacts) -> tuple[Step, ...]:
     if facts.consul is None:
         return ()
     return (heartbeat.delete_consul_login_step(facts.name), *revoke_steps(facts.consul))
+
+
+def unrevoked_token_warnings(facts: JoinFacts) -> tuple[Consequence, ...]:
+    """Warn if a removal cannot delete the node's token."""
+    consul = facts.consul
+    if consul is None or consul.acl is not None or not (needs_token(consul) or consul.error):
+        return ()
+    title = _("Any Consul token of {node} stays valid").format(node=facts.name)
+    return (Consequence(Severity.WARN, title, _("The tokens cannot be listed, so delete it in Consul yourself.")),)

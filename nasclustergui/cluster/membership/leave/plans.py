@@ -12,6 +12,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from urllib.parse import urlsplit
 
+from nasclustergui.cluster.membership.join.consul import unrevoked_token_warnings
 from nasclustergui.cluster.membership.join.model import JoinFacts
 from nasclustergui.cluster.membership.join.plans import plan_undo_join
 from nasclustergui.cluster.membership.leave.bricks import (
@@ -221,6 +222,7 @@ def _without_bricks(facts: NodeRemovalFacts) -> GlusterState:
 
 def _leftover_consequences(facts: NodeRemovalFacts) -> Iterator[Consequence]:
     """Yield what remains on the machine after its removal."""
+    yield from unrevoked_token_warnings(facts.join_facts)
     if facts.is_dead:
         text = _(
             "Its cluster services and heartbeat would start again. Wipe it before reconnecting it, ideally by "

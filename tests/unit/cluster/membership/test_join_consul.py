@@ -9,7 +9,7 @@ from typing import Any
 import pytest
 
 from nasclustergui.cluster.membership.join.model import JoinFacts
-from nasclustergui.cluster.membership.join.plans import missing_parts, plan_heartbeat, plan_join
+from nasclustergui.cluster.membership.join.plans import missing_parts, plan_heartbeat, plan_join, plan_undo_join
 from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.profile import ConsulProfile, NodeRole
@@ -87,3 +87,8 @@ def test_policy_names_are_valid_and_distinct() -> None:
     names = {policy_name("dc1", node) for node in ("nas.a", "nas_a", "n" * 200, "n" * 201)}
     assert len(names) == 4
     assert all(re.fullmatch(r"[\w-]{1,128}", name) for name in names)
+
+
+def test_token_that_cannot_be_deleted_is_pointed_out() -> None:
+    plan = plan_undo_join(consul_inspection(acl=None), "lab")
+    assert plan.consequences[0].title == "Any Consul token of node5 stays valid"
