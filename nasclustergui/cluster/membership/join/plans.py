@@ -421,9 +421,11 @@ def heartbeat_removal_steps(facts: JoinFacts) -> tuple[Step, ...]:
     ) == etcd_registration.heartbeat_user(facts.name)
     # `etcd_users` is the pair (user names, role names)
     user_exists = facts.etcd_users is not None and etcd_registration.heartbeat_user(facts.name) in facts.etcd_users[0]
+    stop, delete_files = heartbeat.removal_steps(facts.name, facts.store or StoreKind.ETCD)
     return (
-        *heartbeat.removal_steps(facts.name, facts.store or StoreKind.ETCD),
+        stop,
         *consul_heartbeat.login_removal_steps(facts),
+        delete_files,  # also removes the settings' folder, which is empty by now
         *((etcd_registration.delete_user_step(facts.name),) if has_own_user and user_exists else ()),
     )
 
