@@ -12,7 +12,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather
 from nasclustergui.core.profile import NodeService, with_service_nodes
 from nasclustergui.core.resources import compact_script
-from nasclustergui.core.store_kind import cluster_store
+from nasclustergui.keyvalue.central_config import NETBIOS_NAME_KEY, WORKGROUP_KEY, read_central_config
 from nasclustergui.machines.addresses import permanent_addresses
 from nasclustergui.machines.firewall.facts import read_firewall
 from nasclustergui.machines.packages import read_packages
@@ -33,7 +33,6 @@ from nasclustergui.subsystems.share.setup.model import (
 )
 
 Tags = Mapping[str, Sequence[str]]
-_CENTRAL_PREFIX = "/cluster/config/smb/"
 _SSH_ADDRESS = replace(shell('set -- $SSH_CONNECTION; echo "$3"'), root=False)  # sudo would hide the variable
 _VFS_PACKAGE = "samba-vfs-glusterfs"
 _OLDER_VFS_PACKAGES = {"debian-12": "samba-vfs-modules", "ubuntu-24.04": "samba-vfs-modules-extra"}
@@ -44,15 +43,12 @@ def read_facts_for_plan(session: Session, job: Job) -> SmbSetupFacts:
     if session.profile.recording_notice:
         raise InvalidInput(session.profile.recording_notice)
     session.plan_input_readers[SmbSetupFacts] = lambda _old, replanner: read_facts_for_plan(session, replanner.job)
-    facts = read_smb_facts(session, job)
-    if cluster_store(session.profile) is None:
-        return facts
-
-    def central_value(key: str) -> str:
-        entry = session.key_value_store().get(_CENTRAL_PREFIX + key, job=job)
-        return entry.text.strip() if entry else ""
-
-    return replace(facts, central_name=central_value("netbios_name"), central_workgroup=central_value("workgroup"))
+    central = read_central_config(session, job)
+    return replace(
+        read_smb_facts(session, job),
+        central_name=central.value(NETBIOS_NAME_KEY).strip(),
+        central_workgroup=central.value(WORKGROUP_KEY).strip(),
+    )
 
 
 def read_smb_facts(cluster: Cluster, job: Job) -> SmbSetupFacts:
