@@ -1,6 +1,7 @@
 """An NFS client for lab tests, based on libnfs. It must be used in the hub's network namespace."""
 
 import ctypes
+import errno
 import os
 import time
 from collections.abc import Callable, Iterator, Sequence
@@ -11,6 +12,7 @@ from ctypes.util import find_library
 from typing import TypeVar
 
 T = TypeVar("T")
+NFS4_F_TLOCK = 1
 TIMEOUT_MS = 60_000
 MAX_FILE_BYTES = 1 << 20
 WRITE_BYTES = 3000  # libnfs 4.0 cannot encode larger NFS 4 requests
@@ -52,22 +54,23 @@ class NfsClient:
             size = self._call("read", handle, c_uint64(MAX_FILE_BYTES), buffer)
         return buffer.raw[:size]
 
-    @contextmanager
-    def locked(self, path: str) -> Iterator[None]:
-        """Hold an exclusive lock on the first byte of a file, without waiting for it."""
-        try_lock, unlock = 1, 2  # enum nfs4_lock_op
-        with self._opened(path, os.O_RDWR) as handle:
-            self._call("lockf", handle, try_lock, c_uint64(1))
-            yield
-            self._call("lockf", handle, unlock, c_uint64(1))
+    def lock(self, path: str) -> None:
+        """Lock the first byte of a file without waiting. The lock lasts until the client's lease ends."""
+        handle = c_void_p()
+        self._call("open", path.encode(), os.O_RDWR, byref(handle))
+        self._call("lockf", handle, NFS4_F_TLOCK, c_uint64(1))
 
     def churn(self, name: str) -> None:
         """Create, list, rename, read and delete a file, which makes the server allocate and release its handles."""
         content = os.urandom(2 * WRITE_BYTES)
         self.write(f"/{name}.new", content)
         directory = c_void_p()
-        self._call("opendir", b"/", byref(directory))
-        self._library.nfs_closedir(self._context, directory)
+        try:
+            self._call("opendir", b"/", byref(directory))
+            self._library.nfs_closedir(self._context, directory)
+        except OSError as error:
+            if error.errno != errno.EINVAL:  # A known limit of Ganesha while other clients change the directory
+                raise
         self._call("rename", f"/{name}.new".encode(), f"/{name}".encode())
         assert self.read(f"/{name}") == content
         self._call("unlink", f"/{name}".encode())

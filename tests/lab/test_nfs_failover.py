@@ -73,7 +73,7 @@ def client_keeps_its_files_and_lock(lab: Lab) -> Iterator[None]:
     assert "BlockingIOError" in lab.exec(survivor, "python3", "-c", try_lock, check=False).stderr
 
 
-def test_concurrent_clients_get_no_error(lab: Lab) -> None:
+def test_concurrent_clients_read_their_data_and_crash_no_server(lab: Lab) -> None:
     churn_concurrently(FLOATING_ADDRESSES[:2], "/work", rounds=50)
     assert {lab.exec(n, "systemctl", "show", "-P", "NRestarts", "nfs-ganesha").stdout for n in SERVERS} == {"0\n"}
 

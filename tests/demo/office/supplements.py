@@ -23,12 +23,16 @@ from nasclustergui.subsystems.k3s.recording import DetailSource, record_detail
 from nasclustergui.subsystems.k3s.redaction import redact
 from nasclustergui.subsystems.k3s.subsystem import K3S
 from nasclustergui.subsystems.k3s.workloads.read import read_history
+from nasclustergui.subsystems.share.subsystem import SHARE
+from tests.demo.office.setup import PROJECTS
 from tests.lab.cluster import Lab
 from tests.lab.drbd_pair import WAIT_SECONDS, create_pair
 from tests.lab.netns import on_hub
 from tests.lab.services.ceph import add_sample_data
 from tests.lab.services.consul import add_sample_services
 from tests.lab.services.k3s import create_sample_workloads
+from tests.lab.services.shares import FLOATING_ADDRESSES, SMB_PASSWORD, VOLUME
+from tests.lab.smb_cluster import run_app
 from tests.tools.stale_labs import process_lab_name
 
 NO_OTHER_SERVICES: dict[str, Any] = {"disks": 0, "etcd": False, "agent": False, "peer": False}
@@ -87,6 +91,31 @@ def _read_k3s(session: Session, job: Job) -> None:
         record_detail(recorder, DetailSource.LOGS, pod.ref, lines)
 
 
+def _fill_shares(lab: Lab) -> None:
+    """Share directories of a volume that has the name of the office's."""
+    bricks = [f"node{n}:/bricks/d1/{PROJECTS}" for n in lab.spec.numbers]
+    lab.exec(1, "gluster", "volume", "create", PROJECTS, "replica", "3", *bricks)
+    lab.exec(1, "gluster", "volume", "start", PROJECTS)
+    for action in ("stop", "delete"):
+        lab.exec(1, "gluster", "--mode=script", "volume", action, VOLUME)
+    password_file = lab.paths.root / "smb-password"
+    password_file.write_text(SMB_PASSWORD)
+    for line in (
+        f"setup --volume {PROJECTS} --address {','.join(FLOATING_ADDRESSES)} --netbios-name NAS --workgroup OFFICE",
+        f"user add anna --password-file {password_file}",
+        f"user add ben --password-file {password_file}",
+        f"create town-hall {PROJECTS} --user anna --reader ben --recycle-bin",
+        f"create templates {PROJECTS}",
+        "nfs setup",
+        f"nfs create website --volume {PROJECTS} --directory bakery-website --rw 10.77.0.40 --ro 10.77.0.0/24",
+    ):
+        run_app(lab, "share", *line.split(), "--yes")
+
+
+def _read_shares(session: Session, job: Job) -> None:
+    session.of(SHARE).read(job)
+
+
 # None of them uses the fourth node, which the office scenario powers off.
 SUPPLEMENTS = {
     "ceph": Supplement({"nodes": 3, "ceph": 3}, fill=lambda lab: add_sample_data(lab.spec), read=_read_ceph),
@@ -97,6 +126,9 @@ SUPPLEMENTS = {
     ),
     "drbd": Supplement({"nodes": 0, "guests": 2}, fill=_fill_drbd, read=_read_drbd),
     "k3s": Supplement({"nodes": 3, "k3s": 3}, fill=lambda lab: create_sample_workloads(lab.spec), read=_read_k3s),
+    "share": Supplement(
+        {"nodes": 3, "disks": 1, "peer": True, "shares_installed": True}, fill=_fill_shares, read=_read_shares
+    ),
 }
 
 

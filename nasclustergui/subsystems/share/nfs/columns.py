@@ -74,7 +74,10 @@ def export_columns() -> list[Column[ExportRow]]:
 
 
 def mount_command(state: ShareState, export: NfsExport) -> str:
-    """Return the command for a Linux client, or "" if no floating address is known."""
+    """Return the command for a Linux client, or "" if no floating address is known.
+
+    All clients of an export get the same address, so that they see each other's locks.
+    """
     if not state.addresses:
         return ""
     address = state.addresses[export.id % len(state.addresses)].address

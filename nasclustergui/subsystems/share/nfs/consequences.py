@@ -55,6 +55,9 @@ def export_warnings(state: ShareState, export: NfsExport) -> Iterator[Consequenc
             "at the same time."
         )
         yield Consequence(Severity.WARN, title, text)
+    if export.read_write and 4 in export.versions:  # Ganesha 4.3 releases each lock on the bricks at once.
+        title = _("Clients that lock the same files must mount from the same address")
+        yield Consequence(Severity.INFO, title, _("A lock may not reach the other nodes or SMB."))
     if 3 in export.versions:
         yield Consequence(Severity.INFO, _("NFS 3 clients cannot lock files, and must mount with “nolock”"))
 

@@ -1,0 +1,35 @@
+"""The tab of NFS exports, fed with states."""
+
+from pathlib import Path
+
+from PySide6.QtCore import QSize
+from PySide6.QtWidgets import QApplication
+from pytestqt.qtbot import QtBot
+
+from nasclustergui.subsystems.share.nfs.model import ForeignExport
+from nasclustergui.subsystems.share.page.page import SharesPage
+from tests.gui.page_pictures import save_screenshot, show_with_header
+from tests.support.nfs import NOT_SET_UP, SERVING, with_servers
+from tests.support.shares import PROFILE
+
+
+def test_exports_are_listed_and_edited(qtbot: QtBot, output: Path) -> None:
+    page = SharesPage(PROFILE)
+    page.set_state(NOT_SET_UP)
+    window = show_with_header(page, "Shares", qtbot, QSize(1142, 420))
+    table = page.tables["nfs"]
+    page.run_action("share.nfs")
+    assert table.stack.showing == "empty"
+    page.set_state(with_servers(SERVING, "node3", foreign_exports=(ForeignExport("/scans"),)))
+    page.run_action("share.nfs:node3:/scans")
+    assert not table.press("remove")
+    page.run_action("share.nfs.copy:/builds")
+    assert QApplication.clipboard().text() == "mount -t nfs -o hard,vers=4 10.20.0.202:/builds /mnt"
+    save_screenshot(window, output / "nfs-exports.png")
+    table.press("edit")
+    assert not table.dialog.review_button.isEnabled()
+    table.dialog.read_only.setText("*")
+    assert table.dialog.plan.recipe.args[2] == {"read_only": ("*",)}
+    save_screenshot(table.dialog, output / "nfs-export-dialog.png")
+    table.dialog.reject()
+    window.close()
