@@ -56,6 +56,7 @@ nav:
           - user/storage/ceph-operations.md
       - Client access:
           - user/client-access/clustered-smb.md
+          - user/client-access/nfs.md
           - user/client-access/clients.md
           - user/client-access/load-balancers.md
       - Containers:
@@ -141,6 +142,7 @@ nav:
           - de/storage/ceph-operations.md
       - Client-Zugriff:
           - de/client-access/clustered-smb.md
+          - de/client-access/nfs.md
           - de/client-access/clients.md
           - de/client-access/load-balancers.md
       - Container:
@@ -210,6 +212,7 @@ nav:
           - design/docker.md
           - design/drbd.md
           - design/smb-cluster.md
+          - design/nfs.md
           - design/etcd.md
           - design/key-value.md
           - design/gluster-facts.md

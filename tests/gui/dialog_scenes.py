@@ -73,6 +73,7 @@ from tests.support.disk_surveys import disk_output, survey_of
 from tests.support.drbd_dialogs import drbd_operation_dialogs
 from tests.support.grafana_states import grafana_facts
 from tests.support.k3s_dialogs import k3s_dialogs
+from tests.support.nfs_dialogs import nfs_dialogs
 from tests.support.smb_setup_dialog import smb_setup_dialog
 
 FINGERPRINT = "SHA256:YQm0VrXhAGLZ0c7b9xkKfD2QpJ4sN6tRuW8yE1iO3{:02}"
@@ -133,6 +134,7 @@ def unreachable_dialogs(opener: ClusterOpener, folder: Path) -> Iterator[QDialog
     yield from setup_wizards(window, opener.jobs)
     yield from docker_dialogs(window, opener.jobs)
     yield smb_setup_dialog(window)
+    yield from nfs_dialogs(window)
     yield from drbd_operation_dialogs(window)
     yield from ceph_dialogs(window)
     yield from consul_dialogs(window)

@@ -35,7 +35,7 @@ from tests.recorded import (
 )
 from tests.recorded.pools import GIB, peer, state, task, volume, with_bricks
 from tests.recorded.states import having
-from tests.support import cluster_scenes, k3s, monitoring_states, scaling_states
+from tests.support import cluster_scenes, k3s, monitoring_states, nfs, scaling_states
 
 DOWN = {"online": False}
 TWO_SETS = volume(VolumeType.REPLICATE, (1, 2, 3, 2, 3, 4), size=3)
@@ -49,6 +49,7 @@ def troubles() -> Iterator[tuple[str, ClusterState]]:
     yield from _volumes()
     yield from _peers()
     yield from _etcd()
+    yield from nfs.troubles()
     yield from drbd_states.troubles()
     yield from discovery_problems.troubles()
     for description, balancers in balancer_troubles.TROUBLES.items():

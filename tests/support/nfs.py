@@ -1,15 +1,19 @@
 """States of a small office's NFS exports."""
 
+from collections.abc import Iterator
 from dataclasses import replace
 from typing import Any
 
 from nasclustergui.machines.firewall.model import FirewallFacts
 from nasclustergui.machines.packages import PackageFacts, PackageManager
+from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.config import render_config
 from nasclustergui.subsystems.share.nfs.model import NfsConfig, NfsExport, NfsServer, NfsState
 from nasclustergui.subsystems.share.nfs.setup import PACKAGES, NfsNodeFacts, NfsSetupFacts
-from tests.support.shares import NODES, OFFICE
+from tests.recorded.states import having
+from tests.support import cluster_scenes
+from tests.support.shares import NODES, OFFICE, PROFILE
 
 BUILDS = NfsExport("builds", "files", "builds", read_write=("10.20.0.0/24",), read_only=("10.20.0.57",), id=1)
 CONFIG = NfsConfig((BUILDS,), revision=1)
@@ -43,3 +47,8 @@ TROUBLES = {
     "node2 does not serve all NFS exports": with_servers(SERVING, "node2", served_ids=()),
     "NFS-Ganesha on node2 was restarted after 2 crashes": with_servers(SERVING, "node2", restarts=2),
 }
+
+
+def troubles() -> Iterator[tuple[str, ClusterState]]:
+    cluster = replace(cluster_scenes.healthy(), profile=PROFILE)
+    return ((title, having(cluster, share=state)) for title, state in TROUBLES.items())

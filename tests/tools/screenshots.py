@@ -77,6 +77,7 @@ SOURCES = {
     "roles-promote": "lab-roles-promote",
     "roles-refused": "lab-roles-refused",
     "scaling": "scaling",
+    "nfs-exports": "nfs-exports",
     "smb-setup": "smb-setup",
     "snapshots": "lab-snapshots-scheduled",
     "snapshots-restore": "lab-snapshots-restore",

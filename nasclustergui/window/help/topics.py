@@ -84,6 +84,7 @@ MODULE_TOPICS = {
     "subsystems.monitoring.page.receivers": "receivers",
     "subsystems.monitoring.dialogs.rules": "alerts#alert-rules",
     "subsystems.scaling": "scaling",
+    "subsystems.share.nfs": "nfs",
     "subsystems.share.setup": "clustered-smb",
     "subsystems.terminal": "terminal",
     "ui.dialogs.errors": "troubleshooting",

@@ -36,7 +36,14 @@ start_grace() {
     for clients in "$shared"/nfs/*/v4recov/node1 "$shared"/nfs/*/v4old/node1; do
         cp -r "$clients/." $others
     done
+    find "$shared"/nfs/*/released -maxdepth 0 -mmin -2 -exec cp -rT {} $others \;
     [ -z "$(ls $others)" ] || ganesha /org/ganesha/nfsd/admin org.ganesha.nfsd.admin grace s 4:2
+}
+
+# A restart drops the marks without which release 9 lets no client reclaim its locks.
+save_clients() {
+    rm -rf $recovery/released
+    cp -r $recovery/v4recov/node1 $recovery/released
 }
 
 # Ganesha skips an export whose volume is unavailable, and does not try again.
@@ -80,11 +87,13 @@ monitor() {
 case $1 in
     serve) serve ;;
     start_grace) start_grace ;;
+    save_clients) save_clients ;;
     load_missing_exports) load_missing_exports ;;
     monitor) monitor || exit ;;
     takeip) within 15 start_grace ;;
     releaseip) # Only a restart frees the locks of the clients that move.
         if ss -Htn state established "src [$3]:2049" | grep -q .; then
+            within 5 save_clients
             systemctl --no-block try-restart nfs-ganesha
         fi
         ;;

@@ -45,7 +45,7 @@ class ExportsTable(SambaTable[ExportRow]):
 
     def build_actions(self) -> list[RowAction]:
         return [
-            RowAction("create", _("Create export…"), "plus", NfsExportDialog, kind="primary", table_wide=True),
+            RowAction("create", _("Create export…"), "plus", NfsExportDialog, table_wide=True),
             RowAction("edit", _("Edit…"), "pencil", NfsExportDialog, applies_to=_is_managed),
             RowAction("copy", _("Copy mount command"), "copy", applies_to=_is_managed, button=False),
             RowAction("setup", _("Set up NFS…"), "wrench", NfsSetupDialog, table_wide=True, button=False),

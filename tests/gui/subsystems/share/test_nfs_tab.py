@@ -19,7 +19,7 @@ def test_exports_are_listed_and_edited(qtbot: QtBot, output: Path) -> None:
     window = show_with_header(page, "Shares", qtbot, QSize(1142, 420))
     table = page.tables["nfs"]
     page.run_action("share.nfs")
-    assert table.stack.showing == "empty"
+    assert table.stack.showing() == "empty"
     page.set_state(with_servers(SERVING, "node3", foreign_exports=(ForeignExport("/scans"),)))
     page.run_action("share.nfs:node3:/scans")
     assert not table.press("remove")
@@ -30,6 +30,8 @@ def test_exports_are_listed_and_edited(qtbot: QtBot, output: Path) -> None:
     assert not table.dialog.review_button.isEnabled()
     table.dialog.read_only.setText("*")
     assert table.dialog.plan.recipe.args[2] == {"read_only": ("*",)}
+    panel = table.dialog.consequences_panel
+    qtbot.waitUntil(lambda: panel.height() > 100)
     save_screenshot(table.dialog, output / "nfs-export-dialog.png")
     table.dialog.reject()
     window.close()
