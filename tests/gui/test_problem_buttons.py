@@ -67,6 +67,7 @@ def space(qapp: QApplication) -> Iterator[Workspace]:
     profile = replace(cluster_scenes.PROFILE, balancers=("node1", "node2", "node3"))
     profile = replace(profile, ceph=CEPH_PROFILE, drbd=ServiceProfile(("node1", "node2")))
     profile = replace(profile, k3s=ServiceProfile(("node1",)), consul=ConsulProfile(("node1",)))
+    profile = replace(profile, share=ServiceProfile(("node1", "node2", "node3")))
     made = Workspace(frame, StaticSession(profile), jobs)
     made.services["gluster"].set_disks(storage_scenes.disks())
     frame.resize(1440, 900)
@@ -136,6 +137,9 @@ def _assert_target_shown(space: Workspace, action: Action, opened_dialog: bool) 
             assert page.datacenter == subject
         case ["k3s", "certificates"] | ["consul", "recover"]:
             assert opened_dialog
+        case ["share", "smb" | "nodes" | "users" as tab]:
+            assert (page, page.tabs.current_id) == (space.services["share"], tab)
+            assert subject in ("", page.tables[tab].tree.current_key())
         case ["ceph", tab]:
             assert (page, page.page_layout.tabs.current_id) == (space.services["ceph"], tab)
         case ["drbd", verb] if verb != "read":

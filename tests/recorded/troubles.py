@@ -35,7 +35,7 @@ from tests.recorded import (
 )
 from tests.recorded.pools import GIB, peer, state, task, volume, with_bricks
 from tests.recorded.states import having
-from tests.support import cluster_scenes, k3s, monitoring_states, nfs, scaling_states
+from tests.support import cluster_scenes, k3s, monitoring_states, nfs, scaling_states, shares
 
 DOWN = {"online": False}
 TWO_SETS = volume(VolumeType.REPLICATE, (1, 2, 3, 2, 3, 4), size=3)
@@ -63,6 +63,9 @@ def troubles() -> Iterator[tuple[str, ClusterState]]:
         yield description, having(cluster_scenes.healthy(), gluster=pool)
     for description, swarm in docker_troubles.TROUBLES.items():
         yield description, having(cluster_scenes.healthy(), docker=swarm)
+    with_shares = replace(cluster_scenes.healthy(), profile=shares.PROFILE)
+    for description, samba in shares.TROUBLES.items():
+        yield description, having(with_shares, share=samba)
     with_k3s = replace(cluster_scenes.healthy(), profile=k3s.PROFILE)
     for description, kubernetes in k3s.TROUBLES.items():
         yield description, having(with_k3s, k3s=kubernetes)

@@ -79,6 +79,7 @@ SOURCES = {
     "scaling": "scaling",
     "nfs-exports": "nfs-exports",
     "smb-setup": "smb-setup",
+    "shares": "shares",
     "snapshots": "lab-snapshots-scheduled",
     "snapshots-restore": "lab-snapshots-restore",
     "split-brain": "split-brain-preview",

@@ -76,7 +76,7 @@ def test_pages_are_listed_in_groups(all_services: Workspace) -> None:
     assert rows(all_services.main_window) == [
         *("Overview", "Nodes"),
         *("Storage", "GlusterFS", "Ceph", "DRBD"),
-        *("Client access", "Load balancer"),
+        *("Client access", "Shares", "Load balancer"),
         *("Containers", "Docker Swarm", "K3s"),
         *("Configuration", "etcd", "Consul", "Drift"),
         *("Monitoring", "Metrics", "Alerts", "Logs", "Timeline", "Audit log"),
@@ -90,7 +90,7 @@ def test_missing_services_are_left_out_with_their_headings(storage_only: Workspa
     assert not {"Client access", "Load balancer", "Containers", "Docker Swarm", "etcd"} & set(rows(window))
     assert "config" not in window.pages
     missing = [entry.id for entry in window.missing_services()]
-    assert missing == ["ceph", "drbd", "balancer", "docker", "k3s", "config", "consul", "scaling"]
+    assert missing == ["ceph", "drbd", "share", "balancer", "docker", "k3s", "config", "consul", "scaling"]
     assert window.sidebar.add_service_button.isVisible()
     window.resize(1100, 700)
     assert window.sidebar.add_service_button.isVisible()

@@ -43,6 +43,7 @@ from nasclustergui.subsystems.logs.loki_setup.model import LokiSpec
 from nasclustergui.subsystems.monitoring.grafana.model import GrafanaSpec
 from nasclustergui.subsystems.monitoring.model import Acknowledgement, AlertRule, MonitoringState, Receivers, Silence
 from nasclustergui.subsystems.scaling.model import ScalingPause, ScalingPolicy, ScalingState
+from nasclustergui.subsystems.share.model import ShareState
 
 RECORDED = Path(__file__).parents[2] / "recorded"
 RELEASE = RECORDED / "release_f3df4f8d"
@@ -58,6 +59,7 @@ STORED_TYPES = {
     "k3s": K3sState,
     "monitoring": MonitoringState,
     "scaling": ScalingState,
+    "share": ShareState,
     "etcd_alarm": types.Alarm,
     "etcd_endpoint": certs.EndpointTls,
     "etcd_lease": leases.LeaseInfo,

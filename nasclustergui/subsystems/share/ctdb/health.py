@@ -27,6 +27,10 @@ def ctdb_problems(state: ShareState) -> Iterator[Problem]:
         yield from _node_problems(state, state.node(name) or ShareNode(name))
 
 
+def _diagnosis_advice() -> str:
+    return _("“ctdb status”, “ctdb scriptstatus” and CTDB's log show more.")
+
+
 def _outage_problem(state: ShareState) -> Problem:
     title = _("No CTDB node is known to be healthy")
     text = next((node.fault_text for node in state.clustered_nodes if node.fault_text), "")
@@ -34,7 +38,13 @@ def _outage_problem(state: ShareState) -> Problem:
         title = _("CTDB is in recovery")
         text = _("Clients wait until it has finished. If it lasts, check that the volume with the cluster lock works.")
     return Problem(
-        OUTAGE_KEY, Severity.CRITICAL, title, text, action=show_nodes_action(), urgency=Urgency.SERVICE_OUTAGE
+        OUTAGE_KEY,
+        Severity.CRITICAL,
+        title,
+        text,
+        todo=(_diagnosis_advice(),),
+        action=show_nodes_action(),
+        urgency=Urgency.SERVICE_OUTAGE,
     )
 
 
@@ -87,7 +97,7 @@ def _node_problems(state: ShareState, node: ShareNode) -> Iterator[Problem]:
         severity=Severity.WARN,
         title=title,
         text=node.fault_text,
-        todo=(_("“ctdb status” and “ctdb scriptstatus” on the node show more."),) if node.ctdb_running else (),
+        todo=(_diagnosis_advice(),) if node.is_clustered or state.member(node.name) else (),
         action=action,
         subject=node.name,
         explained_by=node.name,

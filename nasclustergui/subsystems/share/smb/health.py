@@ -43,6 +43,7 @@ def _volume_problems(state: ShareState, volume: str, shares: list[SmbShare]) -> 
                 shares=summarize_names(share.name for share in unavailable)
             ),
             text=_("Volume {volume} is stopped.").format(volume=volume) if is_stopped else "",
+            todo=(_("Check Samba, the volume and its mounts."),),
             action=_show_action(unavailable[0]),
             subject=volume,
             caused_by_problems=(OUTAGE_KEY,),

@@ -66,6 +66,9 @@ def plan_edit_share(state: ShareState, name: str, changes: Mapping[str, Any], cl
     current = share_spec(share)
     spec = replace(current, **changes)
     validate_changes(current, spec, node)
+    if "users" not in changes and set(current.users) & set(current.readers) - set(spec.readers):
+        text = _("The share has only read-only users. Name the users who should have access instead.")
+        raise InvalidInput(text, field="users")
     parameters = edited_parameters(share, spec)
     if parameters == share.parameters:
         raise AlreadyInEffect(_("The share already has these settings."))

@@ -1,0 +1,32 @@
+"""Example plans for SMB shares, users, sessions and addresses."""
+
+from collections.abc import Iterator
+
+from nasclustergui.core.command import Secret
+from nasclustergui.core.plan import Plan
+from nasclustergui.subsystems.share.ctdb.plans import plan_enable_node, plan_move_address
+from nasclustergui.subsystems.share.model import CtdbFlag
+from nasclustergui.subsystems.share.sessions.plans import plan_close_file, plan_close_session
+from nasclustergui.subsystems.share.smb.model import ShareSpec
+from nasclustergui.subsystems.share.smb.plans import plan_create_share, plan_delete_share, plan_edit_share
+from nasclustergui.subsystems.share.users import plans as users
+from nasclustergui.subsystems.share.users.steps import AccountState
+from tests.support.shares import OFFICE, USER_MISSING, with_flag
+
+
+def examples() -> Iterator[Plan]:
+    yield plan_create_share(OFFICE, ShareSpec("films", "media", previous_versions=True), "lab")
+    yield plan_edit_share(OFFICE, "sales", {"read_only": True}, "lab")
+    yield plan_delete_share(OFFICE, "sales", "lab")
+    yield plan_close_session(OFFICE, "4711", "lab")
+    yield plan_close_file(OFFICE, "4711-7", "lab")
+    yield plan_move_address(OFFICE, "10.20.0.202", "node3", "lab")
+    yield plan_enable_node(with_flag(CtdbFlag.DISABLED, "node3"), "node3", "lab")
+    yield users.plan_add_user(OFFICE, "carol", Secret("carol's phrase"), "lab", groups=("sales",))
+    yield users.plan_change_password(OFFICE, "bob", Secret("bob's phrase"), "lab")
+    yield users.plan_set_user_state(OFFICE, "bob", AccountState.DISABLED, "lab")
+    yield users.plan_delete_user(OFFICE, "bob", "lab")
+    yield users.plan_sync_accounts(USER_MISSING, "lab")
+    yield users.plan_add_group(OFFICE, "staff", ("bob",), "lab")
+    yield users.plan_edit_group(OFFICE, "sales", "lab", add=("bob",), remove=("alice",))
+    yield users.plan_delete_group(OFFICE, "interns", "lab")

@@ -1,0 +1,23 @@
+"""The dialogs for SMB shares, users and addresses."""
+
+from collections.abc import Iterator
+
+from PySide6.QtWidgets import QDialog, QWidget
+
+from nasclustergui.subsystems.share.ctdb.dialogs import MoveAddressDialog
+from nasclustergui.subsystems.share.smb.dialogs import ConnectDialog, CreateShareDialog, EditShareDialog
+from nasclustergui.subsystems.share.users.dialogs import AddSmbUserDialog, SmbGroupDialog, SmbPasswordDialog
+from nasclustergui.ui.dialogs.form import DialogContext
+from nasclustergui.ui.jobs.background_reader import BackgroundReader
+from tests.support.shares import OFFICE, PROFILE
+
+
+def share_dialogs(window: QWidget) -> Iterator[QDialog]:
+    context = DialogContext(OFFICE, PROFILE, window, BackgroundReader())
+    yield CreateShareDialog(context)
+    yield EditShareDialog(context, "sales")
+    yield ConnectDialog(OFFICE, OFFICE.share("sales"), PROFILE, window)
+    yield AddSmbUserDialog(context)
+    yield SmbPasswordDialog(context, "alice")
+    yield SmbGroupDialog(context, "sales")
+    yield MoveAddressDialog(context, "node2")

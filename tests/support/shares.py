@@ -1,0 +1,133 @@
+"""States of a small office's shares, healthy and with each kind of fault."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Any
+
+from nasclustergui.core.profile import ServiceProfile
+from nasclustergui.subsystems.share.model import (
+    Ctdb,
+    CtdbFlag,
+    CtdbMember,
+    FailedCheck,
+    LocalGroup,
+    LocalUser,
+    OpenFile,
+    PoolVolume,
+    PublicAddress,
+    SambaAccount,
+    ShareNode,
+    ShareState,
+    SmbSession,
+    SmbShare,
+    VolumeMount,
+)
+from nasclustergui.subsystems.share.smb.model import ShareSpec
+from nasclustergui.subsystems.share.smb.parameters import new_parameters
+from tests.support import cluster_scenes
+
+NODES = ("node1", "node2", "node3")
+PROFILE = replace(cluster_scenes.PROFILE, share=ServiceProfile(NODES))
+MOUNT = VolumeMount("files", "/srv/gluster/files")
+READ_AT = 1_798_370_000.0
+ALICE = LocalUser("alice", uid=2001, gid=2001)
+BOB = LocalUser("bob", uid=2002, gid=2002)
+NODE = ShareNode(
+    name="",
+    samba_version="4.22.11",
+    smbd_running=True,
+    is_clustered=True,
+    ctdb_running=True,
+    ctdb_leader="node1",
+    mounts=(MOUNT,),
+    settings={"clustering": "Yes", "registry shares": "Yes"},
+    users=(LocalUser("root", uid=0, gid=0), ALICE, BOB),
+    groups=(
+        LocalGroup("users", 100),
+        LocalGroup("alice", 2001),
+        LocalGroup("bob", 2002),
+        LocalGroup("sales", 2003, ("alice",)),
+        LocalGroup("interns", 2004),
+    ),
+    accounts=(SambaAccount("alice"), SambaAccount("bob")),
+    volumes=(PoolVolume("files"), PoolVolume("media"), PoolVolume("old", is_started=False)),
+)
+CTDB = Ctdb(
+    members=tuple(CtdbMember(number, f"10.20.0.1{number + 1}", node) for number, node in enumerate(NODES)),
+    addresses=tuple(PublicAddress(f"10.20.0.20{node[-1]}", node, "eth0", candidates=NODES) for node in NODES),
+    leader="node1",
+    cluster_lock=f"{MOUNT.path}/.ctdb/lock",
+)
+BUDGET = OpenFile("7", "2027/budget.ods", f"{MOUNT.path}/sales", is_writing=True, is_exclusive=True, opened_at=READ_AT)
+SESSION = SmbSession(
+    id="4711",
+    node="node2",
+    process=815,
+    user="alice",
+    client="10.20.0.57",
+    protocol="SMB3_11",
+    connected_at=READ_AT - 900,
+    shares=("sales", "team"),
+    files=(BUDGET,),
+)
+
+
+def share(name: str, **settings: Any) -> SmbShare:
+    parameters = new_parameters(ShareSpec(name, "files", directory=name, **settings), MOUNT.path, settings={})
+    return SmbShare(name, parameters, NODES, volume="files", directory=name)
+
+
+OFFICE = ShareState(
+    nodes=tuple(replace(NODE, name=name) for name in NODES),
+    ctdb=CTDB,
+    shares=(
+        share("manuals", read_only=True, guest=True, networks=("10.20.0.0/24",)),
+        share("sales", comment="Offers and orders", users=("@sales",), readers=("bob",), recycle_bin=True),
+        share("team", previous_versions=True),
+    ),
+    sessions=(SESSION,),
+    read_at=READ_AT,
+)
+
+
+def with_nodes(state: ShareState, *names: str, **changes: Any) -> ShareState:
+    return replace(state, nodes=tuple(replace(node, **changes) if node.name in names else node for node in state.nodes))
+
+
+def with_flag(flag: CtdbFlag, *names: str) -> ShareState:
+    """Flag these nodes, and move their addresses to node1."""
+    members = tuple(replace(member, flags=(flag,)) if member.node in names else member for member in CTDB.members)
+    addresses = tuple(replace(entry, node="node1") if entry.node in names else entry for entry in CTDB.addresses)
+    return with_ctdb(members=members, addresses=addresses)
+
+
+def with_ctdb(**changes: Any) -> ShareState:
+    return replace(OFFICE, ctdb=replace(CTDB, **changes))
+
+
+FAILED_CHECK = FailedCheck("50.samba", "samba not listening on TCP port 445")
+UNHEALTHY = with_nodes(with_flag(CtdbFlag.UNHEALTHY, "node3"), "node3", failed_checks=(FAILED_CHECK,))
+NODE_DOWN = with_nodes(with_flag(CtdbFlag.DISCONNECTED, "node3"), "node3", error="No route.", ctdb_leader="")
+STANDALONE = with_nodes(replace(OFFICE, ctdb=None), *NODES, is_clustered=False, ctdb_running=False, ctdb_leader="")
+USER_MISSING = with_nodes(OFFICE, "node3", users=(ALICE,))
+# Each state by the title of a problem that it has.
+TROUBLES = {
+    "node3 does not serve shares: Unhealthy": UNHEALTHY,
+    "node3 does not serve shares: Disconnected": NODE_DOWN,
+    "node3 does not serve shares: Disabled": with_flag(CtdbFlag.DISABLED, "node3"),
+    "Samba cannot be read on node2": with_nodes(OFFICE, "node2", ctdb_error="timed out"),
+    "No CTDB node is known to be healthy": with_nodes(replace(OFFICE, ctdb=None), *NODES, ctdb_running=False),
+    "CTDB is in recovery": with_ctdb(in_recovery=True),
+    "CTDB has no cluster lock": with_ctdb(cluster_lock=""),
+    "CTDB has several leaders: node1, node3": with_nodes(OFFICE, "node3", ctdb_leader="node3"),
+    "No node holds 10.20.0.209": with_ctdb(addresses=(PublicAddress("10.20.0.209"),)),
+    "Volume files is not mounted on node2": with_nodes(OFFICE, "node2", mounts=(replace(MOUNT, is_mounted=False),)),
+    "No node serves these SMB shares: manuals, sales, team": with_nodes(
+        OFFICE, *NODES, volumes=(PoolVolume("files", is_started=False),)
+    ),
+    "Share team is missing or different on node3": replace(OFFICE, shares=(replace(share("team"), nodes=NODES[:2]),)),
+    "Samba shares volume files on node1, node2, node3 without CTDB": STANDALONE,
+    "Users or groups are missing on node3: bob": USER_MISSING,
+    "Users or groups differ between the nodes: bob": with_nodes(OFFICE, "node3", users=(ALICE, replace(BOB, uid=1000))),
+}
