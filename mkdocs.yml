@@ -58,6 +58,8 @@ nav:
           - user/client-access/clustered-smb.md
           - user/client-access/nfs.md
           - user/client-access/clients.md
+          - user/client-access/shares.md
+          - user/client-access/share-users.md
           - user/client-access/load-balancers.md
       - Containers:
           - user/containers/swarm.md
@@ -144,6 +146,8 @@ nav:
           - de/client-access/clustered-smb.md
           - de/client-access/nfs.md
           - de/client-access/clients.md
+          - de/client-access/shares.md
+          - de/client-access/share-users.md
           - de/client-access/load-balancers.md
       - Container:
           - de/containers/swarm.md
@@ -229,6 +233,7 @@ nav:
           - design/recordings.md
           - design/scaling.md
           - design/setup.md
+          - design/shares.md
           - design/ssh.md
           - design/terminal.md
           - design/ui.md

@@ -77,6 +77,7 @@ class Anonymizer:
 
     Attributes:
         replacements: The replacements so far, from old to new.
+        replaced_words: The names that are replaced wherever they occur.
         kept_words: Those of `extra_words` that are not replaced, because the application needs to recognize them.
     """
 
@@ -103,6 +104,7 @@ class Anonymizer:
         words = [word for word in words if word not in self.kept_words]
         self.replacements |= {word: f"word{number}" for number, word in enumerate(words, 1)}
         self.replacements = {old: new for old, new in self.replacements.items() if old.lower() not in _RESERVED_WORDS}
+        self.replaced_words = frozenset(self.replacements)
         self._replace_words = replacer(self.replacements)
         self._networks: dict[str, int] = {}
         self._counts: dict[str, int] = {}

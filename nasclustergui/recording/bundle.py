@@ -27,6 +27,7 @@ from nasclustergui.recording.extract import ExtractSpec, write_extract
 from nasclustergui.recording.file import RecordedAnswer, StreamEntry, parsing_recording, write_error_text
 from nasclustergui.recording.playback import open_files
 from nasclustergui.recording.recorder import METRICS
+from nasclustergui.recording.smb_identities import SmbAnonymizer
 from nasclustergui.recording.text_transform import identity
 from nasclustergui.recording.workstation_filter import WorkstationFilter
 
@@ -104,17 +105,25 @@ class BundleDraft:
     def save(self, target: Path, excluded_parts: Collection[str] = (), anonymizer: Anonymizer | None = None) -> int:
         """Write the bundle, replacing an existing file, and return its size. Raises InvalidInput."""
         temporary = target.with_name(f".{target.name}.new")
+        hide_workstation = WorkstationFilter(self.profile)
+        hide_smb_names = SmbAnonymizer(anonymizer.replaced_words if anonymizer else ())
+
+        def map_body(name: str, body: bytes) -> bytes:
+            return hide_workstation(name, hide_smb_names(name, body) if anonymizer else body)
+
         spec = ExtractSpec(
             self.since,
             self.until,
             anonymizer or identity,
             excluded_streams=frozenset(excluded_parts),
-            map_body=WorkstationFilter(self.profile),
+            map_body=map_body,
         )
         with translate_write_errors(target):
             temporary.unlink(missing_ok=True)
             write_extract(spec, [self.file], temporary, {}).close()
             temporary.replace(target)
+            if anonymizer:
+                anonymizer.replacements |= hide_smb_names.replacements
             return target.stat().st_size
 
     def create_anonymizer(self, extra_names: Collection[str] = ()) -> Anonymizer:

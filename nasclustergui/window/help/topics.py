@@ -86,6 +86,8 @@ MODULE_TOPICS = {
     "subsystems.scaling": "scaling",
     "subsystems.share.nfs": "nfs",
     "subsystems.share.setup": "clustered-smb",
+    "subsystems.share": "shares",
+    "subsystems.share.users": "share-users",
     "subsystems.terminal": "terminal",
     "ui.dialogs.errors": "troubleshooting",
     "ui.plans.dialog": "index#changing-something",

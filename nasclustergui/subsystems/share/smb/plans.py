@@ -25,6 +25,7 @@ from nasclustergui.subsystems.share.smb.steps import (
 )
 from nasclustergui.subsystems.share.smb.validation import validate_changes, validate_directory, validate_name
 from nasclustergui.subsystems.share.texts import connected_text, unsaved_files_text
+from nasclustergui.subsystems.share.volume_options import volume_options_consequence, volume_options_step
 
 _TOUCHES = ("share/smb",)
 
@@ -40,6 +41,9 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str) -> Plan:
     mount, mounting = _mount_volume(state, spec.volume, node)
     parameters = new_parameters(spec, mount, node.settings)
     _refuse_existing(state, spec.name, parameters)
+    consequences = [*setting_consequences(blank, spec, node), *directory_consequences(state, spec)]
+    if mounting:
+        consequences.append(volume_options_consequence(spec.volume))
     steps = (
         *mounting,
         directory_step(node.name, mount, parameters["path"], common_group=spec.common_group),
@@ -50,7 +54,7 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str) -> Plan:
         title=_("Create share {name}").format(name=spec.name),
         cluster=cluster,
         steps=steps,
-        consequences=_by_severity(*setting_consequences(blank, spec, node), *directory_consequences(state, spec)),
+        consequences=_by_severity(*consequences),
         undo=_("Delete the share. Its files are kept."),
         confirmation_name=spec.name,
         touches=_TOUCHES,
@@ -168,7 +172,8 @@ def _mount_volume(state: ShareState, name: str, node: ShareNode) -> tuple[str, t
         is_everywhere = all(mount in other.mounts for other in readable)
         if mount.volume == name and mount.is_mounted and not mount.directory and is_everywhere:
             return mount.path, ()
-    return mount_point(name), mount_steps(name, (member.name for member in require_all_members(state)))
+    members = [member.name for member in require_all_members(state)]
+    return mount_point(name), (volume_options_step(name, node.name), *mount_steps(name, members))
 
 
 def _snapshot_steps(state: ShareState, current: ShareSpec, spec: ShareSpec, node: ShareNode) -> list[Step]:

@@ -39,7 +39,7 @@ def test_tabs(page: SharesPage, output: Path) -> None:
         "read and write",
         "@sales, bob (read-only)",
     ]
-    save_screenshot(page.window(), output, "shares")
+    save_screenshot(page.window(), output / "shares.png")
     assert cells(page, "share.sessions")[:5] == ["alice", "10.20.0.57", "node2", "sales, team", "1"]
     assert "exclusive" in cells(page, "share.files")
     assert cells(page, "share.users:@sales") == ["@sales", "Active", "2003", "alice", "sales"]
@@ -57,7 +57,7 @@ def test_unreadable_sessions_are_not_shown_as_none(page: SharesPage) -> None:
     page.set_state(with_nodes(replace(OFFICE, sessions=()), *NODES, sessions_error="timed out"))
     assert cells(page, "share.smb:sales")[-1] == "—"
     page.run_action("share.sessions")
-    assert page.tables["sessions"].stack.showing != "empty"
+    assert page.tables["sessions"].stack.showing() != "empty"
     assert "session" not in page.subtitle
 
 
@@ -93,8 +93,8 @@ def test_search_items_lead_to_rows_and_dialogs(page: SharesPage) -> None:
     notices = []
     page.notice.connect(lambda _state, text: notices.append(text))
     for item in SHARE.search_items(OFFICE):
-        if item.action.startswith(("share.smb", "share.users", "share.nodes")):
-            assert page.run_action(item.action)
+        if item.command.startswith(("share.smb", "share.users", "share.nodes")):
+            assert page.run_action(item.command)
             if item.title.endswith("…"):
                 page.tables[page.tabs.current_id].dialog.reject()
     assert notices == []
