@@ -56,10 +56,25 @@ def aliases() -> None:
     [
         (
             "has_state",
-            {"consul", "gluster", "balancer", "docker", "etcd", "monitoring", "scaling", "ceph", "drbd", "k3s"},
+            {
+                "consul",
+                "gluster",
+                "balancer",
+                "docker",
+                "etcd",
+                "monitoring",
+                "scaling",
+                "ceph",
+                "drbd",
+                "k3s",
+                "share",
+            },
         ),
-        ("has_impact", {"consul", "gluster", "balancer", "docker", "etcd", "ceph", "drbd", "k3s"}),
-        ("has_lifecycle_steps", {"consul", "balancer", "docker", "monitoring", "scaling", "ceph", "drbd", "k3s"}),
+        ("has_impact", {"consul", "gluster", "balancer", "docker", "etcd", "ceph", "drbd", "k3s", "share"}),
+        (
+            "has_lifecycle_steps",
+            {"consul", "balancer", "docker", "monitoring", "scaling", "ceph", "drbd", "k3s", "share"},
+        ),
         ("has_drains", {"consul", "etcd"}),
         ("has_cluster_lock", {"consul", "etcd"}),
         ("has_connection_test", {"etcd"}),

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator
 from functools import partial
 
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, pgettext
 from nasclustergui.core.search import SearchItem, SearchKind
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.users.model import smb_users
@@ -17,7 +17,9 @@ def search_items(state: ShareState) -> Iterator[SearchItem]:
     general = partial(_action, subject="SMB")
     yield general(_("Create share…"), "share.smb.create", icon="plus", keywords="create new share samba")
     yield general(_("Add user…"), "share.users.create", icon="user-plus", keywords="add new user samba")
-    yield general(_("Sessions"), "share.sessions", icon="users", keywords="sessions clients connected smbstatus")
+    yield general(
+        pgettext("SMB", "Sessions"), "share.sessions", icon="users", keywords="sessions clients connected smbstatus"
+    )
     yield general(_("Open files"), "share.files", icon="file-text", keywords="open files locks locked")
     for share in state.shares:
         category = _("SMB share")

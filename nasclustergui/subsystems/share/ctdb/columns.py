@@ -6,7 +6,7 @@ from functools import partial
 from typing import Any
 
 from nasclustergui.core.codec import to_plain
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, pgettext
 from nasclustergui.subsystems.share.availability import node_status
 from nasclustergui.subsystems.share.model import ShareNode, ShareState
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
@@ -26,7 +26,7 @@ def node_columns(state: ShareState) -> list[Column[str]]:
         ),
         Column(_("Status"), partial(node_status, state), ColumnKind.STATE, width=160),
         Column(_("Floating addresses"), lambda name: ", ".join(state.addresses_on(name)) or None, width=200),
-        Column(_("Sessions"), partial(_session_count, state), ColumnKind.COUNT),
+        Column(pgettext("SMB", "Sessions"), partial(_session_count, state), ColumnKind.COUNT),
         Column(_("Version"), lambda name: _node(state, name).samba_version or None, hide_below=900),
         Column(_("Details"), lambda name: _node(state, name).fault_text or None, width=STRETCH),
     ]

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from typing import NamedTuple
 
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, pgettext
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.share.ctdb.view import ShareNodesTable
 from nasclustergui.subsystems.share.manager import ShareManager
@@ -27,7 +27,7 @@ def share_tabs() -> list[ShareTab]:
     return [
         ShareTab("smb", _("SMB shares"), SharesTable),
         ShareTab("nfs", _("NFS exports"), ExportsTable),
-        ShareTab("sessions", _("Sessions"), SessionsTable),
+        ShareTab("sessions", pgettext("SMB", "Sessions"), SessionsTable),
         ShareTab("files", _("Open files"), OpenFilesTable),
         ShareTab("users", _("Users and groups"), UsersTable),
         ShareTab("nodes", _("Nodes"), ShareNodesTable),

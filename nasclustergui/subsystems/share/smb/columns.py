@@ -6,7 +6,7 @@ from functools import partial
 from typing import Any
 
 from nasclustergui.core.codec import to_plain
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, pgettext
 from nasclustergui.subsystems.share.availability import serving_nodes, share_status
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
 from nasclustergui.subsystems.share.smb.parameters import share_spec
@@ -21,7 +21,7 @@ def share_columns(state: ShareState) -> list[Column[SmbShare]]:
         Column(_("Access"), _access_text, width=150),
         Column(_("Users"), _users_text, width=STRETCH),
         Column(_("Networks"), lambda share: share.value("hosts allow") or _("all"), width=130, hide_below=950),
-        Column(_("Sessions"), partial(_session_count, state), ColumnKind.COUNT),
+        Column(pgettext("SMB", "Sessions"), partial(_session_count, state), ColumnKind.COUNT),
     ]
 
 

@@ -17,7 +17,6 @@ from nasclustergui.subsystems.share.smb.parameters import share_spec
 from nasclustergui.subsystems.share.smb.plans import (
     plan_create_share,
     plan_edit_share,
-    require_registry,
     require_registry_share,
 )
 from nasclustergui.subsystems.share.table import ShareDialogContext
@@ -82,7 +81,6 @@ class _ShareForm(FormDialog):
 
 class CreateShareDialog(_ShareForm):
     def __init__(self, context: ShareDialogContext) -> None:
-        require_registry(context.state)
         super().__init__(context, _("Create share"), _("All CTDB nodes serve it."), ShareSpec(name="", volume=""))
         self.name = QLineEdit()
         self.volume = combo((name, name) for name, volume in context.state.volumes.items() if volume.is_started)
