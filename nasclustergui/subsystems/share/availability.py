@@ -23,7 +23,7 @@ def node_status(state: ShareState, name: str) -> Status:
         return DisplayState.UNKNOWN, _("Unknown")
     if member and state.ctdb and state.ctdb.in_recovery:
         return DisplayState.WAITING, _("In recovery")
-    if not node.smbd_running and (node.is_clustered or member is None):
+    if not node.smbd_running and (node.is_clustered or member is None):  # CTDB may also run for NFS alone.
         return DisplayState.CRITICAL if node.is_clustered else DisplayState.STOPPED, _("Samba stopped")
     return DisplayState.OK, _("Healthy") if member else _("Standalone")
 
