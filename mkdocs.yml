@@ -48,6 +48,7 @@ nav:
           - user/storage/self-heal.md
           - user/storage/split-brain.md
           - user/storage/bitrot.md
+          - user/storage/benchmark.md
           - user/storage/brick-checks.md
           - user/storage/replace-disk.md
           - user/storage/drbd.md
@@ -136,6 +137,7 @@ nav:
           - de/storage/self-heal.md
           - de/storage/split-brain.md
           - de/storage/bitrot.md
+          - de/storage/benchmark.md
           - de/storage/brick-checks.md
           - de/storage/replace-disk.md
           - de/storage/drbd.md

@@ -21,6 +21,7 @@ from typing import Any
 from nasclustergui.subsystems.gluster.pool import Check, Follow, Pool, Verifier
 
 FEATURES_WITH_DRIVER: tuple[str, ...] = (
+    "benchmark",
     "bitrot",
     "boot",
     "brick_paths",

@@ -18,6 +18,8 @@ from nasclustergui.core.errors import InvalidInput, NotFound
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.recipe import Reader, Replanner
+from nasclustergui.subsystems.gluster.benchmark.model import FioStatus
+from nasclustergui.subsystems.gluster.benchmark.read import read_fio_status
 from nasclustergui.subsystems.gluster.clients.read import read_connected_clients
 from nasclustergui.subsystems.gluster.connected_clients import ConnectedClients
 from nasclustergui.subsystems.gluster.drivers import Pool
@@ -96,6 +98,7 @@ def plan_input_readers(pool: Pool, read: Callable[[Job], GlusterState]) -> Mappi
         ConnectedClients: lambda old, replanner: (
             read_connected_clients(pool, volume(old.volume, replanner), replanner.job) if old.volume else old
         ),
+        FioStatus: lambda old, replanner: read_fio_status(pool, old.nodes, replanner.job),
         OptionSet: options,
         QuotaTarget: quota,
         SnapshotInventory: lambda _old, replanner: inventory(replanner),

@@ -36,6 +36,7 @@ def volume_sections() -> tuple[SectionSpec, ...]:
         SectionSpec("clients", "users", _("Clients"), "clients.view.section:ClientsSection"),
         SectionSpec("quorum", "scale", _("Quorum"), "quorum.view:QuorumSection"),
         SectionSpec("performance", "activity", _("Performance"), "performance.view.section:PerformanceSection"),
+        SectionSpec("benchmark", "gauge", _("Benchmark"), "benchmark.view:BenchmarkSection"),
     )
 
 

@@ -53,6 +53,7 @@ MODULE_TOPICS = {
     "subsystems.etcd.members": "members",
     "subsystems.etcd.node_roles": "node-roles",
     "subsystems.gluster": "volumes",
+    "subsystems.gluster.benchmark": "benchmark",
     "subsystems.gluster.bitrot": "bitrot",
     "subsystems.gluster.bricks.dialogs.add_bricks": "expand-volume",
     "subsystems.gluster.bricks.dialogs.remove_bricks": "shrink-volume",

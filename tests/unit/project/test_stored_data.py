@@ -37,6 +37,7 @@ from nasclustergui.subsystems.docker.model import DockerState
 from nasclustergui.subsystems.drbd.model import DrbdState
 from nasclustergui.subsystems.etcd.model import EtcdState
 from nasclustergui.subsystems.gluster import drivers
+from nasclustergui.subsystems.gluster.benchmark.model import BenchmarkRun
 from nasclustergui.subsystems.gluster.model import GlusterState
 from nasclustergui.subsystems.k3s.model import K3sState
 from nasclustergui.subsystems.logs.loki_setup.model import LokiSpec
@@ -69,6 +70,7 @@ STORED_TYPES = {
     "etcd_status": types.MemberStatus,
     "acknowledgement": Acknowledgement,
     "alert_rule": AlertRule,
+    "benchmark_run": BenchmarkRun,
     "dismissed_service": Dismissal,
     "drift": Drift,
     "grafana_settings": GrafanaSpec,

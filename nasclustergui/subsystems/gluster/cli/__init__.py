@@ -9,7 +9,7 @@ from __future__ import annotations
 import argparse
 from typing import Any
 
-from nasclustergui.console.commands import CommandGroup, add_common_options, add_positionals
+from nasclustergui.console.commands import CommandGroup, add_common_options, add_positionals, whole_number
 from nasclustergui.core.i18n import _
 
 HEAL_WATCH_SECONDS = 25.0  # long enough for a running heal to show progress
@@ -21,6 +21,7 @@ def add(parser: argparse.ArgumentParser) -> None:
     volume = _add_group(subparsers, "volume", _("manage volumes: list, create, expand, heal, options, quotas …"))
     for add_commands in (_add_volume_commands, _add_brick_commands, _add_option_commands, _add_feature_commands):
         add_commands(volume)
+    _add_benchmark_commands(volume)
     _add_peer_commands(_add_group(subparsers, "peer", _("manage peers: status, probe, detach, repair …")))
     _add_snapshot_commands(_add_group(subparsers, "snapshot", _("manage snapshots: list, create, restore, schedule …")))
 
@@ -207,6 +208,23 @@ def _add_feature_commands(group: CommandGroup) -> None:
     split.add_argument(
         "--checksums", action="store_true", help=_("with show: read the files and compare their checksums")
     )
+
+
+def _add_benchmark_commands(group: CommandGroup) -> None:
+    text = _("measure a volume with fio and find its bottleneck")
+    run = _add_volume_command(group, "benchmark", text, "benchmark.cli:benchmark")
+    node_help = _("a node that acts as a client; can be repeated (default: the node of the brick)")
+    run.add_argument("--node", action="append", default=[], metavar="NODE", help=node_help)
+    brick_help = _("measure the disks of this brick's set (default: the first brick)")
+    run.add_argument("--brick", default="", metavar="NODE:/PATH", help=brick_help)
+    run.add_argument("--size", type=whole_number, metavar="MIB", help=_("size of the test file (default: 1024)"))
+    run.add_argument("--seconds", type=whole_number, help=_("duration of each workload (default: 10)"))
+    run.add_argument("--port", type=whole_number, help=_("port for the network test (default: 60999)"))
+    text = _("list, show and compare saved benchmark runs")
+    results = _add_volume_command(group, "benchmark-results", text, "benchmark.cli:results", change=False)
+    results.add_argument("number", nargs="?", type=whole_number, metavar="RUN", help=_("number of the run to show"))
+    compare_help = _("compare with this run (default: the previous one with the same settings)")
+    results.add_argument("--compare", type=whole_number, metavar="RUN", help=compare_help)
 
 
 def _add_peer_commands(group: CommandGroup) -> None:

@@ -1,0 +1,131 @@
+"""Estimates each workload's bottleneck, and compares two runs."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from dataclasses import dataclass
+from enum import StrEnum
+
+from nasclustergui.subsystems.gluster.benchmark.model import BenchmarkRun, Link, Measurement, Workload
+from nasclustergui.subsystems.gluster.options.value_types import is_on
+
+LIMITING_SHARE = 0.5  # A resource is the bottleneck if the volume reaches this share of what the resource allows.
+CACHED_FACTOR = 1.5  # A volume that is this much faster than its disks did not wait for them.
+# Approximate network round trips per operation. Replication and dispersal add those for locks and change logs.
+ROUND_TRIPS_WITH_ONE_BRICK = {Workload.RANDOM_READ: 1, Workload.RANDOM_WRITE: 2, Workload.SMALL_FILES: 5}
+ROUND_TRIPS_WITH_REDUNDANCY = {Workload.RANDOM_READ: 1, Workload.RANDOM_WRITE: 4, Workload.SMALL_FILES: 12}
+
+
+class Bottleneck(StrEnum):
+    DISK = "disk"
+    NETWORK_THROUGHPUT = "network-throughput"
+    NETWORK_LATENCY = "network-latency"
+    GLUSTER = "glusterfs"
+    CACHED = "cached"
+    UNKNOWN = "unknown"
+
+
+@dataclass(frozen=True)
+class Finding:
+    """One workload from one client node. The limits are in the unit of `rate`.
+
+    Attributes:
+        network_limit: None if the workload needs no network, or the network could not be measured.
+        location: The node or host that has the limiting disk or link.
+        earlier_rate: The rate in the run with which this one is compared.
+    """
+
+    node: str
+    workload: Workload
+    rate: float
+    disk_limit: float
+    network_limit: float | None
+    bottleneck: Bottleneck
+    location: str
+    earlier_rate: float | None
+
+
+def findings(run: BenchmarkRun, earlier: BenchmarkRun | None = None) -> list[Finding]:
+    earlier_rates = {client.node: client.rates for client in earlier.clients} if earlier else {}
+    return [
+        _finding(run, client, workload, earlier_rate=earlier_rates.get(client.node, {}).get(workload))
+        for client in run.clients
+        for workload in Workload
+    ]
+
+
+def _finding(run: BenchmarkRun, client: Measurement, workload: Workload, earlier_rate: float | None) -> Finding:
+    disks = run.disks
+    links = [link for link in run.links if link.node == client.node]
+    local_disks = tuple(disk for disk in disks if disk.node == client.node)
+    if workload.is_read and local_disks and _prefers_local_replica(run):
+        disks = local_disks
+        links = []
+    slowest_disk = min(disks, key=lambda disk: disk.rates[workload])
+    disk_limit = slowest_disk.rates[workload] * (run.fragments if workload.is_sequential else 1)
+    network_failed = any(link.error for link in links)
+    network_limit, slowest_host = _network_limit(run, links, workload) if links and not network_failed else (None, "")
+
+    rate = client.rates[workload]
+    location = ""
+    if network_limit is not None and network_limit < disk_limit and rate >= LIMITING_SHARE * network_limit:
+        bottleneck = Bottleneck.NETWORK_THROUGHPUT if workload.is_sequential else Bottleneck.NETWORK_LATENCY
+        location = slowest_host
+    elif rate > CACHED_FACTOR * disk_limit:
+        bottleneck = Bottleneck.CACHED
+    elif rate >= LIMITING_SHARE * disk_limit:
+        bottleneck = Bottleneck.DISK
+        location = slowest_disk.node
+    else:
+        bottleneck = Bottleneck.UNKNOWN if network_failed else Bottleneck.GLUSTER
+    return Finding(
+        node=client.node,
+        workload=workload,
+        rate=rate,
+        disk_limit=disk_limit,
+        network_limit=network_limit,
+        bottleneck=bottleneck,
+        location=location,
+        earlier_rate=earlier_rate,
+    )
+
+
+def _prefers_local_replica(run: BenchmarkRun) -> bool:
+    return run.fragments == 1 and run.set_count == 1 and is_on(run.options.get("cluster.choose-local", "on"))
+
+
+def _network_limit(run: BenchmarkRun, links: Sequence[Link], workload: Workload) -> tuple[float, str]:
+    """Return the highest rate that the client's links allow, and the host at the end of the slowest one."""
+    if not workload.is_sequential:
+        slowest = max(links, key=lambda link: link.round_trip_seconds)
+        round_trips = ROUND_TRIPS_WITH_REDUNDANCY if len(run.disks) > 1 else ROUND_TRIPS_WITH_ONE_BRICK
+        return 1 / (slowest.round_trip_seconds * round_trips[workload]), slowest.host
+    slowest = min(links, key=lambda link: link.bytes_per_second)
+    # The client sends every replica or fragment itself. Its fastest link shows what its own interface can carry.
+    streams = min(len(links), run.fragments) if workload.is_read else len(links)
+    interface_share = max(link.bytes_per_second for link in links) / streams
+    if interface_share < slowest.bytes_per_second:
+        return interface_share * run.fragments, slowest.node
+    return slowest.bytes_per_second * run.fragments, slowest.host
+
+
+def is_comparable(run: BenchmarkRun, other: BenchmarkRun) -> bool:
+    """Return whether both runs have the same file size and duration, and a client node in common."""
+    return (
+        run.settings.mebibytes == other.settings.mebibytes
+        and run.settings.seconds == other.settings.seconds
+        and not {client.node for client in run.clients}.isdisjoint(client.node for client in other.clients)
+    )
+
+
+def previous_run(run: BenchmarkRun, runs: Sequence[BenchmarkRun]) -> BenchmarkRun | None:
+    """Return the latest comparable run before this one."""
+    earlier = [other for other in runs if other.finished_at < run.finished_at and is_comparable(run, other)]
+    return max(earlier, key=lambda other: other.finished_at, default=None)
+
+
+def changed_options(earlier: BenchmarkRun, run: BenchmarkRun) -> dict[str, tuple[str | None, str | None]]:
+    """Return the old and new value of each option that differs. None stands for the default."""
+    names = sorted({*earlier.options, *run.options})
+    values = {name: (earlier.options.get(name), run.options.get(name)) for name in names}
+    return {name: (old, new) for name, (old, new) in values.items() if old != new}

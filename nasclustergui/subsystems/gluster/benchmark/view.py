@@ -1,0 +1,99 @@
+"""The Benchmark tab of a volume: the results of one run, compared with another."""
+
+from __future__ import annotations
+
+from PySide6.QtWidgets import QComboBox, QPlainTextEdit
+
+from nasclustergui.core.i18n import _, pgettext
+from nasclustergui.core.job import Job
+from nasclustergui.subsystems.gluster.benchmark import text
+from nasclustergui.subsystems.gluster.benchmark.analysis import findings, previous_run
+from nasclustergui.subsystems.gluster.benchmark.columns import finding_columns
+from nasclustergui.subsystems.gluster.benchmark.dialogs import BenchmarkDialog
+from nasclustergui.subsystems.gluster.benchmark.history import History, load_history
+from nasclustergui.subsystems.gluster.benchmark.model import BenchmarkSettings
+from nasclustergui.subsystems.gluster.page.context import StorageContext
+from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection
+from nasclustergui.subsystems.gluster.pool import Pool
+from nasclustergui.ui.pages.section import build_splitter, build_table, tool_button
+from nasclustergui.ui.tables.columns import build_rows
+from nasclustergui.ui.widgets.parts import ContentStack, box, button, col, combo, label, row
+
+
+class BenchmarkSection(StorageSection):
+    def __init__(self, context: StorageContext) -> None:
+        super().__init__(context)
+        self._history = History()
+        self.run_choice = combo(())
+        self.earlier_choice = combo(())
+        self.run_button = tool_button(_("Run benchmark…"), "play", self.create_new)
+        self.first_run_button = button(_("Run benchmark…"), "primary", "play", on_click=self.create_new)
+        self.tree = build_table(_("Benchmark results"), finding_columns(), flat=True, severity_first=False)
+        self.notes = QPlainTextEdit(readOnly=True)
+        self.notes.setAccessibleName(_("Details"))
+        toolbar = row(gap=8, margins=(12, 6, 12, 6))
+        for title, choice in ((pgettext("benchmark", "Run"), self.run_choice), (_("Baseline"), self.earlier_choice)):
+            choice.setAccessibleName(title)
+            choice.setSizeAdjustPolicy(QComboBox.SizeAdjustPolicy.AdjustToMinimumContentsLengthWithIcon)
+            toolbar.addWidget(label(title))
+            toolbar.addWidget(choice, stretch=1)
+        toolbar.addWidget(self.run_button)
+        content = col(toolbar, gap=0)
+        content.addWidget(build_splitter({self.tree: 2, self.notes: 1}), stretch=1)
+        self.stack = ContentStack(box(content), loading="")
+        self.setLayout(col(self.stack, gap=0))
+        self.run_choice.activated.connect(self._show_run)
+        self.earlier_choice.activated.connect(self._show_comparison)
+        self.history_query = self.add_query(self._load_history, self._show_history, self.stack)
+        self.setFocusProxy(self.tree)
+
+    def set_view(self, view: SectionData) -> None:
+        previous = self.volume
+        super().set_view(view)
+        if view.volume is not None and (previous is None or previous.uuid != view.volume.uuid):
+            self.history_query.refresh()
+        for run_button in (self.run_button, self.first_run_button):
+            run_button.set_enabled(not view.unreadable, view.unreadable)
+
+    def create_new(self) -> None:
+        """Open the dialog with the settings of the last run, so that the next one is comparable."""
+        if self.volume is None or self.reader.profile is None:
+            return
+        settings = self._history.runs[-1].settings if self._history.runs else BenchmarkSettings()
+        self.open_plan_dialog(BenchmarkDialog(self.volume, self.state, settings, self.reader.profile, self.window()))
+
+    def _load_history(self, _pool: Pool, _job: Job) -> History:
+        volume = self.volume
+        return load_history(volume.uuid) if volume is not None else History()
+
+    def _show_history(self) -> None:
+        history = self.history_query.value or History()
+        has_changed = history != self._history
+        self._history = history
+        if not history.runs:
+            purpose = _("A benchmark shows whether the disks, the network or GlusterFS limits this volume's speed.")
+            message = " ".join((purpose, *text.unreadable_file_notes(history)))
+            self.stack.show_empty("gauge", _("No benchmark results yet"), message, [self.first_run_button])
+            return
+        self.stack.show_content()
+        if has_changed:
+            for choice in (self.run_choice, self.earlier_choice):
+                choice.clear()
+                choice.addItems([text.run_label(run) for run in history.runs])
+            self.earlier_choice.addItem(_("No comparison"))
+            self.run_choice.setCurrentIndex(len(history.runs) - 1)
+            self._show_run()
+
+    def _show_run(self) -> None:
+        runs = self._history.runs
+        earlier = previous_run(runs[self.run_choice.currentIndex()], runs)
+        self.earlier_choice.setCurrentIndex((*runs, None).index(earlier))
+        self._show_comparison()
+
+    def _show_comparison(self) -> None:
+        runs = self._history.runs
+        run = runs[self.run_choice.currentIndex()]
+        earlier = (*runs, None)[self.earlier_choice.currentIndex()]
+        rows = build_rows(finding_columns(), findings(run, earlier), key=lambda item: f"{item.node}/{item.workload}")
+        self.tree.update_rows(rows)
+        self.notes.setPlainText("\n".join((*text.notes(run, earlier), *text.unreadable_file_notes(self._history))))
