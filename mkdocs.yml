@@ -74,6 +74,7 @@ nav:
           - user/configuration/history.md
           - user/configuration/consul.md
           - user/configuration/consul-operations.md
+          - user/configuration/service-discovery.md
           - user/configuration/drift.md
           - user/configuration/members.md
           - user/configuration/node-roles.md
@@ -163,6 +164,7 @@ nav:
           - de/configuration/history.md
           - de/configuration/consul.md
           - de/configuration/consul-operations.md
+          - de/configuration/service-discovery.md
           - de/configuration/drift.md
           - de/configuration/members.md
           - de/configuration/node-roles.md

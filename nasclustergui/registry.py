@@ -173,6 +173,13 @@ def entries() -> tuple[Entry, ...]:
             keywords="service discovery catalog health checks datacenters",
         ),
         Entry(
+            id="services",
+            icon="radar",
+            title=_("Service discovery"),
+            group=Group.CONFIGURATION,
+            keywords="service discovery registered services instances health checks",
+        ),
+        Entry(
             id="drift",
             icon="git-compare",
             title=_("Drift"),

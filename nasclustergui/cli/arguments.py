@@ -79,6 +79,9 @@ def build_parser(json: bool = False, argv: Container[str] | None = None) -> argp
     certificates = commands.add_parser("certificates", help=_("list, renew and issue etcd's certificates"))
     if argv is None or "certificates" in argv:
         import_module("nasclustergui.subsystems.etcd.certificates.cli.parser").add_commands(certificates)
+    services = commands.add_parser("services", help=_("list, register and deregister services in Consul or etcd"))
+    if argv is None or "services" in argv:
+        import_module("nasclustergui.cluster.services.cli.parser").add_commands(services)
     _add_service_arguments(commands.add_parser("add-service", help=_("install and set up a service on the cluster")))
     store = commands.add_parser("store", help=_("copy the cluster's keys between etcd and Consul, and switch over"))
     if argv is None or "store" in argv:

@@ -54,6 +54,12 @@ class StoreKind(StrEnum):
         return 1536 * 1024 if self is StoreKind.ETCD else 512 * 1024
 
 
+def configured_stores(profile: Profile) -> list[StoreKind]:
+    """Return the cluster's stores, the one with its own keys first."""
+    settings = {StoreKind.ETCD: profile.etcd.endpoints, StoreKind.CONSUL: profile.consul.nodes}
+    return sorted((kind for kind in StoreKind if settings[kind]), key=lambda kind: kind is not cluster_store(profile))
+
+
 def cluster_store(profile: Profile) -> StoreKind | None:
     """Return the store that holds the keys under /cluster/, or None if the cluster has neither."""
     if profile.consul.nodes and (profile.consul.cluster_store or not profile.etcd.endpoints):

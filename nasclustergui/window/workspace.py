@@ -16,6 +16,7 @@ from nasclustergui.cluster.alerts.page import AlertsPage, nodes_badge
 from nasclustergui.cluster.alerts.timeline_page import TimelinePage
 from nasclustergui.cluster.audit.page import AuditPage
 from nasclustergui.cluster.discovery.flow import DiscoveryFlow
+from nasclustergui.cluster.services.page import ServiceDiscoveryPage
 from nasclustergui.cluster.drift.page import DriftPage
 from nasclustergui.cluster.drift.view import DriftSection
 from nasclustergui.cluster.grafana.flow import GrafanaFlow
@@ -31,6 +32,7 @@ from nasclustergui.core.errors import LockHeld
 from nasclustergui.core.events import Event
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.job import Job
+from nasclustergui.core.store_kind import cluster_store
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.plan_changes import PlanChanged
 from nasclustergui.core.profile import NodeService
@@ -90,6 +92,7 @@ class Workspace(QObject):
         self.machine_monitor = MachineMonitor(session.machines.details, jobs, self)
         self.nodes.use_session(session, jobs, self.machine_monitor)
         self.drift = DriftSection(session, jobs)
+        self.service_discovery = ServiceDiscoveryPage(session, jobs)
         self.alerts = AlertsPage()
         self.timeline = TimelinePage()
         self.audit = AuditPage(session.audit.path, session.profile.name, jobs)
@@ -125,6 +128,7 @@ class Workspace(QObject):
             self.timeline,
             self.audit,
             DriftPage(self.drift),
+            *([self.service_discovery] if cluster_store(session.profile) else []),
             *self.services.values(),
         )
         by_id = {page.page_id: page for page in pages}
@@ -232,6 +236,7 @@ class Workspace(QObject):
         self._show_nodes()
         self.machine_monitor.set_state(state)
         self.drift.set_state(state)
+        self.service_discovery.set_state(state)
         for flow in self.flows:
             flow.set_state(state)
         self.alerts.set_verdict(controller.verdict)
@@ -430,6 +435,7 @@ class Workspace(QObject):
         self.drift.schedule_refresh()
         self.nodes.check_again()
         self.audit.refresh_now()
+        self.service_discovery.refresh_now()
         if isinstance(error, PlanChanged) and self.plan_dialog is None:
             self.show_plan(error.plan, error.changes)
         elif isinstance(error, PlanChanged):

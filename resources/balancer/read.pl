@@ -43,6 +43,12 @@ if ($stamp ne $known || grep time - $_->[4] < 3, @stats) {    # a file could cha
     part "certificates", join "", $details =~ /^((?:Filename|Status|notAfter|Subject): .*\n)/mg;
 }
 for (qw(trial reverted)) { part $_, text "$home/$_" if -e "$home/$_" && -M _ < 1 }    # what went back is news for a day
+my @followers = map {
+    my $report = "/run/nascluster-follow/$_";
+    my @fields = (s/\.json$//r, text("/etc/nascluster-follow/$_"), time - (stat $report)[9] < 30 ? text($report) : "");
+    join "\t", map s/[^ -~]/ /gr, @fields;
+} grep /\.json$/, entries "/etc/nascluster-follow";
+part "followers", join "\n", @followers if @followers;
 if ($said) {
     part "said", $said;
     part "readonly", "" unless $socket_used->{admin};

@@ -9,6 +9,7 @@ from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.units import short_time
 from nasclustergui.subsystems.balancer.certificates import expiry_problems
 from nasclustergui.subsystems.balancer.listeners import is_balanced
+from nasclustergui.subsystems.balancer.following.health import exclusion_note, following_problems
 from nasclustergui.subsystems.balancer.model import (
     FAULT,
     BackendServer,
@@ -27,7 +28,7 @@ INFO = Severity.INFO
 
 def problems(state: BalancerState) -> tuple[Problem, ...]:
     """Return all problems, most severe first."""
-    result = shared_problems(state)
+    result = [*shared_problems(state), *following_problems(state)]
     result += [problem for balancer in state.balancers for problem in _balancer_problems(state, balancer)]
     result += [problem for address in state.virtual_ips for problem in _holder_problems(state, address)]
     result += [problem for address in state.virtual_ips for problem in _failover_problems(state, address)]
@@ -104,7 +105,7 @@ def _balancer_problems(state: BalancerState, balancer: Balancer) -> Iterator[Pro
     title = title.format(balancer=balancer.name, names=names, nodes=", ".join(hosts_without_server))
     key = f"balancer/{balancer.name}"
     explained_by = down_servers[0].node if len(down_servers) == 1 and not is_down else ""
-    text = join_sentences(text, reason)
+    text = join_sentences(text, exclusion_note(state, balancer.name), reason)
     yield Problem(
         key=key,
         severity=severity,

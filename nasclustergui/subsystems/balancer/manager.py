@@ -21,6 +21,8 @@ from nasclustergui.subsystems.balancer import commands
 from nasclustergui.subsystems.balancer.certificates import parse_expiry, read_expiry
 from nasclustergui.subsystems.balancer.commands import ConfigVersion
 from nasclustergui.subsystems.balancer.driver import CHECKS, FOLLOWS
+from nasclustergui.subsystems.balancer.following.model import FollowerPrerequisites
+from nasclustergui.subsystems.balancer.following.read import read_prerequisites
 from nasclustergui.subsystems.balancer.listeners import canonical_ip, host_part
 from nasclustergui.subsystems.balancer.model import BalancerState, Certificate
 from nasclustergui.subsystems.balancer.parse import HaproxyReading, build_state, parse_reading
@@ -110,6 +112,9 @@ class BalancerManager(Manager[BalancerState]):
                     certificates.append(Certificate(name, path, expires))
         return tuple(certificates)
 
+    def follower_prerequisites(self, job: Job) -> FollowerPrerequisites:
+        return read_prerequisites((self._nodes[name] for name in self._profile.balancers), job)
+
     def validate(self, text: bytes, nodes: Iterable[str], job: Job) -> None:
         """Have HAProxy on the nodes check a configuration without changing anything. Raise the first error."""
         for answer in gather({node: partial(self.run, node, commands.validate(text)) for node in nodes}, job).values():
@@ -168,7 +173,8 @@ class BalancerManager(Manager[BalancerState]):
 
     def plan_input_readers(self) -> Mapping[type, Reader]:
         """Return how to read a fresh state when a plan is rebuilt just before it runs."""
-        return {BalancerState: lambda _old, replanner: replanner.read_once(BalancerState, self.read)}
+        return {BalancerState: lambda _old, replanner: replanner.read_once(BalancerState, self.read),
+ FollowerPrerequisites: lambda _old, replanner: self.follower_prerequisites(replanner.job),}
 
 
 def _has_unassigned_server(state: BalancerState) -> bool:

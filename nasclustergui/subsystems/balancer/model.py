@@ -10,6 +10,7 @@ from operator import attrgetter
 from typing import Any
 
 from nasclustergui.core.stored import stored_as
+from nasclustergui.subsystems.balancer.following.model import ADDED_SERVER_PREFIX, Follower, FollowSettings
 
 
 class AdminState(StrEnum):
@@ -114,6 +115,11 @@ class BackendServer(Traffic):
     def is_serving(self) -> bool:
         """Whether it gets new clients, according to most HAProxy nodes."""
         return self.status in SERVING_STATUSES and self.weight != 0
+
+    @property
+    def is_discovered(self) -> bool:
+        """Whether it exists only at runtime, as an instance of the service that its load balancer follows."""
+        return self.name.startswith(ADDED_SERVER_PREFIX)
 
     def status_on(self, host: str) -> ServerStatus:
         return self.differing_statuses.get(host, self.status)
@@ -263,6 +269,7 @@ class HaproxyNode:
         variables: The environment variables that addresses in the files refer to.
         read_only: Whether none of its stats sockets has `level admin`.
         listening: The TCP addresses on which any process of the node listens; up to a minute old.
+        followers: The programs that keep load balancers in step with registered services.
     """
 
     node: str
@@ -279,6 +286,10 @@ class HaproxyNode:
     variables: Mapping[str, str] = field(default_factory=dict, repr=False)
     read_only: bool = False
     listening: tuple[str, ...] = field(default=(), repr=False)
+    followers: tuple[Follower, ...] = ()
+
+    def follower(self, balancer: str) -> Follower | None:
+        return next((follower for follower in self.followers if follower.balancer == balancer), None)
 
 
 @stored_as(holds_address="holds", base_priority="base")
@@ -372,6 +383,14 @@ class BalancerState:
 
     def balancer(self, name: str) -> Balancer | None:
         return next((balancer for balancer in self.balancers if balancer.name == name), None)
+
+    @property
+    def followers(self) -> list[Follower]:
+        return [follower for host in self.hosts for follower in host.followers]
+
+    def follow_settings(self, balancer: str) -> FollowSettings | None:
+        """Return which service the load balancer follows, if any."""
+        return next((each.settings for each in self.followers if each.balancer == balancer and each.settings), None)
 
     def hosts_without_server(self, balancer: Balancer) -> tuple[str, ...]:
         """Return the nodes whose HAProxy runs the load balancer, but has no server to send its clients to."""

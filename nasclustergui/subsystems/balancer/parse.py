@@ -16,6 +16,7 @@ from nasclustergui.machines.scripts import unexpected_output_error
 from nasclustergui.subsystems.balancer.certificates import parse_certificates
 from nasclustergui.subsystems.balancer.commands import socket_hint
 from nasclustergui.subsystems.balancer.document import MAX_CONFIG_BYTES, expand_variables
+from nasclustergui.subsystems.balancer.following.read import parse_followers
 from nasclustergui.subsystems.balancer.listeners import canonical_ip, host_part, parse_listening
 from nasclustergui.subsystems.balancer.model import (
     BackendServer,
@@ -198,6 +199,7 @@ def _parse_host(node: str, text: bytes, sections: Mapping[str, str], info: str, 
         variables=dict(line.split("=", 1) for line in sections.get("variables", "").splitlines() if "=" in line),
         read_only="readonly" in sections,
         listening=parse_listening(sections.get("listening", "")),
+        followers=parse_followers(node, sections.get("followers", "")),
     )
 
 

@@ -151,10 +151,10 @@ def _require_applicable(host: HaproxyNode, new: bytes) -> None:
         )
         raise InvalidInput(text, hint=_("The “.file” lines must name every file except the first."))
     if not re.search(rb"\blevel\s+admin\b", new):
-        _require_admin_socket(host)
+        require_admin_socket(host)
 
 
-def _require_admin_socket(host: HaproxyNode) -> None:
+def require_admin_socket(host: HaproxyNode) -> None:
     if host.read_only:
         text = _("HAProxy on {node} is read-only: its stats socket lacks “level admin”.")
         hint = _("Add “level admin” to its “stats socket” line, for example by editing the configuration here.")
@@ -257,13 +257,16 @@ def plan_replace(
     ]
     title = _("The whole configuration is replaced")
     unchecked = Consequence(WARN, title, _("HAProxy checks that it is valid, but not that it does what you intend."))
-    notes = (unchecked, *_last_server_warnings(removed), *expiry_warnings(certificates))
+    notes = (unchecked, *last_server_warnings(removed), *expiry_warnings(certificates))
     return plan_config(state, new, _("Edit the HAProxy configuration"), cluster, *notes)
 
 
 @replannable
 def plan_delete(state: BalancerState, name: str, cluster: str) -> Plan:
     current = require_balancer(state, name)
+    if state.follow_settings(name):
+        text = _("{balancer} follows a service. Stop following it first.")
+        raise InvalidInput(text.format(balancer=name))
     new = edits.delete(common_config(state), name)
     fallback = Consequence(
         WARN, _("Requests for {path} go to {other} instead").format(path=current.path, other=current.frontend)
@@ -288,7 +291,7 @@ def plan_add_node(state: BalancerState, balancer: str, name: str, profile: Profi
     """
     if (node := profile.node(name)) is None:
         raise NotFound(_("{node} is not a node of this cluster.").format(node=name), field="node")
-    if any(server.node == name for server in require_balancer(state, balancer).servers):
+    if any(server.node == name and not server.is_discovered for server in require_balancer(state, balancer).servers):
         raise AlreadyInEffect(_("{node} is already a server of {balancer}.").format(balancer=balancer, node=name))
     others = edits.read_spec(common_config(state), balancer).servers
     ports = {other.address.rpartition(":")[2] for other in others}
@@ -303,10 +306,12 @@ def plan_add_node(state: BalancerState, balancer: str, name: str, profile: Profi
 @replannable
 def plan_remove_server(state: BalancerState, balancer: str, server: str, cluster: str) -> Plan:
     target = require_server(state, balancer, server)
+    if target[1].is_discovered and state.follow_settings(balancer):
+        raise InvalidInput(_("This server is an instance of a service. Deregister that instance instead."))
     new = edits.remove_server(common_config(state), balancer, server)
     title = _("Remove {server} from {balancer}").format(server=server, balancer=balancer)
     return plan_config(
-        state, new, title, cluster, *_last_server_warnings([target]), *_open_connections_note(target[1].sessions)
+        state, new, title, cluster, *last_server_warnings([target]), *_open_connections_note(target[1].sessions)
     )
 
 
@@ -394,13 +399,13 @@ def plan_weight(state: BalancerState, balancer: str, server: str, weight: int, c
         )
     title = _("Set the weight of {server} in {balancer} to {n}").format(server=server, balancer=balancer, n=weight)
     path = f"{balancer}/{server}"
-    warnings = tuple(_last_server_warnings([(parent, current)])) if weight == 0 else ()
+    warnings = tuple(last_server_warnings([(parent, current)])) if weight == 0 else ()
     steps = []
     for host in state.usable_hosts:
         before = 0 if host.node in current.zero_weight_on else current.weight
         if not host.running or before == weight:
             continue
-        _require_admin_socket(host)
+        require_admin_socket(host)
         command = commands.send_to_socket(f"set server {path} weight {weight}")
         step = Step(title, host.node, command, DRIVER, risk=Risk.CAUTION if warnings else Risk.SAFE)
         if before is not None:
@@ -436,7 +441,7 @@ def server_steps(
     state: BalancerState, servers: BalancerServers, target_state: AdminState, title: str
 ) -> tuple[Step, ...]:
     """Return one step for each HAProxy node on which a server is not yet in the target state."""
-    risk = Risk.CAUTION if target_state is not AdminState.READY and any(_last_server_warnings(servers)) else Risk.SAFE
+    risk = Risk.CAUTION if target_state is not AdminState.READY and any(last_server_warnings(servers)) else Risk.SAFE
     steps = []
     for host in state.usable_hosts:
         before = {}
@@ -447,7 +452,7 @@ def server_steps(
                 before[f"{balancer.name}/{server.name}"] = current
         if not host.running or not before:
             continue
-        _require_admin_socket(host)
+        require_admin_socket(host)
         after = dict.fromkeys(before, target_state)
         step = Step(
             title=title, node=host.node, command=_set_states(after), driver=DRIVER, risk=risk, undo=_set_states(before)
@@ -482,7 +487,7 @@ def server_consequences(servers: BalancerServers, target_state: AdminState) -> I
         ),
     }[target_state]
     if target_state is not AdminState.READY:
-        yield from _last_server_warnings(servers)
+        yield from last_server_warnings(servers)
         yield from _open_connections_note(sum(server.sessions for _balancer, server in servers))
     if names:
         yield Consequence(INFO, title.format(names=names), text)
@@ -504,7 +509,7 @@ def _open_connections_note(sessions: int) -> Iterator[Consequence]:
         yield Consequence(INFO, text.format(n=count(sessions)))
 
 
-def _last_server_warnings(servers: BalancerServers) -> Iterator[Consequence]:
+def last_server_warnings(servers: BalancerServers) -> Iterator[Consequence]:
     """Warn of load balancers that have no available server without the given ones."""
     text = _("New clients get an error until another server is available.")
     for name, (before, after) in _serving_counts(servers).items():

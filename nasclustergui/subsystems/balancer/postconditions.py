@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
+from dataclasses import replace
 
 from nasclustergui.core.i18n import _, join_sentences, summarize_names
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.subsystems.balancer.commands import checksum
 from nasclustergui.subsystems.balancer.document import HaproxyConfig
+from nasclustergui.subsystems.balancer.following.health import follower_fault
 from nasclustergui.subsystems.balancer.listeners import canonical_ip
 from nasclustergui.subsystems.balancer.model import AdminState, BackendServer, BalancerState, HaproxyNode, ServerStatus
 from nasclustergui.subsystems.balancer.overridden_servers import overridden_servers, state_file_advice
@@ -15,6 +17,7 @@ from nasclustergui.subsystems.balancer.proxies import configured_servers
 from nasclustergui.subsystems.balancer.vrrp_nodes import text_checksum
 
 DRIVER = "balancer"
+FOLLOWER_TIMEOUT = 30.0  # Seconds; reading the store and the first health checks may take 10 each.
 Arguments = Mapping[str, str]
 # Every other status counts as READY.
 ADMIN_STATES = {ServerStatus.DRAIN: AdminState.DRAIN, ServerStatus.MAINT: AdminState.MAINT}
@@ -56,6 +59,16 @@ def server_states_are(node: str, states: Mapping[str, str]) -> Postcondition:
 def weight_is(node: str, server: str, weight: int) -> Postcondition:
     description = _("HAProxy on {node} reports weight {n} for {server}").format(node=node, server=server, n=weight)
     return _condition(description, "weight", [node], server=server, weight=str(weight))
+
+
+def follower_is_in_step(node: str, balancer: str) -> Postcondition:
+    description = _("The servers of {balancer} on {node} match the service").format(node=node, balancer=balancer)
+    return replace(_condition(description, "follower_in_step", [node], balancer=balancer), timeout=FOLLOWER_TIMEOUT)
+
+
+def follower_is_removed(node: str, balancer: str) -> Postcondition:
+    description = _("{balancer} on {node} follows no service").format(node=node, balancer=balancer)
+    return _condition(description, "follower_removed", [node], balancer=balancer)
 
 
 def keepalived_runs_config(node: str, text: bytes, ip: str) -> Postcondition:
@@ -225,6 +238,16 @@ def _verify_released(state: BalancerState, args: Arguments) -> str:
     )
 
 
+def _verify_follower_in_step(state: BalancerState, args: Arguments) -> str:
+    (host,) = state.hosts
+    return host.error or follower_fault(host.follower(args["balancer"]))
+
+
+def _verify_follower_removed(state: BalancerState, args: Arguments) -> str:
+    (host,) = state.hosts
+    return _("The follower is still installed.") if host.follower(args["balancer"]) else host.error
+
+
 # The functions that read back a step's effect, selected by `Postcondition.verifier`.
 VERIFIERS: Mapping[str, Callable[[BalancerState, Arguments], str]] = {
     "configuration": _verify_configuration,
@@ -235,6 +258,8 @@ VERIFIERS: Mapping[str, Callable[[BalancerState, Arguments], str]] = {
     "server_states": _verify_server_states,
     "weight": _verify_weight,
     "keepalived": _verify_keepalived,
+    "follower_in_step": _verify_follower_in_step,
+    "follower_removed": _verify_follower_removed,
     "held": _verify_held,
     "gone": _verify_released,
 }

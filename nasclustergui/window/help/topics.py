@@ -29,6 +29,8 @@ MODULE_TOPICS = {
     "keyvalue.changes": "history",
     "keyvalue.keys": "keys",
     "keyvalue.prefixes": "history",
+    "cluster.services": "service-discovery",
+    "subsystems.balancer.following": "service-discovery",
     "subsystems.ceph": "ceph",
     "subsystems.ceph.flags": "ceph-operations",
     "subsystems.ceph.images": "ceph-operations",

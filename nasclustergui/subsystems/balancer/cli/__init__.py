@@ -38,10 +38,20 @@ def add(parser: argparse.ArgumentParser) -> None:
         "delete", _("delete a load balancer; its clients are no longer served"), "run:delete", name, change=True
     )
     _add_server_commands(commands, name | {"server": _("the name of the backend server")})
+    _add_follow_commands(commands, name)
     _add_version_commands(commands)
     _add_config_commands(commands)
     _add_service_commands(commands)
     _add_vip_commands(commands)
+
+
+def _add_follow_commands(commands: CommandGroup, name: dict[str, str]) -> None:
+    text = _("send clients only to the healthy instances of a registered service")
+    arguments = name | {"service": _("the name of the service")}
+    follow = commands.add_command("follow", text, "following:follow", arguments, change=True)
+    text = _("where the service is registered (default: the store of the cluster's keys)")
+    follow.add_argument("--store", choices=("consul", "etcd"), help=text)
+    commands.add_command("unfollow", _("return to the servers in haproxy.cfg"), "following:unfollow", name, change=True)
 
 
 def _add_spec_options(parser: argparse.ArgumentParser) -> None:

@@ -17,6 +17,8 @@ from nasclustergui.subsystems.balancer.dialogs.configuration import HaproxyConfi
 from nasclustergui.subsystems.balancer.document import HaproxyConfig
 from nasclustergui.subsystems.balancer.manager import BalancerManager
 from nasclustergui.subsystems.balancer.model import Balancer, BalancerState, HaproxyNode
+from nasclustergui.subsystems.balancer.following.dialogs import FollowServiceDialog
+from nasclustergui.subsystems.balancer.following.plans import plan_unfollow
 from nasclustergui.subsystems.balancer.page.rows import balancer_badge, server_badge
 from nasclustergui.subsystems.balancer.page.statistics import traffic_charts
 from nasclustergui.subsystems.balancer.page.table import BalancersSection
@@ -96,8 +98,14 @@ class BalancerDetail(DetailPage):
         reason = section.disabled_reason
         edit_file = partial(section.open_dialog, HaproxyConfigDialog, section.reader)
         delete = partial(section.propose_plan, plans.plan_delete, self.name)
+        follow = partial(section.open_dialog, FollowServiceDialog, self.name)
+        following = [MenuEntry("radar", _("Follow a service…"), follow, reason)]
+        if any(follower.balancer == self.name for follower in section.state.followers):
+            unfollow = partial(section.propose_plan, plan_unfollow, self.name)
+            following.append(MenuEntry("x", _("Stop following…"), unfollow, reason))
         return [
             [self.edit_button, MenuEntry("file-text", _("Edit configuration…"), edit_file, reason)],
+            following,
             [MenuEntry("trash-2", _("Delete…"), delete, reason, destructive=True)],
         ]
 
@@ -106,6 +114,8 @@ def _settings_facts(state: BalancerState, balancer: Balancer) -> Iterator[Fact]:
     yield Fact(_("Address"), "\n".join(balancer.binds))
     if balancer.path:
         yield Fact(_("Path"), balancer.path)
+    if settings := state.follow_settings(balancer.name):
+        yield Fact(_("Followed service"), f"{settings.service} ({settings.store.label})")
     bound_ips = {bind.rpartition(":")[0] for bind in balancer.binds}
     for vip in state.virtual_ips:
         if bound_ips & {*vip.ips, "", "*", "0.0.0.0"}:

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from PySide6.QtWidgets import QCheckBox, QGridLayout, QSpinBox, QWidget
+from PySide6.QtWidgets import QCheckBox, QSpinBox, QWidget
 
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
@@ -19,9 +19,8 @@ from nasclustergui.subsystems.gluster.benchmark.model import (
 from nasclustergui.subsystems.gluster.benchmark.plans import plan_benchmark
 from nasclustergui.subsystems.gluster.dialogs.base import CompactPlanDialog
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume
-from nasclustergui.ui.widgets.parts import Field, box, combo
-
-NODES_PER_ROW = 4
+from nasclustergui.ui.widgets.check_box_grid import check_box_grid
+from nasclustergui.ui.widgets.parts import Field, combo
 
 
 class BenchmarkDialog(CompactPlanDialog):
@@ -31,18 +30,16 @@ class BenchmarkDialog(CompactPlanDialog):
         description = _("Runs fio on the volume and on its disks, and measures the network between the nodes.")
         super().__init__(_("Benchmark volume {volume}").format(volume=volume.name), description, profile, parent)
         self.nodes = {node: QCheckBox(node.replace("&", "&&")) for node in possible_clients(state)}
-        node_grid = QGridLayout()
-        node_grid.setContentsMargins(0, 0, 0, 0)
-        for index, (node, check_box) in enumerate(self.nodes.items()):
+        for node, check_box in self.nodes.items():
             check_box.setChecked(node in settings.nodes if settings.nodes else node == volume.bricks[0].node)
-            node_grid.addWidget(check_box, *divmod(index, NODES_PER_ROW))
+        node_grid = check_box_grid(self.nodes.values())
         self.brick = combo((bricks[0].name, bricks[0].name) for bricks in volume.sets)
         self.brick.setCurrentIndex(max(0, self.brick.findData(settings.brick)))
         self.mebibytes = _spin_box(MEBIBYTES_RANGE, settings.mebibytes, suffix=" MiB")
         self.seconds = _spin_box(SECONDS_RANGE, settings.seconds, suffix=_(" seconds"))
         self.port = _spin_box(PORT_RANGE, settings.port)
         self.fields = {
-            "nodes": Field(_("Client nodes"), box(node_grid), _("They are tested one after the other.")),
+            "nodes": Field(_("Client nodes"), node_grid, _("They are tested one after the other.")),
             "brick": Field(_("Brick"), self.brick, _("The disks of its replica or disperse set are measured.")),
             "size": Field(_("Size of the test file"), self.mebibytes),
             "seconds": Field(_("Duration of each workload"), self.seconds),

@@ -1,0 +1,23 @@
+"""The arguments of the `services` commands."""
+
+from __future__ import annotations
+
+from argparse import ArgumentParser
+
+from nasclustergui.console.commands import CommandGroup, add_common_options
+from nasclustergui.core.i18n import _
+from nasclustergui.keyvalue.services.options import add_definition_options, add_nodes_option
+
+
+def add_commands(parser: ArgumentParser) -> None:
+    subparsers = parser.add_subparsers(dest="kind", required=True, metavar="COMMAND")
+    commands = CommandGroup(subparsers, "nasclustergui.cluster.services.cli", add_common_options)
+    commands.add_command("list", _("list the instances in both stores with their health"), "run:list_instances")
+    register = commands.add_command("register", _("register a service on nodes"), "run:register", change=True)
+    add_definition_options(register)
+    name = {"name": _("the name of the service")}
+    deregister = commands.add_command("deregister", _("deregister a service"), "run:deregister", name, change=True)
+    add_nodes_option(deregister)
+    for command in (register, deregister):
+        text = _("where the service is registered (default: the store of the cluster's keys)")
+        command.add_argument("--store", choices=("consul", "etcd"), help=text)

@@ -1,0 +1,56 @@
+"""The handlers of the `services` commands."""
+
+from __future__ import annotations
+
+from argparse import Namespace
+from functools import partial
+
+from nasclustergui.cluster.services import plans
+from nasclustergui.cluster.services.columns import instance_columns
+from nasclustergui.cluster.services.read import read_catalog, read_etcd_services
+from nasclustergui.console.exit_codes import Exit
+from nasclustergui.console.job_runner import run_query
+from nasclustergui.console.plan_command import run_plan_command
+from nasclustergui.console.table import print_result
+from nasclustergui.console.terminal import print_note
+from nasclustergui.core.codec import to_plain
+from nasclustergui.core.i18n import _
+from nasclustergui.core.store_kind import StoreKind, require_cluster_store
+from nasclustergui.keyvalue.services.options import definition_from_options
+from nasclustergui.session.session import Session
+from nasclustergui.subsystems.consul.services import cli as consul_cli
+from nasclustergui.ui.tables.columns import build_text_rows
+
+
+def list_instances(session: Session, options: Namespace) -> Exit:
+    catalog = run_query(session, title="", task=partial(read_catalog, session))
+    for reason in catalog.incomplete.values():
+        print_note(reason)
+    return print_result(
+        options,
+        data={"instances": to_plain(catalog.instances), "incomplete": dict(catalog.incomplete)},
+        table=build_text_rows(instance_columns(), catalog.instances),
+        empty_text=_("No services are visible") if catalog.incomplete else _("No services are registered"),
+    )
+
+
+def register(session: Session, options: Namespace) -> Exit:
+    if _uses_consul(session, options):
+        return consul_cli.register(session, options)
+    definition = definition_from_options(options)
+    services = run_query(session, title="", task=partial(read_etcd_services, session))
+    nodes = tuple(options.nodes or (node.name for node in session.profile.nodes))
+    plan = plans.plan_register(services, definition, nodes, session.profile, replace_existing=options.replace)
+    return run_plan_command(session, plan, options)
+
+
+def deregister(session: Session, options: Namespace) -> Exit:
+    if _uses_consul(session, options):
+        return consul_cli.deregister(session, options)
+    services = run_query(session, title="", task=partial(read_etcd_services, session))
+    plan = plans.plan_deregister(services, options.name, tuple(options.nodes), session.profile)
+    return run_plan_command(session, plan, options)
+
+
+def _uses_consul(session: Session, options: Namespace) -> bool:
+    return StoreKind(options.store or require_cluster_store(session.profile)) is StoreKind.CONSUL

@@ -1,0 +1,51 @@
+"""The Service discovery page. Its table is imported and built when the page is first shown."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING
+
+from PySide6.QtGui import QShowEvent
+
+from nasclustergui.core.i18n import _
+from nasclustergui.session.session import Session
+from nasclustergui.session.state import ClusterState
+from nasclustergui.ui.jobs.background_reader import BackgroundReader
+from nasclustergui.ui.jobs.runner import Jobs
+from nasclustergui.ui.pages.layout import PageLayout
+from nasclustergui.ui.pages.page import Page
+from nasclustergui.ui.pages.tabs import Tab
+
+if TYPE_CHECKING:
+    from nasclustergui.cluster.services.view import ServicesSection
+
+
+class ServiceDiscoveryPage(Page):
+    page_id = "services"
+
+    def __init__(self, session: Session, jobs: Jobs) -> None:
+        super().__init__()
+        self.section: ServicesSection | None = None
+        self._reader = BackgroundReader(jobs, lambda: session)
+        self._cluster_state = ClusterState(session.profile)
+        self.set_subtitle(_("What is registered where, and whether it is healthy"))
+
+    def set_state(self, state: ClusterState) -> None:
+        self._cluster_state = state
+
+    def showEvent(self, event: QShowEvent) -> None:
+        if self.section is None:
+            from nasclustergui.cluster.services.view import ServicesSection
+
+            self.section = ServicesSection(self._reader, lambda: self._cluster_state)
+            self.section.plan_proposed.connect(self.plan_proposed)
+            self.section.notice.connect(self.notice)
+            tabs = [Tab("services", _("Services"), self.section)]
+            self.set_page_layout(PageLayout(_("Services"), tabs, banners=[self.section.banner]))
+        super().showEvent(event)
+
+    def create_new(self) -> None:
+        if self.section is not None:
+            self.section.create_new()
+
+    def refresh_now(self) -> None:
+        self._reader.changed.emit()

@@ -1,0 +1,116 @@
+"""Plans that register and deregister services in etcd."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Sequence
+
+from nasclustergui.cluster.services.model import SERVICES_PREFIX, EtcdInstance, EtcdRegistration, EtcdServices
+from nasclustergui.core.codec import to_plain
+from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, NotFound
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.plan import Consequence, Plan, Risk
+from nasclustergui.core.profile import Profile
+from nasclustergui.core.recipe import replannable
+from nasclustergui.core.services import ServiceDefinition, validate_service
+from nasclustergui.core.store_kind import StoreKind
+from nasclustergui.core.text import printable
+from nasclustergui.remote.keyvalue.steps import write_step
+from nasclustergui.remote.keyvalue.txn import Txn
+from nasclustergui.remote.keyvalue.types import Compare, CompareTarget, Delete, Put, to_bytes, unchanged
+
+Edit = tuple[Put | Delete, EtcdInstance | None]  # A change, and the instance that it replaces
+
+
+@replannable
+def plan_register(
+    services: EtcdServices,
+    definition: ServiceDefinition,
+    nodes: Sequence[str],
+    profile: Profile,
+    *,
+    replace_existing: bool = False,
+) -> Plan:
+    validate_service(definition)
+    if not nodes:
+        raise InvalidInput(_("Select at least one node."), field="nodes")
+    by_key = {instance.item.key: instance for instance in services.instances}
+    edits: list[Edit] = []
+    for name in dict.fromkeys(nodes):
+        node = profile.node(name)
+        if node is None:
+            raise NotFound(_("{node} is not a node of this cluster.").format(node=printable(name)), field="nodes")
+        registration = EtcdRegistration(
+            address=definition.address or node.host, port=definition.port, tags=definition.tags, check=definition.check
+        )
+        key = f"{SERVICES_PREFIX}{definition.name}/instances/{name}/{definition.instance_id}"
+        existing = by_key.get(key.encode())
+        if existing is not None and existing.registration == registration:
+            continue
+        if existing is not None and not replace_existing:
+            text = _("{service} is registered on {node} with other settings.")
+            hint = _("Replace the registration, or choose another instance ID.")
+            raise NameTaken(text.format(service=definition.name, node=name), field="id", hint=hint)
+        edits.append((Put(key, json.dumps(to_plain(registration))), existing))
+    if not edits:
+        raise AlreadyInEffect(_("{service} is already registered with these settings.").format(service=definition.name))
+    note = Consequence(
+        Severity.INFO,
+        _("etcd does not check services itself"),
+        _("Checks run while the services are listed, and permanently for load balancers that follow the service."),
+    )
+    return _plan(_("Register {service} in etcd").format(service=definition.name), edits, note, profile)
+
+
+@replannable
+def plan_deregister(
+    services: EtcdServices, service: str, nodes: Sequence[str], profile: Profile, instance_id: str = ""
+) -> Plan:
+    """Without `nodes` and `instance_id`, all instances of the service are deregistered."""
+    instances = [
+        instance
+        for instance in services.instances
+        if instance.service == service and (not nodes or instance.node in nodes) and instance_id in ("", instance.id)
+    ]
+    if not instances:
+        raise NotFound(_("{service} is not registered there.").format(service=printable(service)), field="name")
+    names = summarize_names([printable(instance.node) for instance in instances])
+    note = Consequence(
+        Severity.WARN,
+        _("The service is no longer found on {nodes}").format(nodes=names),
+        _("The service itself keeps running."),
+    )
+    edits: list[Edit] = [(Delete(instance.item.key), instance) for instance in instances]
+    return _plan(_("Deregister {service} from etcd").format(service=printable(service)), edits, note, profile)
+
+
+def _plan(title: str, edits: Sequence[Edit], note: Consequence, profile: Profile) -> Plan:
+    """Return a plan with one transaction, which applies only if none of its keys has changed."""
+    if len(edits) > StoreKind.ETCD.max_txn_edits:
+        text = _("At most {limit} instances can be changed at once. Select fewer nodes.")
+        raise InvalidInput(text.format(limit=StoreKind.ETCD.max_txn_edits), field="nodes")
+    change = Txn(
+        compare=[unchanged(edit.key, old.item.mod_revision if old else 0) for edit, old in edits],
+        success=[edit for edit, _old in edits],
+    )
+    undo = Txn(
+        compare=[_is_still_in_effect(edit) for edit, _old in edits],
+        success=[Put(edit.key, old.item.value, old.item.lease) if old else Delete(edit.key) for edit, old in edits],
+    )
+    risk = Risk.CAUTION if any(old for _edit, old in edits) else Risk.SAFE
+    return Plan(
+        title=title,
+        cluster=profile.name,
+        steps=(write_step(StoreKind.ETCD, title, change, undo=undo, undo_text=_("Can be undone"), risk=risk),),
+        consequences=(note,),
+        touches=("etcd/keys",),
+        seconds=1.0,
+        icon="radar",
+    )
+
+
+def _is_still_in_effect(edit: Put | Delete) -> Compare:
+    if isinstance(edit, Delete):
+        return unchanged(edit.key, 0)
+    return Compare(edit.key, CompareTarget.VALUE, to_bytes(edit.value))

@@ -1,0 +1,140 @@
+"""Reads the registered services of both stores, and runs the checks of those in etcd."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Sequence
+from dataclasses import replace
+
+from nasclustergui.cluster.services.model import (
+    SERVICES_PREFIX,
+    EtcdInstance,
+    EtcdRegistration,
+    EtcdServices,
+    InstanceHealth,
+    ServiceCatalog,
+    ServiceInstance,
+)
+from nasclustergui.core.clock import wall_time
+from nasclustergui.core.codec import from_plain, to_plain
+from nasclustergui.core.command import Command, check_result
+from nasclustergui.core.errors import NasError
+from nasclustergui.core.i18n import _, join_sentences
+from nasclustergui.core.job import Job
+from nasclustergui.core.resources import resource_text
+from nasclustergui.core.store_kind import StoreKind, configured_stores, require_cluster_store
+from nasclustergui.remote.keyvalue.types import KeyValue
+from nasclustergui.session.session import Session
+from nasclustergui.subsystems.consul.model import AclResource, CheckStatus, ConsulState
+from nasclustergui.subsystems.consul.subsystem import CONSUL
+
+MAX_CHECKS = 200  # resources/services/health_checks.py runs 100 at a time, for at most 10 s.
+CHECKING_NODES = 3  # How many nodes are tried for running the checks
+
+
+def read_catalog(session: Session, job: Job, consul: ConsulState | None = None) -> ServiceCatalog:
+    """Read each store, unless a current state of Consul is given. Raises NasError if no store responds."""
+    require_cluster_store(session.profile)
+    instances: list[ServiceInstance] = []
+    errors: dict[StoreKind, NasError] = {}
+    etcd = None
+    for store in configured_stores(session.profile):
+        try:
+            if store is StoreKind.ETCD:
+                etcd = read_etcd_services(session, job)
+                instances += _checked_instances(session, etcd, job)
+            else:
+                consul = consul or session.of(CONSUL).read(job)
+                instances += consul_instances(consul)
+        except NasError as error:
+            errors[store] = error
+    if etcd is None and consul is None:
+        raise next(iter(errors.values()))
+    incomplete = {store: str(error) for store, error in errors.items()}
+    if consul is not None and not consul.access.sees_all(AclResource.SERVICE, AclResource.NODE):
+        incomplete[StoreKind.CONSUL] = _("The Consul token may not read all services and nodes.")
+    elif consul is not None and not consul.has_leader:
+        incomplete[StoreKind.CONSUL] = _("Consul has no leader, so its services may be out of date.")
+    instances.sort(key=lambda instance: (instance.service, instance.store, instance.node, instance.id))
+    return ServiceCatalog(tuple(instances), incomplete, etcd=etcd, consul=consul, read_at=wall_time())
+
+
+def consul_instances(state: ConsulState) -> Iterator[ServiceInstance]:
+    for service in state.user_services:
+        for instance in service.instances:
+            node = state.nodes_by_name.get(instance.node)
+            checks = (*(node.checks if node else ()), *instance.checks)
+            reasons = (check.output or check.notes for check in checks if check.status is not CheckStatus.PASSING)
+            is_unchecked = instance.status is CheckStatus.PASSING and not instance.checks
+            yield ServiceInstance(
+                store=StoreKind.CONSUL,
+                service=service.name,
+                node=state.display_name(instance.node),
+                id=instance.id,
+                address=instance.address or (node.address if node else ""),
+                port=instance.port,
+                tags=instance.tags,
+                health=InstanceHealth.UNCHECKED if is_unchecked else InstanceHealth(instance.status),
+                details=" ".join(next(reasons, "").split()),
+            )
+
+
+def read_etcd_services(session: Session, job: Job) -> EtcdServices:
+    """Read the registrations, and let the session read them again when it rebuilds a plan."""
+    session.plan_input_readers[EtcdServices] = lambda _old, replanner: read_etcd_services(session, replanner.job)
+    items = session.key_value_store(StoreKind.ETCD).get_prefix(SERVICES_PREFIX, job=job).items
+    return EtcdServices(tuple(instance for item in items if (instance := parse_instance(item))))
+
+
+def parse_instance(item: KeyValue) -> EtcdInstance | None:
+    """Return None for a service's other keys, such as its version."""
+    service, _slash, rest = item.key.decode("utf-8", "replace").removeprefix(SERVICES_PREFIX).partition("/")
+    if not rest.startswith("instances/"):
+        return None
+    node, _slash, instance_id = rest.removeprefix("instances/").partition("/")
+    try:
+        data = json.loads(item.value)
+        registration = from_plain(EtcdRegistration, {**data, "address": str(data["address"]), "port": int(data["port"])})
+    except (ValueError, TypeError, KeyError, AttributeError, OverflowError, RecursionError):
+        registration = None
+    return EtcdInstance(service=service, node=node, id=instance_id, item=item, registration=registration)
+
+
+def _checked_instances(session: Session, etcd: EtcdServices, job: Job) -> Iterator[ServiceInstance]:
+    to_check = [each.registration for each in etcd.instances if each.registration and each.registration.check]
+    why_unknown = _("Only {limit} instances are checked.").format(limit=MAX_CHECKS)
+    failures = {}
+    try:
+        failures = _run_checks(session, to_check[:MAX_CHECKS], job) if to_check else {}
+    except NasError as error:
+        why_unknown = str(error)
+    for stored in etcd.instances:
+        instance = ServiceInstance(store=StoreKind.ETCD, service=stored.service, node=stored.node, id=stored.id)
+        registration = stored.registration
+        if registration is None:
+            yield replace(instance, details=_("The key's value is not a valid registration."))
+            continue
+        instance = replace(instance, address=registration.address, port=registration.port, tags=registration.tags)
+        if registration.check is None:
+            yield replace(instance, health=InstanceHealth.UNCHECKED)
+        elif registration not in failures:
+            yield replace(instance, details=why_unknown)
+        elif failures[registration]:
+            yield replace(instance, health=InstanceHealth.CRITICAL, details=failures[registration])
+        else:
+            yield replace(instance, health=InstanceHealth.PASSING)
+
+
+def _run_checks(session: Session, registrations: Sequence[EtcdRegistration], job: Job) -> dict[EtcdRegistration, str]:
+    """Run the checks on one node, preferably an HAProxy node. Return each failure, or "" if the check passed."""
+    program = ("python3", "-c", resource_text("services", "health_checks.py"))
+    command = Command(program, root=False, stdin=json.dumps(to_plain(registrations)).encode())
+    names = dict.fromkeys((*session.profile.balancers, *(node.name for node in session.profile.nodes)))
+    reason = ""
+    for name in list(names)[:CHECKING_NODES]:
+        try:
+            result = check_result(name, command, session.nodes[name].run(command, job))
+            return dict(zip(registrations, json.loads(result.stdout), strict=True))
+        except (NasError, ValueError) as error:
+            reason = str(error)
+    raise NasError(join_sentences(_("The check could not be run."), reason))

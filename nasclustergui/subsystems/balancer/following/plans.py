@@ -1,0 +1,168 @@
+"""Plans that let a load balancer follow a service, or stop following it."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+
+from nasclustergui.core.command import Command
+from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
+from nasclustergui.core.events import Severity
+from nasclustergui.core.i18n import _
+from nasclustergui.core.plan import Consequence, Plan, Risk, Step, as_bookkeeping, in_parallel
+from nasclustergui.core.postcondition import Postcondition, unit_is_enabled
+from nasclustergui.core.recipe import replannable
+from nasclustergui.core.store_kind import StoreKind
+from nasclustergui.machines.packages import install_step
+from nasclustergui.machines.heartbeat.commands import write_step
+from nasclustergui.machines.heartbeat.model import HEARTBEAT_ROLE
+from nasclustergui.subsystems.balancer import plans, postconditions
+from nasclustergui.subsystems.balancer.following import commands
+from nasclustergui.subsystems.balancer.following.health import following_problems
+from nasclustergui.subsystems.balancer.following.model import FollowerPrerequisites, FollowSettings
+from nasclustergui.subsystems.balancer.following.server_template import added_server_options
+from nasclustergui.subsystems.balancer.model import BalancerState, HaproxyNode
+
+_NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.:-]{0,127}")
+
+
+@replannable
+def plan_follow(
+    state: BalancerState,
+    prerequisites: FollowerPrerequisites,
+    balancer: str,
+    service: str,
+    store: StoreKind,
+    cluster: str,
+) -> Plan:
+    plans.require_balancer(state, balancer)
+    for field, name in (("balancer", balancer), ("service", service)):
+        if not _NAME.fullmatch(name):
+            raise InvalidInput(_("The name must have 1 to 128 letters, digits and the characters _ . : -"), field=field)
+    settings = FollowSettings(service, store, added_server_options(plans.common_config(state), balancer))
+    for host in state.hosts:
+        _require_changeable(host)
+    has_problem = any(problem.subject == balancer for problem in following_problems(state))
+    if state.follow_settings(balancer) == settings and not has_problem:
+        raise AlreadyInEffect(_("{balancer} already follows {service}.").format(balancer=balancer, service=service))
+    files = (
+        as_bookkeeping(write_step(host.node, _("Write {file}").format(file=path.rpartition("/")[2]), path, text))
+        for host in state.hosts
+        for path, text in commands.program_files().items()
+    )
+    return Plan(
+        title=_("Let {balancer} follow service {service}").format(balancer=balancer, service=service),
+        cluster=cluster,
+        steps=(
+            *_prerequisite_steps(prerequisites, store),
+            *in_parallel(_("Install the follower"), files),
+            *(_start_step(host, balancer, settings) for host in state.hosts),
+        ),
+        consequences=tuple(_follow_consequences(service)),
+        undo=_("Use “Stop following…”."),
+        confirmation_name=balancer,
+        touches=(plans.CONFIG,),
+        seconds=10.0,
+        icon=plans.ICON,
+        rollback=True,
+    )
+
+
+def _require_changeable(host: HaproxyNode) -> None:
+    if not host.running:
+        raise InvalidInput(host.error or _("HAProxy is not running on {node}.").format(node=host.node))
+    if host.pending_config:
+        text = _("Another configuration is still pending confirmation.")
+        raise InvalidInput(text, hint=_("Confirm it or roll it back first."))
+    plans.require_admin_socket(host)
+
+
+def _prerequisite_steps(prerequisites: FollowerPrerequisites, store: StoreKind) -> Iterator[Step]:
+    is_etcd = store is StoreKind.ETCD
+    if nodes := prerequisites.without_etcd_login if is_etcd else prerequisites.without_consul_login:
+        text = _("There is no login for {store} on {nodes}.").format(store=store.label, nodes=", ".join(nodes))
+        raise InvalidInput(text, hint=_("Install the heartbeat service there first; the follower uses its login."))
+    for node in prerequisites.without_python:
+        yield install_step(node, ["python3"])
+    if is_etcd and prerequisites.uses_heartbeat_role:
+        grant = ("etcdctl", "role", "grant-permission", "--prefix=true", HEARTBEAT_ROLE, "read", "/cluster/services/")
+        yield Step(
+            title=_("Let role {role} read the registered services").format(role=HEARTBEAT_ROLE),
+            node="",
+            command=Command(grant, root=False),
+            driver="etcd",
+            postconditions=(Postcondition(_("The role has the permission"), "role.has_permission"),),
+        )
+
+
+def _start_step(host: HaproxyNode, balancer: str, settings: FollowSettings) -> Step:
+    follower = host.follower(balancer)
+    previous = follower.settings if follower else None
+    has_new_options = previous is not None and previous.server_options != settings.server_options
+    if previous is not None:
+        undo = commands.start(balancer, previous, replace_added_servers=has_new_options)
+        undone = unit_is_enabled(commands.unit_name(balancer))
+    else:
+        undo = commands.remove(balancer, restore_servers=True)
+        undone = postconditions.follower_is_removed(host.node, balancer)
+    return Step(
+        title=_("Start the follower of {balancer}").format(balancer=balancer),
+        node=host.node,
+        command=commands.start(balancer, settings, replace_added_servers=has_new_options),
+        driver="nodes",
+        risk=Risk.CAUTION,
+        undo=undo,
+        postconditions=(
+            unit_is_enabled(commands.unit_name(balancer)),
+            postconditions.follower_is_in_step(host.node, balancer),
+        ),
+        undo_postconditions=(undone,),
+    )
+
+
+def _follow_consequences(service: str) -> Iterator[Consequence]:
+    yield Consequence(
+        Severity.WARN,
+        _("Only healthy instances of {service} get clients").format(service=service),
+        _("Servers with another address or port are marked as down. This continues while the application is closed."),
+    )
+    yield Consequence(
+        Severity.INFO,
+        _("Instances that are not in haproxy.cfg are added at runtime"),
+        _("Anyone who can register this service can receive its clients. A reload removes added servers briefly."),
+    )
+
+
+@replannable
+def plan_unfollow(state: BalancerState, balancer: str, cluster: str) -> Plan:
+    if unreadable := next((host for host in state.hosts if host.error), None):
+        raise InvalidInput(unreadable.error)
+    current = state.balancer(balancer)
+    steps = tuple(
+        Step(
+            title=_("Remove the follower of {balancer}").format(balancer=balancer),
+            node=host.node,
+            command=commands.remove(balancer, restore_servers=host.running and current is not None),
+            driver="nodes",
+            risk=Risk.CAUTION,
+            postconditions=(postconditions.follower_is_removed(host.node, balancer),),
+        )
+        for host in state.hosts
+        if host.follower(balancer)
+    )
+    if not steps:
+        plans.require_balancer(state, balancer)
+        raise AlreadyInEffect(_("{balancer} follows no service.").format(balancer=balancer))
+    added = [(current, server) for server in current.servers if server.is_discovered] if current else []
+    restored = Consequence(Severity.INFO, _("Only the servers in haproxy.cfg get new clients"))
+    return Plan(
+        title=_("Stop following a service in {balancer}").format(balancer=balancer),
+        cluster=cluster,
+        steps=steps,
+        consequences=(*plans.last_server_warnings(added), restored),
+        undo=_("Let the load balancer follow the service again."),
+        confirmation_name=balancer,
+        touches=(plans.CONFIG,),
+        seconds=3.0,
+        icon=plans.ICON,
+    )

@@ -1,0 +1,48 @@
+"""Parses the followers' reports, and reads what a node lacks for a follower."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterable
+
+from nasclustergui.core.codec import from_plain
+from nasclustergui.core.job import Job
+from nasclustergui.machines.scripts import require_tagged_lines, shell
+from nasclustergui.remote.node import Node
+from nasclustergui.subsystems.balancer.following.model import Follower, FollowerPrerequisites
+
+_PREREQUISITES = """heartbeat=/etc/nascluster/heartbeat.env
+[ -x /usr/bin/python3 ] && echo @python
+command -v etcdctl >/dev/null &&
+  grep -Eqs '^ETCD(CTL_ENDPOINTS|_ADVERTISE_CLIENT_URLS)=.' $heartbeat /etc/default/etcd && echo @etcd
+grep -Eqs "^ETCDCTL_USER='?heartbeat-" $heartbeat && echo @heartbeat_role
+[ -e /etc/nascluster/consul.env ] && echo @consul
+echo @end"""
+
+
+def parse_followers(node: str, text: str) -> tuple[Follower, ...]:
+    """Parse lines of a load balancer's name, its settings and its report, separated by tabs."""
+    followers = []
+    for line in text.splitlines():
+        balancer, settings, report = line.split("\t")
+        try:
+            data = {**json.loads(report or "{}"), "balancer": balancer, "node": node, "settings": json.loads(settings)}
+            followers.append(from_plain(Follower, data))
+        except (ValueError, TypeError, KeyError, AttributeError):
+            followers.append(Follower(balancer, node))
+    return tuple(followers)
+
+
+def read_prerequisites(nodes: Iterable[Node], job: Job) -> FollowerPrerequisites:
+    command = shell(_PREREQUISITES).as_read_only()
+    tags = {node.name: require_tagged_lines(node.name, node.run(command, job)) for node in nodes}
+
+    def nodes_without(tag: str) -> tuple[str, ...]:
+        return tuple(node for node, found in tags.items() if tag not in found)
+
+    return FollowerPrerequisites(
+        without_python=nodes_without("python"),
+        without_etcd_login=nodes_without("etcd"),
+        without_consul_login=nodes_without("consul"),
+        uses_heartbeat_role=any("heartbeat_role" in found for found in tags.values()),
+    )
