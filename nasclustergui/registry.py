@@ -174,7 +174,7 @@ def entries() -> tuple[Entry, ...]:
         ),
         Entry(
             id="services",
-            icon="radar",
+            icon="route",
             title=_("Service discovery"),
             group=Group.CONFIGURATION,
             keywords="service discovery registered services instances health checks",

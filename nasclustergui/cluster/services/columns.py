@@ -19,7 +19,7 @@ def instance_columns() -> list[Column[ServiceInstance]]:
         InstanceHealth.UNCHECKED: (DisplayState.UNKNOWN, _("No check")),
     }
     return [
-        Column(_("Service"), _name_and_id, ColumnKind.NAME, width=180, icon="radar"),
+        Column(_("Service"), _name_and_id, ColumnKind.NAME, width=180, icon="route"),
         Column(_("Node"), lambda instance: instance.node, width=100),
         Column(_("Status"), lambda instance: badges[instance.health], ColumnKind.STATE, width=140),
         Column(_("Address"), _endpoint, ColumnKind.MONO, width=170),

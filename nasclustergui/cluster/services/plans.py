@@ -106,7 +106,7 @@ def _plan(title: str, edits: Sequence[Edit], note: Consequence, profile: Profile
         consequences=(note,),
         touches=("etcd/keys",),
         seconds=1.0,
-        icon="radar",
+        icon="route",
     )
 
 

@@ -20,6 +20,7 @@ from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.balancer.following.dialogs import FollowServiceDialog
 from nasclustergui.subsystems.balancer.following.model import FollowSettings
 from nasclustergui.subsystems.balancer.subsystem import BALANCER
+from nasclustergui.subsystems.consul.planning import consul_node_name
 from nasclustergui.subsystems.consul.services import plans as consul_plans
 from nasclustergui.subsystems.consul.services.dialogs import RegisterServiceDialog
 from nasclustergui.subsystems.consul.subsystem import CONSUL
@@ -88,7 +89,7 @@ class ServicesSection(ActionTable):
     def empty_state(self) -> tuple[str, str, str, Sequence[Button]]:
         title = _("No services are visible") if self.state.incomplete else _("No services are registered")
         text = _("Programs and load balancers find a registered service by its name.")
-        return "radar", title, text, self._first_buttons
+        return "route", title, text, self._first_buttons
 
     def _read(self, session: Session, job: Job) -> ServiceCatalog:
         return read_catalog(session, job, consul=self._cluster_state().fresh(CONSUL))
@@ -127,12 +128,12 @@ class ServicesSection(ActionTable):
         self.open_plan_dialog(FollowServiceDialog(balancers, self._profile, self.window(), suggestion=suggestion))
 
     def _plan_deregister(self, instance: ServiceInstance) -> Plan:
-        nodes = (instance.node,)
         if instance.store is StoreKind.CONSUL:
             assert self.state.consul is not None
-            return consul_plans.plan_deregister(self.state.consul, instance.id, nodes, self._profile.name)
+            node = consul_node_name(self.state.consul, instance.node)
+            return consul_plans.plan_deregister_instance(self.state.consul, node, instance.id, self._profile.name)
         assert self.state.etcd is not None
-        return plans.plan_deregister(self.state.etcd, instance.service, nodes, self._profile, instance_id=instance.id)
+        return plans.plan_deregister(self.state.etcd, instance.service, (instance.node,), self._profile, instance_id=instance.id)
 
 
 def _instance_rows(catalog: ServiceCatalog, is_stale: bool) -> list[Row]:

@@ -15,6 +15,7 @@ from typing import Any, get_args, get_origin
 
 import pytest
 
+from nasclustergui.cluster.services.model import EtcdRegistration
 from nasclustergui.core import errors
 from nasclustergui.core.codec import from_plain, to_plain, type_hints
 from nasclustergui.core.drift import Drift, Ignored
@@ -70,6 +71,7 @@ STORED_TYPES = {
     "etcd_status": types.MemberStatus,
     "acknowledgement": Acknowledgement,
     "alert_rule": AlertRule,
+    "etcd_service_registration": EtcdRegistration,
     "benchmark_run": BenchmarkRun,
     "dismissed_service": Dismissal,
     "drift": Drift,

@@ -99,7 +99,7 @@ class BalancerDetail(DetailPage):
         edit_file = partial(section.open_dialog, HaproxyConfigDialog, section.reader)
         delete = partial(section.propose_plan, plans.plan_delete, self.name)
         follow = partial(section.open_dialog, FollowServiceDialog, self.name)
-        following = [MenuEntry("radar", _("Follow a service…"), follow, reason)]
+        following = [MenuEntry("route", _("Follow a service…"), follow, reason)]
         if any(follower.balancer == self.name for follower in section.state.followers):
             unfollow = partial(section.propose_plan, plan_unfollow, self.name)
             following.append(MenuEntry("x", _("Stop following…"), unfollow, reason))

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from enum import StrEnum
 
@@ -14,6 +14,7 @@ CACHED_FACTOR = 1.5  # A volume that is this much faster than its disks did not 
 # Approximate network round trips per operation. Replication and dispersal add those for locks and change logs.
 ROUND_TRIPS_WITH_ONE_BRICK = {Workload.RANDOM_READ: 1, Workload.RANDOM_WRITE: 2, Workload.SMALL_FILES: 5}
 ROUND_TRIPS_WITH_REDUNDANCY = {Workload.RANDOM_READ: 1, Workload.RANDOM_WRITE: 4, Workload.SMALL_FILES: 12}
+BYTES_PER_OPERATION = {Workload.RANDOM_READ: 4096, Workload.RANDOM_WRITE: 4096, Workload.SMALL_FILES: 16384}
 
 
 class Bottleneck(StrEnum):
@@ -31,7 +32,7 @@ class Finding:
 
     Attributes:
         network_limit: None if the workload needs no network, or the network could not be measured.
-        location: The node or host that has the limiting disk or link.
+        location: The node with the limiting disk or interface, or a link such as "node1 → node2".
         earlier_rate: The rate in the run with which this one is compared.
     """
 
@@ -43,6 +44,13 @@ class Finding:
     bottleneck: Bottleneck
     location: str
     earlier_rate: float | None
+
+
+@dataclass(frozen=True, order=True)
+class _Limit:
+    rate: float
+    cause: Bottleneck
+    location: str
 
 
 def findings(run: BenchmarkRun, earlier: BenchmarkRun | None = None) -> list[Finding]:
@@ -64,13 +72,13 @@ def _finding(run: BenchmarkRun, client: Measurement, workload: Workload, earlier
     slowest_disk = min(disks, key=lambda disk: disk.rates[workload])
     disk_limit = slowest_disk.rates[workload] * (run.fragments if workload.is_sequential else 1)
     network_failed = any(link.error for link in links)
-    network_limit, slowest_host = _network_limit(run, links, workload) if links and not network_failed else (None, "")
+    network = None if network_failed else min(_network_limits(run, links, workload), default=None)
 
     rate = client.rates[workload]
     location = ""
-    if network_limit is not None and network_limit < disk_limit and rate >= LIMITING_SHARE * network_limit:
-        bottleneck = Bottleneck.NETWORK_THROUGHPUT if workload.is_sequential else Bottleneck.NETWORK_LATENCY
-        location = slowest_host
+    if network is not None and network.rate < disk_limit and rate >= LIMITING_SHARE * network.rate:
+        bottleneck = network.cause
+        location = network.location
     elif rate > CACHED_FACTOR * disk_limit:
         bottleneck = Bottleneck.CACHED
     elif rate >= LIMITING_SHARE * disk_limit:
@@ -83,7 +91,7 @@ def _finding(run: BenchmarkRun, client: Measurement, workload: Workload, earlier
         workload=workload,
         rate=rate,
         disk_limit=disk_limit,
-        network_limit=network_limit,
+        network_limit=network.rate if network else None,
         bottleneck=bottleneck,
         location=location,
         earlier_rate=earlier_rate,
@@ -94,19 +102,20 @@ def _prefers_local_replica(run: BenchmarkRun) -> bool:
     return run.fragments == 1 and run.set_count == 1 and is_on(run.options.get("cluster.choose-local", "on"))
 
 
-def _network_limit(run: BenchmarkRun, links: Sequence[Link], workload: Workload) -> tuple[float, str]:
-    """Return the highest rate that the client's links allow, and the host at the end of the slowest one."""
-    if not workload.is_sequential:
-        slowest = max(links, key=lambda link: link.round_trip_seconds)
-        round_trips = ROUND_TRIPS_WITH_REDUNDANCY if len(run.disks) > 1 else ROUND_TRIPS_WITH_ONE_BRICK
-        return 1 / (slowest.round_trip_seconds * round_trips[workload]), slowest.host
-    slowest = min(links, key=lambda link: link.bytes_per_second)
+def _network_limits(run: BenchmarkRun, links: Sequence[Link], workload: Workload) -> Iterator[_Limit]:
+    """Yield the rates that the client's own interface and each of its links allow."""
+    bytes_per_brick = BYTES_PER_OPERATION.get(workload, 1) / run.fragments
+    round_trips = ROUND_TRIPS_WITH_REDUNDANCY if len(run.disks) > 1 else ROUND_TRIPS_WITH_ONE_BRICK
+    for link in links:
+        route = f"{link.node} → {link.host}"
+        yield _Limit(link.bytes_per_second / bytes_per_brick, Bottleneck.NETWORK_THROUGHPUT, route)
+        if not workload.is_sequential:
+            yield _Limit(1 / (link.round_trip_seconds * round_trips[workload]), Bottleneck.NETWORK_LATENCY, route)
     # The client sends every replica or fragment itself. Its fastest link shows what its own interface can carry.
     streams = min(len(links), run.fragments) if workload.is_read else len(links)
-    interface_share = max(link.bytes_per_second for link in links) / streams
-    if interface_share < slowest.bytes_per_second:
-        return interface_share * run.fragments, slowest.node
-    return slowest.bytes_per_second * run.fragments, slowest.host
+    if streams > 1:
+        fastest = max(link.bytes_per_second for link in links)
+        yield _Limit(fastest / (streams * bytes_per_brick), Bottleneck.NETWORK_THROUGHPUT, links[0].node)
 
 
 def is_comparable(run: BenchmarkRun, other: BenchmarkRun) -> bool:

@@ -40,8 +40,8 @@ def rate_text(workload: Workload, value: float | None) -> str | None:
 def bottleneck_text(finding: Finding) -> str:
     return {
         Bottleneck.DISK: _("Disk of {node}"),
-        Bottleneck.NETWORK_THROUGHPUT: _("Network throughput at {node}"),
-        Bottleneck.NETWORK_LATENCY: _("Network latency to {node}"),
+        Bottleneck.NETWORK_THROUGHPUT: _("Network throughput ({node})"),
+        Bottleneck.NETWORK_LATENCY: _("Network latency ({node})"),
         Bottleneck.GLUSTER: _("GlusterFS overhead or CPU"),
         Bottleneck.CACHED: _("Unknown: faster than the disk, probably cached"),
         Bottleneck.UNKNOWN: _("Unknown: the network was not measured"),

@@ -31,6 +31,7 @@ class BenchmarkSection(StorageSection):
         self.tree = build_table(_("Benchmark results"), finding_columns(), flat=True, severity_first=False)
         self.notes = QPlainTextEdit(readOnly=True)
         self.notes.setAccessibleName(_("Details"))
+        self.notes.document().setDocumentMargin(12)
         toolbar = row(gap=8, margins=(12, 6, 12, 6))
         for title, choice in ((pgettext("benchmark", "Run"), self.run_choice), (_("Baseline"), self.earlier_choice)):
             choice.setAccessibleName(title)

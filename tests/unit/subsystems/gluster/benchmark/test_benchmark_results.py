@@ -16,7 +16,7 @@ from nasclustergui.subsystems.gluster.benchmark.model import (
 )
 
 
-def replica_3_run(rate, disks=(1000, 1000, 1000), links=(4000, 4000), round_trip=1e-6, error=""):
+def replica_3_run(rate, disks=(1000, 1000, 1000), links=(1e9, 1e9), round_trip=1e-6, error=""):
     return BenchmarkRun(
         finished_at=100.0,
         settings=BenchmarkSettings(),
@@ -32,8 +32,9 @@ def replica_3_run(rate, disks=(1000, 1000, 1000), links=(4000, 4000), round_trip
     [
         (replica_3_run(90, disks=(1000, 100, 1000)), "sequential-write", ("disk", "node2")),
         (replica_3_run(45, links=(100, 100)), "sequential-write", ("network-throughput", "node1")),
-        (replica_3_run(9, links=(100, 10)), "sequential-write", ("network-throughput", "node3")),
-        (replica_3_run(8, round_trip=0.01), "small-files", ("network-latency", "node2")),
+        (replica_3_run(9, links=(100, 10)), "sequential-write", ("network-throughput", "node1 → node3")),
+        (replica_3_run(350, links=(2e6, 1e9)), "random-write", ("network-throughput", "node1 → node2")),
+        (replica_3_run(8, round_trip=0.01), "small-files", ("network-latency", "node1 → node2")),
         (replica_3_run(900, disks=(1000, 10, 10), links=(1, 1)), "sequential-read", ("disk", "node1")),
         (replace(replica_3_run(1800), fragments=2), "sequential-write", ("disk", "node1")),
         (replica_3_run(100), "random-write", ("glusterfs", "")),
