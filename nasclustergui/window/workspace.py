@@ -16,7 +16,6 @@ from nasclustergui.cluster.alerts.page import AlertsPage, nodes_badge
 from nasclustergui.cluster.alerts.timeline_page import TimelinePage
 from nasclustergui.cluster.audit.page import AuditPage
 from nasclustergui.cluster.discovery.flow import DiscoveryFlow
-from nasclustergui.cluster.services.page import ServiceDiscoveryPage
 from nasclustergui.cluster.drift.page import DriftPage
 from nasclustergui.cluster.drift.view import DriftSection
 from nasclustergui.cluster.grafana.flow import GrafanaFlow
@@ -25,6 +24,7 @@ from nasclustergui.cluster.membership.flow import NodeFlow
 from nasclustergui.cluster.nodes.machine.monitor import MachineMonitor
 from nasclustergui.cluster.nodes.page import NodesPage
 from nasclustergui.cluster.overview.page import OverviewPage
+from nasclustergui.cluster.services.page import ServiceDiscoveryPage
 from nasclustergui.cluster.store_switch.flow import CopyKeysFlow
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.cluster_lock import LockState
@@ -32,7 +32,6 @@ from nasclustergui.core.errors import LockHeld
 from nasclustergui.core.events import Event
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.job import Job
-from nasclustergui.core.store_kind import cluster_store
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.plan_changes import PlanChanged
 from nasclustergui.core.profile import NodeService

@@ -20,6 +20,7 @@ from nasclustergui.cluster.membership.join.dialogs.add_node import AddNodeDialog
 from nasclustergui.cluster.membership.join.dialogs.join_node import JoinDialog
 from nasclustergui.cluster.membership.join.model import JoinCheck, JoinReport
 from nasclustergui.cluster.membership.join.preflight import FindingsCallback
+from nasclustergui.cluster.services.dialogs import RegisterInEtcdDialog
 from nasclustergui.cluster.store_switch.dialog import CopyKeysDialog
 from nasclustergui.core.cluster_lock import LockHolder, LockState, LockStatus
 from nasclustergui.core.command import Command
@@ -37,9 +38,12 @@ from nasclustergui.local.profiles import StoredProfile
 from nasclustergui.remote.ssh.host_keys import HostKeys
 from nasclustergui.subsystems.balancer.dialogs.configuration import HaproxyConfigDialog
 from nasclustergui.subsystems.balancer.dialogs.forms import ConfigDriftDialog
+from nasclustergui.subsystems.balancer.following.dialogs import FollowServiceDialog
 from nasclustergui.subsystems.docker.dialogs import access, forms, service, stack
 from nasclustergui.subsystems.drbd.split_brain.dialogs import ResolveSplitBrainDialog
 from nasclustergui.subsystems.etcd.access.view.section import AdminLoginDialog
+from nasclustergui.subsystems.gluster.benchmark.dialogs import BenchmarkDialog
+from nasclustergui.subsystems.gluster.benchmark.model import BenchmarkSettings
 from nasclustergui.subsystems.gluster.quota.dialogs import QuotaSettingDialog
 from nasclustergui.subsystems.gluster.quota.model import SETTINGS
 from nasclustergui.subsystems.monitoring.alerts.rules import RulePreview
@@ -62,10 +66,10 @@ from nasclustergui.window.host_key_dialog import HostKeyChangedDialog, HostKeyDi
 from nasclustergui.window.services_dialog import ServicesDialog
 from nasclustergui.window.shortcuts_dialog import ShortcutsDialog
 from tests.gui.setup_scenes import setup_wizards
-from tests.recorded import drbd_states
+from tests.recorded import drbd_states, pools
 from tests.recorded.docker_troubles import mostly_locked
 from tests.recorded.joining import inspection, verdict
-from tests.support import balancer_scenes, docker_states, monitoring_states
+from tests.support import balancer_scenes, docker_states, monitoring_states, service_scenes
 from tests.support.ceph_dialogs import ceph_dialogs
 from tests.support.cluster_scenes import PROFILE
 from tests.support.consul_dialogs import consul_dialogs
@@ -125,6 +129,10 @@ def unreachable_dialogs(opener: ClusterOpener, folder: Path) -> Iterator[QDialog
     texts = ("a\nb\nc\n", "a\nB\nc\n", "a\nb2\nc\n")
     yield MergeDialog(EditConflict(Mock(key=b"/web"), Mock(), merge(*texts), texts), PROFILE, window)
     yield CopyKeysDialog(PROFILE, BackgroundReader(), window)
+    yield RegisterInEtcdDialog(service_scenes.etcd_services(), PROFILE, window)
+    following = service_scenes.balancer_state()
+    yield FollowServiceDialog(following, service_scenes.PROFILE, window, suggestion=service_scenes.FOLLOWER.settings)
+    yield BenchmarkDialog(pools.volume(), pools.state(), BenchmarkSettings(), PROFILE, window)
     yield ConfigDriftDialog(balancer_scenes.drifted(), PROFILE, window)
     yield HaproxyConfigDialog(balancer_scenes.busy(), PROFILE, window, BackgroundReader())
     standard = {word: value for word, (_option, value) in SETTINGS.items()}

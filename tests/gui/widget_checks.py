@@ -35,7 +35,7 @@ MARK = "\N{COMBINING GRAPHEME JOINER}"  # Added to translated texts; it has no w
 _WORD = re.compile(r"[^\W\d_]{3,}")
 _DATA = re.compile(  # Not translated: names in the cluster, products, units, dates, and anything with a digit or slash
     r"\d+ \w{3}\b|user@host:port|mount -t glusterfs|tcp|http|"
-    r"\b(?:[Cc]eph|DRBD|StatefulSet)\b|^(?:min_size|default)$|"
+    r"\b(?:[Cc]eph|Consul|DRBD|StatefulSet)\b|^(?:min_size|default)$|"
     r"^(?:pause|no(?:out|in|down|up|rebalance|backfill|recover|scrub|deep-scrub|snaptrim))$|"  # Ceph's flags
     r"\b(?:web|office|fra-storage|data|media|archive|scratch|vm-images|smb|nfs|api|grafana|"
     r"Rack|root|sd[a-z]|Debian|GNU|Linux|bookworm|GlusterFS|HAProxy|etcd|min|cpu|xff|[KMGT]iB)\b|[\w.-]*[\d/][\w./-]*"

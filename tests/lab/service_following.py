@@ -27,21 +27,24 @@ def wait_for_servers(lab: Lab, *expected: str) -> None:
     def answering() -> set[str]:
         return set(lab.exec(1, "python3", "-c", CLIENT, check=False).stdout.split())
 
-    wait_until(lambda: answering() == set(expected), 90, f"answers from exactly {expected}")
+    assert wait_until(lambda: answering() == set(expected), 90, pause=1), f"answers from exactly {expected}"
 
 
 def wait_for_health(lab: Lab, *expected: str) -> None:
     def health() -> tuple[str, ...]:
         return tuple(each["health"] for each in json.loads(command(lab, "services list --json"))["instances"])
 
-    wait_until(lambda: health() == expected, 90, f"the instances to be {expected}")
+    assert wait_until(lambda: health() == expected, 90, pause=1), f"the instances to be {expected}"
 
 
 class FollowingScenarios:
     store_unit = ""
 
-    @pytest.fixture(scope="class")
+    @pytest.fixture
     def lab(self, cluster: Lab) -> Lab:
+        """Register and follow the service through the window, once per lab."""
+        if cluster.exec(1, "test", "-e", "/etc/nascluster-follow/web.json", check=False).returncode == 0:
+            return cluster
         for number in (1, 2):
             cluster.sh(number, "systemctl stop stand-in-nas; " + WEB_SERVER.format(port=8080))
         command(cluster, "node heartbeat install node1 --yes --ensure")
@@ -87,7 +90,9 @@ class FollowingScenarios:
             app.shot(output, f"service-discovery-{self.store_unit}")
             section.press("remove")
             app.finish(app.agree(app.plan()))
-        wait_until(lambda: "discovered-" not in command(lab, "balancer show web"), 90, "the server's removal")
+        assert wait_until(lambda: "discovered-" not in command(lab, "balancer show web"), 90, pause=1), (
+            "the server's removal"
+        )
 
     @pytest.mark.long
     def test_without_the_store_the_last_instances_stay_and_an_alert_says_so(self, lab: Lab) -> None:
@@ -95,7 +100,9 @@ class FollowingScenarios:
         wait_for_servers(lab, "node1:8080")
         lab.exec(1, "systemctl", "stop", self.store_unit)
         try:
-            wait_until(lambda: "is not following its service" in run_cli(lab, "status").stdout, 120, "the alert")
+            assert wait_until(lambda: "is not following its service" in run_cli(lab, "status").stdout, 120, pause=1), (
+                "the alert"
+            )
             wait_for_servers(lab, "node1:8080")
         finally:
             lab.exec(1, "systemctl", "start", self.store_unit)

@@ -1,7 +1,5 @@
 """A real HAProxy follows a service in a cluster that has only Consul."""
 
-from collections.abc import Iterator
-
 import pytest
 
 from tests.lab.consul_settings import MANAGEMENT_TOKEN
@@ -11,11 +9,9 @@ pytestmark = pytest.mark.lab
 LAB = {"nodes": 2, "balancers": 1, "consul": 2, "consul_servers": 1, "etcd": False, "gluster": False, "disks": 0}
 
 
-@pytest.fixture(scope="module", autouse=True)
-def token() -> Iterator[None]:
-    with pytest.MonkeyPatch.context() as patch:
-        patch.setenv("NASCLUSTERGUI_CONSUL_TOKEN", MANAGEMENT_TOKEN)
-        yield
+@pytest.fixture(autouse=True)
+def token(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("NASCLUSTERGUI_CONSUL_TOKEN", MANAGEMENT_TOKEN)
 
 
 class TestConsul(FollowingScenarios):

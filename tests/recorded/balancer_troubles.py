@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
+from nasclustergui.subsystems.balancer.following.model import Follower
 from nasclustergui.subsystems.balancer.model import BalancerState, Certificate, VrrpRouter
 from tests.support.balancer_scenes import address, api, busy, drifted, pending_confirmation, web
 
@@ -29,6 +30,7 @@ TROUBLES = {
     "HAProxy runs nowhere": replace(healthy(), hosts=tuple(replace(host, running=False) for host in healthy().hosts)),
     "HAProxy is not installed": with_host(healthy(), "node1", running=False, version=""),
     "a configuration is on trial": pending_confirmation(0.0),
+    "a follower has stopped": with_host(healthy(), "node1", followers=(Follower("api", "node1"),)),
     "the balancers differ": drifted(),
     "a file was not read": with_host(healthy(), "node3", stale=True),
     "a trial was taken back": with_host(

@@ -35,7 +35,7 @@ from tests.recorded import (
 )
 from tests.recorded.pools import GIB, peer, state, task, volume, with_bricks
 from tests.recorded.states import having
-from tests.support import cluster_scenes, k3s, monitoring_states, nfs, scaling_states, shares
+from tests.support import cluster_scenes, consul_states, k3s, monitoring_states, nfs, scaling_states, shares
 
 DOWN = {"online": False}
 TWO_SETS = volume(VolumeType.REPLICATE, (1, 2, 3, 2, 3, 4), size=3)
@@ -52,6 +52,9 @@ def troubles() -> Iterator[tuple[str, ClusterState]]:
     yield from nfs.troubles()
     yield from drbd_states.troubles()
     yield from discovery_problems.troubles()
+    with_consul = replace(cluster_scenes.healthy(), profile=consul_states.PROFILE)
+    for description, datacenter in consul_states.TROUBLES.items():
+        yield description, having(with_consul, consul=datacenter)
     for description, balancers in balancer_troubles.TROUBLES.items():
         yield description, having(cluster_scenes.healthy(), balancer=balancers)
     with_ceph = replace(

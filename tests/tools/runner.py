@@ -62,7 +62,9 @@ SHORTEST_LAB_PARTS = (
     "faults_login", "lab", "incident",
 )  # fmt: skip
 # These run one at a time, because each of their emulated machines can occupy a whole processor.
-LAB_PARTS_WITH_GUESTS = frozenset({"ceph_mapping", "drbd_operations", "drbd_watching", "guests", "thin_lvm"})
+LAB_PARTS_WITH_GUESTS = frozenset(
+    {"ceph_mapping", "drbd_operations", "drbd_watching", "guests", "nfs_failover", "thin_lvm"}
+)
 TIER_WORDS = {"quick": Tier.QUICK, "all": Tier.ALL}
 NOT_LONG = "not long"
 POLL_INTERVAL = 0.1  # seconds

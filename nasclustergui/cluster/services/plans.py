@@ -17,8 +17,8 @@ from nasclustergui.core.services import ServiceDefinition, validate_service
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.text import printable
 from nasclustergui.remote.keyvalue.steps import write_step
-from nasclustergui.remote.keyvalue.txn import Txn
-from nasclustergui.remote.keyvalue.types import Compare, CompareTarget, Delete, Put, to_bytes, unchanged
+from nasclustergui.remote.keyvalue.txn import Txn, unchanged
+from nasclustergui.remote.keyvalue.types import Compare, CompareTarget, Delete, Put, to_bytes
 
 Edit = tuple[Put | Delete, EtcdInstance | None]  # A change, and the instance that it replaces
 

@@ -94,7 +94,9 @@ def parse_instance(item: KeyValue) -> EtcdInstance | None:
     node, _slash, instance_id = rest.removeprefix("instances/").partition("/")
     try:
         data = json.loads(item.value)
-        registration = from_plain(EtcdRegistration, {**data, "address": str(data["address"]), "port": int(data["port"])})
+        registration = from_plain(
+            EtcdRegistration, {**data, "address": str(data["address"]), "port": int(data["port"])}
+        )
     except (ValueError, TypeError, KeyError, AttributeError, OverflowError, RecursionError):
         registration = None
     return EtcdInstance(service=service, node=node, id=instance_id, item=item, registration=registration)

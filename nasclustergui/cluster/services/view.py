@@ -54,7 +54,10 @@ class ServicesSection(ActionTable):
             tree=build_table(_("Services"), instance_columns(), flat=True),
             rows=_instance_rows,
             actions=[
-                *(RowAction(store.value, title, "plus", table_wide=True, button=True) for store, title in titles.items()),
+                *(
+                    RowAction(store.value, title, "plus", table_wide=True, button=True)
+                    for store, title in titles.items()
+                ),
                 RowAction("follow", _("Use in a load balancer…"), "scale"),
                 RowAction("remove", _("Deregister…"), "trash-2", kind="danger-quiet"),
             ],
@@ -133,7 +136,9 @@ class ServicesSection(ActionTable):
             node = consul_node_name(self.state.consul, instance.node)
             return consul_plans.plan_deregister_instance(self.state.consul, node, instance.id, self._profile.name)
         assert self.state.etcd is not None
-        return plans.plan_deregister(self.state.etcd, instance.service, (instance.node,), self._profile, instance_id=instance.id)
+        return plans.plan_deregister(
+            self.state.etcd, instance.service, (instance.node,), self._profile, instance_id=instance.id
+        )
 
 
 def _instance_rows(catalog: ServiceCatalog, is_stale: bool) -> list[Row]:

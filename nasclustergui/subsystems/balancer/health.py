@@ -8,8 +8,8 @@ from nasclustergui.core.events import Action, Problem, Severity, Urgency
 from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.units import short_time
 from nasclustergui.subsystems.balancer.certificates import expiry_problems
-from nasclustergui.subsystems.balancer.listeners import is_balanced
 from nasclustergui.subsystems.balancer.following.health import exclusion_note, following_problems
+from nasclustergui.subsystems.balancer.listeners import is_balanced
 from nasclustergui.subsystems.balancer.model import (
     FAULT,
     BackendServer,

@@ -22,7 +22,9 @@ def lifecycle_steps(state: BalancerState, node: str, event: LifecycleEvent) -> L
         offer = Consequence(Severity.INFO, _("The node is not a backend server of any load balancer yet"), text)
         return LifecycleSteps(consequences=(offer,) if state.balancers and not servers else ())
     if event == LifecycleEvent.LEAVE:
-        return _leave_steps(state, node, [(balancer, server) for balancer, server in servers if not server.is_discovered])
+        return _leave_steps(
+            state, node, [(balancer, server) for balancer, server in servers if not server.is_discovered]
+        )
     target_state = AdminState.READY if event == LifecycleEvent.UNDRAIN else AdminState.DRAIN
     title = (
         _("Send clients to {node} again")

@@ -173,8 +173,10 @@ class BalancerManager(Manager[BalancerState]):
 
     def plan_input_readers(self) -> Mapping[type, Reader]:
         """Return how to read a fresh state when a plan is rebuilt just before it runs."""
-        return {BalancerState: lambda _old, replanner: replanner.read_once(BalancerState, self.read),
- FollowerPrerequisites: lambda _old, replanner: self.follower_prerequisites(replanner.job),}
+        return {
+            BalancerState: lambda _old, replanner: replanner.read_once(BalancerState, self.read),
+            FollowerPrerequisites: lambda _old, replanner: self.follower_prerequisites(replanner.job),
+        }
 
 
 def _has_unassigned_server(state: BalancerState) -> bool:

@@ -15,7 +15,7 @@ def add_commands(parser: ArgumentParser) -> None:
     commands.add_command("list", _("list the instances in both stores with their health"), "run:list_instances")
     register = commands.add_command("register", _("register a service on nodes"), "run:register", change=True)
     add_definition_options(register)
-    name = {"name": _("the name of the service")}
+    name = {"service": _("the name of the service")}
     deregister = commands.add_command("deregister", _("deregister a service"), "run:deregister", name, change=True)
     add_nodes_option(deregister)
     for command in (register, deregister):

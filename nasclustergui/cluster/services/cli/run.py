@@ -18,7 +18,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.store_kind import StoreKind, require_cluster_store
 from nasclustergui.keyvalue.services.options import definition_from_options
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.consul.services import cli as consul_cli
+from nasclustergui.subsystems.consul.cli import changes as consul_cli
 from nasclustergui.ui.tables.columns import build_text_rows
 
 
@@ -48,7 +48,7 @@ def deregister(session: Session, options: Namespace) -> Exit:
     if _uses_consul(session, options):
         return consul_cli.deregister(session, options)
     services = run_query(session, title="", task=partial(read_etcd_services, session))
-    plan = plans.plan_deregister(services, options.name, tuple(options.nodes), session.profile)
+    plan = plans.plan_deregister(services, options.service, tuple(options.nodes), session.profile)
     return run_plan_command(session, plan, options)
 
 

@@ -13,9 +13,9 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step, as_bookkeepin
 from nasclustergui.core.postcondition import Postcondition, unit_is_enabled
 from nasclustergui.core.recipe import replannable
 from nasclustergui.core.store_kind import StoreKind
-from nasclustergui.machines.packages import install_step
 from nasclustergui.machines.heartbeat.commands import write_step
 from nasclustergui.machines.heartbeat.model import HEARTBEAT_ROLE
+from nasclustergui.machines.packages import install_step
 from nasclustergui.subsystems.balancer import plans, postconditions
 from nasclustergui.subsystems.balancer.following import commands
 from nasclustergui.subsystems.balancer.following.health import following_problems

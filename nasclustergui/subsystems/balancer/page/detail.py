@@ -15,10 +15,10 @@ from nasclustergui.subsystems.balancer import plans
 from nasclustergui.subsystems.balancer.dialogs.balancer import BalancerDialog
 from nasclustergui.subsystems.balancer.dialogs.configuration import HaproxyConfigDialog
 from nasclustergui.subsystems.balancer.document import HaproxyConfig
-from nasclustergui.subsystems.balancer.manager import BalancerManager
-from nasclustergui.subsystems.balancer.model import Balancer, BalancerState, HaproxyNode
 from nasclustergui.subsystems.balancer.following.dialogs import FollowServiceDialog
 from nasclustergui.subsystems.balancer.following.plans import plan_unfollow
+from nasclustergui.subsystems.balancer.manager import BalancerManager
+from nasclustergui.subsystems.balancer.model import Balancer, BalancerState, HaproxyNode
 from nasclustergui.subsystems.balancer.page.rows import balancer_badge, server_badge
 from nasclustergui.subsystems.balancer.page.statistics import traffic_charts
 from nasclustergui.subsystems.balancer.page.table import BalancersSection

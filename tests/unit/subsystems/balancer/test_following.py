@@ -19,7 +19,10 @@ from tests.support.service_scenes import CONFIG, FOLLOWER, balancer_state
     ("lines", "options"),
     [
         ("", "check"),
-        ("default-server inter 1s init-addr none\nserver a 10.0.0.1:80 ssl verify none id 4", "inter 1s ssl verify none"),
+        (
+            "default-server inter 1s init-addr none\nserver a 10.0.0.1:80 ssl verify none id 4",
+            "inter 1s ssl verify none",
+        ),
         ("server a 10.0.0.1:80 cookie a check", "cookie %NAME% check"),
         ("server a 10.0.0.1:80\nserver b 10.0.0.2:80 backup", "backup"),
         ("server a 10.0.0.1:80\nserver b 10.0.0.2:80\nserver c 10.0.0.3:80 backup", ""),
