@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 
+from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QWidget
 
 from nasclustergui.cluster.add_service.flow import INSTALL_ACTION, SMB_SETUP_ACTION
@@ -11,12 +12,13 @@ from nasclustergui.cluster.add_service.services import INSTALLERS
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.registry import Entry, subsystem_entries
-from nasclustergui.ui.dialogs.frame import SmallDialog
+from nasclustergui.ui.dialogs.frame import DialogFrame
 from nasclustergui.ui.widgets.parts import Button, Icon, Label, box, button, col, row
+from nasclustergui.ui.widgets.scrolling import FormScrollArea
 from nasclustergui.window.main_window import MainWindow
 
 
-class ServicesDialog(SmallDialog):
+class ServicesDialog(DialogFrame):
     """Shows one line per missing service, and buttons for discovery and the cluster settings.
 
     Attributes:
@@ -29,7 +31,7 @@ class ServicesDialog(SmallDialog):
         assert profile is not None
         missing = window.missing_services()
         subtitle = _("These services are not in use yet.") if missing else _("All supported services are in use.")
-        super().__init__(_("Add service"), subtitle, profile, width=560, parent=window)
+        super().__init__(_("Add service"), subtitle, profile, size=QSize(640, 580), parent=window)
         self._window = window
         self.page_buttons: dict[str, Button] = {}
         self.install_buttons: dict[str, Button] = {}
@@ -49,7 +51,9 @@ class ServicesDialog(SmallDialog):
         self.discover_button = button(_("Discover services…"), icon="search", on_click=self.accept)
         self.discover_button.clicked.connect(window.discovery_requested)
         close = button(_("Close"), on_click=self.reject)
-        self.compose(col(*lines, gap=12), row(self.discover_button, None, close, self.edit_button))
+        service_list = FormScrollArea(box(col(*lines, None, gap=12, margins=(24, 16, 24, 20))))
+        footer = row(self.discover_button, None, close, self.edit_button, margins=(24, 12, 24, 12))
+        self.compose(col(service_list), footer)
         self.finished.connect(self.deleteLater)
 
     def _service_row(self, entry: Entry, absence: InvalidInput | None) -> QWidget:

@@ -131,7 +131,12 @@ def unreachable_dialogs(opener: ClusterOpener, folder: Path) -> Iterator[QDialog
     yield CopyKeysDialog(PROFILE, BackgroundReader(), window)
     yield RegisterInEtcdDialog(service_scenes.etcd_services(), PROFILE, window)
     following = service_scenes.balancer_state()
-    yield FollowServiceDialog(following, service_scenes.PROFILE, window, suggestion=service_scenes.FOLLOWER.settings)
+    yield FollowServiceDialog(
+        following,
+        replace(service_scenes.PROFILE, name=PROFILE.name),
+        window,
+        suggestion=service_scenes.FOLLOWER.settings,
+    )
     yield BenchmarkDialog(pools.volume(), pools.state(), BenchmarkSettings(), PROFILE, window)
     yield ConfigDriftDialog(balancer_scenes.drifted(), PROFILE, window)
     yield HaproxyConfigDialog(balancer_scenes.busy(), PROFILE, window, BackgroundReader())

@@ -178,7 +178,9 @@ def plan_install_engine(state: ScalingState, nodes: Sequence[str], cluster: str)
         for engine in state.engines
         if (engine.node in nodes if nodes else engine.in_swarm and not engine.missing_prerequisites)
     ]
-    selected = [engine for engine in requested if not (engine.up_to_date and engine.running)]
+    selected = [
+        engine for engine in requested if engine in state.stray_engines or not (engine.up_to_date and engine.running)
+    ]
     if not nodes and not any(engine.in_swarm for engine in state.engines):
         hint = _("Create one on the Docker Swarm page.")
         raise InvalidInput(_("No node is in a swarm."), hint=hint, field="nodes")

@@ -87,7 +87,7 @@ def sample(action: argparse.Action) -> str:
         return "full"
     if action.choices:
         return str(next(iter(action.choices)))
-    is_number = action.type in (int, float) or action.metavar in ("WEIGHT", "REPLICAS")
+    is_number = action.type in (int, float) or action.metavar in ("WEIGHT", "REPLICAS", "RUN")
     return "7" if is_number or action.option_strings else "-n"
 
 

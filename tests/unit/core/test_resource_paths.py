@@ -7,7 +7,8 @@ import pytest
 from nasclustergui.core.resource_paths import overlap, resource_path
 from tests.support.source import PACKAGE, calls
 
-EXEMPT_FILES = ("coordination/plans.py", "oplock/plans.py")  # leases, and releasing the lock that other plans wait for
+# Leases, and releasing the lock that other plans wait for
+EXEMPT_FILES = ("coordination/plans.py", "cluster_lock/model.py")
 
 
 @pytest.mark.parametrize(

@@ -73,6 +73,11 @@ EXPECTED_PROBLEMS = {
         "balancer.address:VI_51",
     ),
     "keepalived cannot be interpreted": (Severity.WARN, "The virtual IPs of node3 are unknown", "balancer.read"),
+    "a follower has stopped": (
+        Severity.WARN,
+        "Load balancer api is not following its service on node1",
+        "balancer.show:api",
+    ),
     "a certificate has expired": (
         Severity.CRITICAL,
         "Certificate /etc/ssl/web.pem expired",
