@@ -135,8 +135,7 @@ def _print_outcome(
     error: NasError | None = None,
     job: Job | None = None,
 ) -> None:
-    # A plan that checks something leaves its result in the job: `facts` for JSON, and `finding` as text.
-    result = {"result": job.facts} if job and job.facts else {}
+    result = {"result": job.result_data} if job and job.result_data else {}
     if options.json:
         data: dict[str, Any] = {"state": state, "changed": made_changes(outcomes)}
         full_plan = with_follow_ups(plan)
@@ -155,7 +154,7 @@ def _print_outcome(
     for outcome in outcomes:
         print_line(f"{outcome.number}. {outcome.title} ({location_label(outcome.node)}): {_state_label(outcome)}")
     if result and job:
-        print_line(job.finding)
+        print_line(job.result_text)
     summaries = {
         "done": _("Done."),
         "cancelled": _("Cancelled."),

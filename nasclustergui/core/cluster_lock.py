@@ -48,15 +48,15 @@ class LockState(StrEnum):
     UNKNOWN = "unknown"  # Not read yet.
     FREE = "free"
     OURS = "ours"
-    TAKEN = "taken"  # Held by someone else.
-    MISSING = "missing"  # Unavailable: no store, no response or no permission.
+    HELD_BY_OTHER = "taken"
+    UNAVAILABLE = "missing"  # No store, no response or no permission.
 
 
 @dataclass(frozen=True)
 class LockStatus:
     """The current state of the lock.
 
-    `holder` is set for OURS and TAKEN, and `unavailable_reason` explains MISSING in a sentence.
+    `holder` is set for OURS and HELD_BY_OTHER, and `unavailable_reason` explains UNAVAILABLE in a sentence.
     """
 
     state: LockState = LockState.UNKNOWN

@@ -55,8 +55,8 @@ class Job:
         error: What the task raised.
         waits_for: A description of the earlier job or the cluster lock that it is waiting for.
         remarks: Notices for the user that are not errors. They are also part of the output.
-        finding: For a job that checks or measures something, the result as text.
-        facts: The same result for scripts, with stable keys.
+        result_text: For a job that checks or measures something, the result as text.
+        result_data: The same result for scripts, with stable keys.
     """
 
     def __init__(
@@ -82,8 +82,8 @@ class Job:
         self.error: BaseException | None = None
         self.result: object = None
         self.remarks: list[str] = []
-        self.finding = ""
-        self.facts: dict[str, object] = {}
+        self.result_text = ""
+        self.result_data: dict[str, object] = {}
         self._stop = threading.Event()
         self._cancel_callbacks: list[Callable[[], None]] = []
         self._callbacks_lock = threading.Lock()
@@ -104,9 +104,9 @@ class Job:
             self.remarks.append(text)
             self.write("", text)
 
-    def set_finding(self, text: str, facts: dict[str, object]) -> None:
-        self.finding = text
-        self.facts = facts
+    def set_result_summary(self, text: str, facts: dict[str, object]) -> None:
+        self.result_text = text
+        self.result_data = facts
         self.write("", text)
 
     @property

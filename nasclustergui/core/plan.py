@@ -73,6 +73,7 @@ def _split_lines(content: bytes) -> list[str]:
     return content.decode("utf-8", "surrogateescape").removesuffix("\n").split("\n") if content else []
 
 
+@stored_as(is_cleanup="closing")
 @dataclass(frozen=True)
 class Step:
     """One command of a plan.
@@ -90,7 +91,7 @@ class Step:
         args: Plain data for `check` and `follow`, or `SHOW_STDIN`.
         expect: Text that the output must contain, for tools that fail with exit status 0. Only the exported shell
             script uses it; a driver parses the output itself.
-        closing: Whether this is a cleanup step that undoes an earlier, temporary step. If that step was done, it runs
+        is_cleanup: Whether it undoes an earlier, temporary step. If that step was done, it runs
             even when the plan fails or is cancelled. See `core.undo`.
         postconditions: What the executor must observe after the command and its `follow` for the step to count as done.
         undo_postconditions: The same for `undo`.
@@ -112,7 +113,7 @@ class Step:
     prompts: tuple[str, ...] = ()
     args: Mapping[str, str] = field(default_factory=dict)
     expect: str = ""
-    closing: bool = False
+    is_cleanup: bool = False
     postconditions: tuple[Postcondition, ...] = ()
     undo_postconditions: tuple[Postcondition, ...] = ()
     unverified: str = ""
@@ -271,7 +272,7 @@ class Plan:
         They are attached to the last step that is not a cleanup step, and to the first step, whose undo runs last.
         """
         steps = list(self.steps)
-        last = max(index for index, step in enumerate(steps) if not step.closing)
+        last = max(index for index, step in enumerate(steps) if not step.is_cleanup)
         steps[last] = steps[last].verified_by(*conditions)
         steps[0] = steps[0].verified_by(undo=undo)
         return replace(self, steps=tuple(steps))

@@ -77,8 +77,7 @@ def _step_data(step: Step) -> dict[str, Any]:
         "undo": _command_data(step.undo) if step.undo else None,
         "prompts": list(step.prompts),
         "args": _mask_values(step.args),
-        # "closing" marks a cleanup step, which undoes an earlier, temporary step even if the plan fails.
-        **({"closing": True} if step.closing else {}),
+        **({"closing": True} if step.is_cleanup else {}),
         **({"parallel_group": step.parallel_group} if step.parallel_group else {}),
         **_verification_data(step),
     }
@@ -171,7 +170,7 @@ def _parse_step(data: Mapping[str, Any]) -> Step:
         undo=None if data["undo"] is None else _parse_command(_as_dict(data["undo"])),
         prompts=_parse_strings(data["prompts"]),
         args=_parse_args(data["args"]),
-        closing="closing" in data,  # Only a cleanup step has this key.
+        is_cleanup="closing" in data,
         postconditions=_parse_postconditions(data, "postconditions"),
         undo_postconditions=_parse_postconditions(data, "undo_postconditions"),
         unverified=_get(data, "unverified", str) if "unverified" in data else "",

@@ -50,10 +50,10 @@ def undo_plan(plan: Plan) -> Plan | None:
 
 
 def cleanup_steps(steps: Sequence[Step]) -> tuple[Step, ...]:
-    """Return steps that undo the given ones in reverse order. `closing` makes them run however the plan ends."""
+    """Return steps that undo the given ones in reverse order. They run however the plan ends."""
     undo_steps = (_undo_step(step) for step in reversed(steps) if step.undo is not None)
     return tuple(
-        replace(step, undo=None, undo_text="", undo_postconditions=(), check="", closing=True) for step in undo_steps
+        replace(step, undo=None, undo_text="", undo_postconditions=(), check="", is_cleanup=True) for step in undo_steps
     )
 
 

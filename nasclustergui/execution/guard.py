@@ -66,7 +66,7 @@ class NoGuard:
     """The guard of a cluster that has no lock. `reason` gives the reason as a sentence."""
 
     def __init__(self, reason: str) -> None:
-        self.lock_status = LockStatus(LockState.MISSING, unavailable_reason=reason)
+        self.lock_status = LockStatus(LockState.UNAVAILABLE, unavailable_reason=reason)
         self.on_change: Callable[[], None] = lambda: None
         self.show_lock_action = ""
 

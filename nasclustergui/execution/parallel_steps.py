@@ -81,8 +81,8 @@ class _NodeJob(Job):
     def remark(self, text: str) -> None:
         self._parent.remark(text)
 
-    def set_finding(self, text: str, facts: dict[str, object]) -> None:
-        self._parent.set_finding(text, facts)
+    def set_result_summary(self, text: str, facts: dict[str, object]) -> None:
+        self._parent.set_result_summary(text, facts)
 
 
 def _combine_errors(errors: list[NasError]) -> NasError:

@@ -77,8 +77,7 @@ class PlanRecord:
 
     def finish(self, outcome: str) -> None:
         """Log the end of the plan. Its steps are already logged, so a write error only appears in the output."""
-        # `finding` is the result of a plan that checks or measures something, as text.
-        self._try_audit(replace(self._entry, kind=AuditKind.PLAN_END, outcome=outcome, output=self.job.finding))
+        self._try_audit(replace(self._entry, kind=AuditKind.PLAN_END, outcome=outcome, output=self.job.result_text))
 
     def begin_step(self, index: int, command: Command, *, undo: bool = False) -> None:
         """Log a command before it is sent. If AuditFailed is raised, it must not be sent."""
@@ -203,7 +202,7 @@ class PlanRun:
         job.check()
         job.step_number = index + 1
         job.step_count = len(self._plan.steps)
-        if step.closing:  # It undoes an earlier, temporary step, and also runs if the plan fails or is cancelled.
+        if step.is_cleanup:
             self._run_cleanup_step(index, step)
             return
         job.report(step.title)
@@ -288,7 +287,7 @@ class PlanRun:
         failures = []
         for index in self._record.steps_in_state(StepState.NOT_RUN):
             step = self._plan.steps[index]
-            if step.closing and step.command in undo_commands:
+            if step.is_cleanup and step.command in undo_commands:
                 try:
                     self._run_cleanup_step(index, step)
                 except NasError as error:

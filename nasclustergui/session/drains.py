@@ -19,7 +19,7 @@ def reject_drained_nodes(session: Session, nodes: Iterable[str]) -> None:
     for subsystem in configured_subsystems(session.profile):
         if subsystem.has_drains:
             try:
-                state = run_job(Job(_("Check for drained nodes"), quiet=True), session.of(subsystem).read)
+                state = run_job(Job(_("Check for drained nodes"), quiet=True), session.require_manager(subsystem).read)
             except NasError as error:
                 print_note(_("Could not check whether a node is drained: {reason}").format(reason=error))
             else:

@@ -37,10 +37,10 @@ from nasclustergui.registry import configured_subsystems, subsystems
 from nasclustergui.remote.sampler import OnSample, Sampler
 from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.session.discovery import DiscoveryReader, DiscoveryState
+from nasclustergui.session.plan_scope import subsystems_changed_by
 from nasclustergui.session.profile_driver import ProfileDriver, ProfileEdit
-from nasclustergui.session.shared_settings import FILES, FilesDriver
+from nasclustergui.session.shared_settings import LOCAL_FILES_DRIVER, FilesDriver
 from nasclustergui.session.state import ClusterState
-from nasclustergui.session.touched import changed_by
 from nasclustergui.subsystem import Manager, Subsystem
 
 if TYPE_CHECKING:
@@ -121,7 +121,7 @@ class Session:
     def has(self, subsystem: Subsystem[Any, Any]) -> bool:
         return subsystem.absence_error(self.profile) is None
 
-    def of(self, subsystem: Subsystem[S, M]) -> M:
+    def require_manager(self, subsystem: Subsystem[S, M]) -> M:
         """Return the subsystem's manager, the object that reads its state and runs its plan steps.
 
         Raises InvalidInput, with a hint, if the cluster does not have the service.
@@ -166,7 +166,9 @@ class Session:
         return self._store_manager(kind or require_cluster_store(self.profile)).key_value_store()
 
     def _store_manager(self, kind: StoreKind) -> Manager[Any]:
-        manager: Manager[Any] = self.of(next(subsystem for subsystem in subsystems() if subsystem.id == kind))
+        manager: Manager[Any] = self.require_manager(
+            next(subsystem for subsystem in subsystems() if subsystem.id == kind)
+        )
         return manager
 
     def changed(self, subsystem: str) -> None:
@@ -206,7 +208,7 @@ class Session:
     def expire(self, plan: Plan | None = None) -> None:
         """Discard cached data: all of it, or that of the subsystems that the plan may have changed."""
         managers = self.managers()
-        for name in managers if plan is None else changed_by(plan, managers):
+        for name in managers if plan is None else subsystems_changed_by(plan, managers):
             managers[name].expire()
         if plan is None or any(step.driver not in managers for step in plan.steps):
             self.machines.disk_reader.expire()
@@ -276,7 +278,7 @@ class Session:
 
     def _read_once(self, subsystem: Subsystem[S, Any], job: Job) -> S:
         """Create the manager in the thread that reads it, so that no subsystem waits for another's imports."""
-        state: S = self.of(subsystem).read_once(job)
+        state: S = self.require_manager(subsystem).read_once(job)
         return state
 
     def read_in_full(self, job: Job) -> ClusterState:
@@ -310,7 +312,11 @@ class SessionDrivers(Mapping[str, Driver]):
     def __init__(self, session: Session) -> None:
         self._session = session
         profile = ProfileDriver(session.change_profile, session.stored_profile)
-        self.builtin: dict[str, Driver] = {"nodes": session.machines, "profile": profile, FILES: FilesDriver(session)}
+        self.builtin: dict[str, Driver] = {
+            "nodes": session.machines,
+            "profile": profile,
+            LOCAL_FILES_DRIVER: FilesDriver(session),
+        }
 
     def __getitem__(self, name: str) -> Driver:
         if name == CERTIFICATES_DRIVER:

@@ -30,7 +30,7 @@ from nasclustergui.subsystem import Cluster
 
 T = TypeVar("T")
 MAX_FILE_BYTES = 2**20
-FILES = "files"  # The driver for steps that change the local files.
+LOCAL_FILES_DRIVER = "files"  # The driver for steps that change the local files.
 
 
 def read(cluster: Cluster, prefix: str, job: Job) -> dict[str, str]:
@@ -90,7 +90,7 @@ def put(
         title,
         node="",
         command=_command(key, value, store, cluster),
-        driver=store.value if store else FILES,
+        driver=store.value if store else LOCAL_FILES_DRIVER,
         undo=undo,
         args=args,
     )
@@ -103,9 +103,9 @@ def _is_stored(key: str, value: object) -> Postcondition:
     Only a digest is stored, as the value may be secret.
     """
     if value is None:
-        return Postcondition(_("{key} is deleted").format(key=key), "stored", {"path": key}, driver=FILES)
+        return Postcondition(_("{key} is deleted").format(key=key), "stored", {"path": key}, driver=LOCAL_FILES_DRIVER)
     args = {"path": key, "sha256": _digest(json.dumps(to_plain(value)))}
-    return Postcondition(_("{key} is stored").format(key=key), "stored", args, driver=FILES)
+    return Postcondition(_("{key} is stored").format(key=key), "stored", args, driver=LOCAL_FILES_DRIVER)
 
 
 def _digest(text: str) -> str:
@@ -161,7 +161,7 @@ class FilesDriver:
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
         """Return "" if the key is in the expected state, otherwise what was found instead."""
         key = condition.args["path"]
-        if step.driver == FILES:
+        if step.driver == LOCAL_FILES_DRIVER:
             text = _read_file(Path(step.command.argv[-1]))
         else:
             assert self._cluster is not None

@@ -18,7 +18,9 @@ def with_affected_shares(session: Session, plan: Plan) -> Plan:
     if shares is None:
         return plan
     try:
-        consequence = shares.plan_consequence(run_query(session, _("Read the shares"), session.of(shares).read), plan)
+        consequence = shares.plan_consequence(
+            run_query(session, _("Read the shares"), session.require_manager(shares).read), plan
+        )
     except NasError as error:
         consequence = Consequence(Severity.WARN, _("It is unknown whether shares use the volume"), str(error))
     return replace(plan, consequences=(consequence, *plan.consequences)) if consequence else plan

@@ -196,7 +196,7 @@ def _test_service(session: Session, service: Subsystem[Any, Any], report: Result
         if service.server_kind:
             is_healthy, text = service.check_server(session.profile, session.nodes, job)
         else:
-            is_healthy, text = service.connection_test_result(session.of(service).read(job))
+            is_healthy, text = service.connection_test_result(session.require_manager(service).read(job))
     except NasError as error:
         report(
             ConnectionResult(

@@ -415,7 +415,7 @@ class ClusterController(QObject):
         else:
             severity = Severity.OK
             title = _("Done: {title}")
-        event = Event(wall_time(), severity, title.format(title=plan.title), str(error or job.finding))
+        event = Event(wall_time(), severity, title.format(title=plan.title), str(error or job.result_text))
         self.event_log.add((), (event,))
         self._poll_again(plan)
         self.plan_ended.emit(job, plan, error)

@@ -78,19 +78,19 @@ class ClusterLockWatcher(QObject):
         lock_status = self._guard.lock_status
         if lock_status != self.lock_status:
             self.lock_status = lock_status
-            missing = self._is_recording and lock_status.state is LockState.MISSING
+            missing = self._is_recording and lock_status.state is LockState.UNAVAILABLE
             self._status_bar.set_lock_text(*("", "", "") if missing else describe_lock(lock_status))
             self.changed.emit()
 
 
 def describe_lock(status: LockStatus) -> tuple[str, str, str]:
     """Return the status bar's text, state and tooltip for the lock, all empty if there is nothing to report."""
-    if status.state is LockState.TAKEN and status.holder is not None:
+    if status.state is LockState.HELD_BY_OTHER and status.holder is not None:
         return (
             status.holder.description,
             "wait",
             _("Only one change runs at a time. Yours waits until this one has finished."),
         )
-    if status.state is LockState.MISSING:
+    if status.state is LockState.UNAVAILABLE:
         return _("Cluster lock unavailable"), "unknown", status.unavailable_reason
     return "", "", ""

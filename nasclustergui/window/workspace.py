@@ -419,7 +419,7 @@ class Workspace(QObject):
 
     def break_lock(self) -> None:
         """Close any open plan dialog, and propose a plan that breaks the cluster lock."""
-        if self.lock_watcher.lock_status.state is not LockState.TAKEN:
+        if self.lock_watcher.lock_status.state is not LockState.HELD_BY_OTHER:
             return
         if self.plan_dialog is not None:
             self.plan_dialog.reject()
@@ -469,7 +469,7 @@ class Workspace(QObject):
             self.main_window.toasts.show(DisplayState.OK, text, self._toast_link(action.label, action.command), *undo)
         else:
             # `finding` is the result of a job that checks or measures something
-            text = job.finding or _("Done: {title}").format(title=plan.title)
+            text = job.result_text or _("Done: {title}").format(title=plan.title)
             self.main_window.toasts.show(DisplayState.OK, text, (_("Show"), self.dock.show_on_request), *undo)
 
 

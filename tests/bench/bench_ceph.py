@@ -76,7 +76,7 @@ def table_figures() -> Iterator[Figure]:
 
 
 def poll_figure(lab: Lab, session: Session) -> Figure:
-    manager = session.of(CEPH)
+    manager = session.require_manager(CEPH)
     node = int(manager.read(Job("read")).admin_node.removeprefix("node"))
 
     def spent_ms(script: str, fields: slice) -> float:

@@ -73,7 +73,7 @@ def watching_bytes(lab: Lab) -> int:
     interval = Settings().poll_seconds
     job = Job("bench", quiet=True)
     with on_hub(lab.name), closing(Session(profiles.load_profile(lab.profile_path))) as session:
-        manager = session.of(K3S)
+        manager = session.require_manager(K3S)
         assert len(manager.read_watched(job).pods) == PODS
         before = transferred_bytes(lab)
         for _reading in range(round(SECONDS / interval)):

@@ -249,8 +249,8 @@ def _report_failures(
 def _plan_dialogs(window: QWidget) -> Iterator[PlanDialog]:
     """Yield a plan dialog for each risk level, with every kind of consequence and lock state."""
     read_only = replace(PROFILE, read_only=True)
-    taken = LockStatus(LockState.TAKEN, HOLDER)
-    missing = LockStatus(LockState.MISSING, unavailable_reason="web")
+    taken = LockStatus(LockState.HELD_BY_OTHER, HOLDER)
+    missing = LockStatus(LockState.UNAVAILABLE, unavailable_reason="web")
     for risk, profile, lock in zip(Risk, (PROFILE, read_only, PROFILE), (missing, taken, taken), strict=True):
         step = Step(
             title="web",

@@ -94,7 +94,7 @@ def test_its_plan_runs_and_its_command_is_available(
 ) -> None:
     job = Job("look")
     session.executor.run(plan_silence("node1", PROFILE.name), job, confirmed=PROFILE.name)
-    assert not session.of(TOY).read(job).bells["node1"]
+    assert not session.require_manager(TOY).read(job).bells["node1"]
     options = build_parser().parse_args(["toy", "silence", "node2", "--dry-run"])
     assert commands.import_function(options.handler)(session, options) == 0
     assert "bell stop" in capsys.readouterr().out

@@ -34,7 +34,7 @@ def wait_for_state(session: Session, condition: Callable[[CephState], object]) -
 
     def holds() -> bool:
         with suppress(NasError):
-            states.append(session.of(CEPH).read(Job("read")))
+            states.append(session.require_manager(CEPH).read(Job("read")))
             return bool(condition(states[-1]))
         return False
 

@@ -40,7 +40,7 @@ class CephWindow(App):
 
     def refresh(self) -> None:
         """Show the cluster as it is now, without waiting for the next poll."""
-        current = self.session.of(CEPH).read_once(Job("read"))
+        current = self.session.require_manager(CEPH).read_once(Job("read"))
         self.workspace.services["ceph"].set_state(current)
 
     def press(self, action: str) -> None:

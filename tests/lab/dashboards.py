@@ -15,8 +15,8 @@ SCRAPE_OFTEN = "sed -i s/15s/3s/g /etc/prometheus/nascluster-prometheus/config.y
 
 
 def read(session: Session) -> MonitoringState:
-    session.of(MONITORING).expire()
-    return session.of(MONITORING).read(JOB)
+    session.require_manager(MONITORING).expire()
+    return session.require_manager(MONITORING).read(JOB)
 
 
 def set_up(session: Session, sources: tuple[str, ...] | None = None) -> None:
@@ -27,7 +27,9 @@ def set_up(session: Session, sources: tuple[str, ...] | None = None) -> None:
 def empty_panels(session: Session, dashboards: set[str]) -> list[str]:
     def has_data(query: str) -> bool:
         query = query.replace(RATE_INTERVAL, "5m").replace("$node", "node2")
-        return any(math.isfinite(series.values[0]) for series in session.of(MONITORING).query_instant(query, JOB))
+        return any(
+            math.isfinite(series.values[0]) for series in session.require_manager(MONITORING).query_instant(query, JOB)
+        )
 
     return [
         panel.query

@@ -74,8 +74,8 @@ class TaskRecorder:
 
     def volume(self, name: str) -> Volume:
         """Read the volume with current sizes and inode counts."""
-        self.session.of(GLUSTER).expire()
-        found = self.session.of(GLUSTER).pool.read(self._job).volume(name)
+        self.session.require_manager(GLUSTER).expire()
+        found = self.session.require_manager(GLUSTER).pool.read(self._job).volume(name)
         assert found is not None
         return found
 
@@ -103,7 +103,7 @@ class TaskRecorder:
         return Series("rebalance", _describe(growth), volume, tuple(samples), samples[-1].at)
 
     def _task(self, name: str) -> Task:
-        pool = self.session.of(GLUSTER).pool
+        pool = self.session.require_manager(GLUSTER).pool
         return pool.query(commands.volume_rebalance(name, "status"), parse_rebalance, self._job)
 
     def heal(self, name: str, words: tuple[str, ...], bricks: tuple[str, ...], lost: int, files: Files) -> Series:
@@ -125,7 +125,7 @@ class TaskRecorder:
         found = []
         for brick in volume.bricks:
             command = commands.heal_indices((brick.path,))
-            client = self.session.of(GLUSTER).pool.client
+            client = self.session.require_manager(GLUSTER).pool.client
             found.append(
                 client.query_node(brick.node, command, lambda a: parse_indices(a, 1), self._job)[0].entries or 0
             )

@@ -76,7 +76,7 @@ def keepalived(cluster: Lab) -> None:
 
 @pytest.mark.long
 def test_keepalived_elects_one_holder_of_a_virtual_ip(cluster: Lab, keepalived: None, session: Session) -> None:
-    state = session.of(BALANCER).read_once(Job("read"))
+    state = session.require_manager(BALANCER).read_once(Job("read"))
     spec = VirtualIpSpec("front", "10.77.0.100/24", 51, nodes=("node1", "node2"))
     session.executor.run(plan_set_vip(state, spec, cluster.name), Job("set"))
     assert ["10.77.0.100" in cluster.exec(n, "ip", "address").stdout for n in (1, 2)] == [True, False]

@@ -29,7 +29,7 @@ def first_host(session: Session) -> HaproxyNode:
 
 
 def run_on_node1(session: Session, command: Command) -> None:
-    session.of(BALANCER).run("node1", command, Job("tell", quiet=True))
+    session.require_manager(BALANCER).run("node1", command, Job("tell", quiet=True))
 
 
 def stage(session: Session, more: bytes) -> bytes:
@@ -60,7 +60,7 @@ def test_change_loses_no_request_and_preserves_drained_servers(cluster: Lab, ses
     ]
     assert not any(host.pending_config or host.rollback_message for host in state.hosts)
     assert cluster.sh(1, f"stat -c %U:%G:%a {FILE}; ls {FILE}*").stdout.split() == ["root:haproxy:640", FILE]
-    assert session.of(BALANCER).versions(Job("read", quiet=True))[0].title == "Create load balancer dav"
+    assert session.require_manager(BALANCER).versions(Job("read", quiet=True))[0].title == "Create load balancer dav"
     run_plan(session, plans.plan_server_state, "web", "node3", "ready")
 
 
@@ -114,8 +114,8 @@ def test_confirmed_configuration_persists(cluster: Lab, session: Session) -> Non
     assert "nascluster" not in cluster.exec(1, "find", "/etc/systemd").stdout
     host = first_host(session)
     assert (host.text, host.pending_config, host.rollback_message) == (old + b"# gr\xfc\xdfe\r\n", None, "")
-    version = session.of(BALANCER).versions(Job("read", quiet=True))[0]
-    assert session.of(BALANCER).version(version.id, Job("read", quiet=True)) == old
+    version = session.require_manager(BALANCER).versions(Job("read", quiet=True))[0]
+    assert session.require_manager(BALANCER).version(version.id, Job("read", quiet=True)) == old
 
 
 def test_port_in_use_is_detected_before_reload(cluster: Lab, session: Session) -> None:

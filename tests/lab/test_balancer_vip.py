@@ -94,8 +94,8 @@ def test_failover_test_measures_outage(session: Session) -> None:
     job = Job("drill")
     session.executor.run(plan_failover_test(before, "web", session.profile.name), job)
     # shorter than the simulated failure, so the other node took over
-    assert 1.0 < float(str(job.facts["seconds"])) < 4.0
-    assert job.facts["failed"]
+    assert 1.0 < float(str(job.result_data["seconds"])) < 4.0
+    assert job.result_data["failed"]
     after = read_state(session)
     assert (after.virtual_ips, after.keepalived_configs, after.interface_addresses) == (
         before.virtual_ips,

@@ -45,7 +45,7 @@ def test_commands_show_the_cluster(cluster: Lab) -> None:
 
 
 def test_one_process_serves_all_queries_and_ends_with_the_session(cluster: Lab, session: Session) -> None:
-    manager = session.of(CEPH)
+    manager = session.require_manager(CEPH)
     manager.read(Job("read"))
     assert wait_until(lambda: len(ceph_processes(cluster)) == 1, WAIT_SECONDS, pause=1)
     processes = ceph_processes(cluster)
@@ -69,7 +69,7 @@ def test_discovery_finds_the_admin_nodes(cluster: Lab) -> None:
 
 
 def test_named_command_fails_over_to_a_node_where_it_works(cluster: Lab, session: Session) -> None:
-    manager = session.of(CEPH)
+    manager = session.require_manager(CEPH)
     manager.apply_profile(replace(session.profile, ceph=CephProfile(("node1", "node2"), command="/root/site.ceph")))
     with pytest.raises(ServiceDown, match="No such file"):
         manager.read(Job("read"))
@@ -82,9 +82,9 @@ def test_named_command_fails_over_to_a_node_where_it_works(cluster: Lab, session
 
 def test_unreadable_image_does_not_empty_the_list(cluster: Lab, session: Session) -> None:
     cluster.exec(1, "rbd", "create", "vms/broken", "--size=8M")
-    image_id = session.of(CEPH).query_rbd("info", "vms/broken", job=Job("query"))["id"]
+    image_id = session.require_manager(CEPH).query_rbd("info", "vms/broken", job=Job("query"))["id"]
     cluster.exec(1, "rados", "--pool=vms", "rm", f"rbd_header.{image_id}")
-    images = session.of(CEPH).read_once(Job("read")).images
+    images = session.require_manager(CEPH).read_once(Job("read")).images
     assert [image.name for image in images if image.error] == ["broken"]
     assert [image.name for image in images if image.size] == ["database", "debian-base", "web", "archive"]
     cluster.exec(1, "rbd", "rm", "vms/broken")

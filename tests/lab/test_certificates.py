@@ -84,7 +84,10 @@ class Workstation:
 
     def healthy_members(self) -> int:
         with self.session() as session:
-            return sum(member.healthy and not member.learner for member in session.of(ETCD).read(Job("read")).members)
+            return sum(
+                member.healthy and not member.learner
+                for member in session.require_manager(ETCD).read(Job("read")).members
+            )
 
     def etcd_pids(self) -> list[str]:
         return [self.lab.sh(n, "systemctl show -p MainPID etcd").stdout for n in (1, 2, 3)]
@@ -155,7 +158,7 @@ def test_exported_script_completes_the_cluster(cluster: Lab, workstation: Workst
     cluster.hub("sh", "-c", f'nasclustergui() {{ {sys.executable} -m nasclustergui "$@"; }}\n{script}', timeout=400)
     assert workstation.healthy_members() == 3
     with workstation.session() as session:
-        assert wait_until(lambda: len(session.of(ETCD).read(Job("read")).registrations) == 4, 60)
+        assert wait_until(lambda: len(session.require_manager(ETCD).read(Job("read")).registrations) == 4, 60)
         assert workstation.plan(session, ALL_ROLES).steps == ()
     for text in (script, paths.audit_file().read_text()):
         assert "PRIVATE KEY" not in text

@@ -42,7 +42,7 @@ class Polls:
     """Polls GlusterFS like a window does. `commands` has those of the last poll."""
 
     def __init__(self, session: Session) -> None:
-        self._manager = session.of(GLUSTER)
+        self._manager = session.require_manager(GLUSTER)
         self.commands: list[Command] = []
 
     def next(self) -> GlusterState:
@@ -140,7 +140,7 @@ def test_brick_details_match_those_of_glusterd(polls: Polls, session: Session) -
     bricks = polls.next().volume("files").bricks
     detail = commands.volume_status("all", "detail")
     assert detail not in polls.commands
-    (report,) = session.of(GLUSTER).pool.query(detail, parse_status, JOB)
+    (report,) = session.require_manager(GLUSTER).pool.query(detail, parse_status, JOB)
     facts = attrgetter("name", "size", "inodes", "filesystem", "device")
     assert list(map(facts, bricks)) == list(map(facts, report.bricks))
 
@@ -155,7 +155,7 @@ def test_lost_peer(polls: Polls, lab: Lab) -> None:
 
 def test_failed_backend(lab: Lab, session: Session) -> None:
     def down() -> list[str]:
-        balancers = session.of(BALANCER).read(JOB).balancers
+        balancers = session.require_manager(BALANCER).read(JOB).balancers
         return [server.name for each in balancers for server in each.servers if server.status is ServerStatus.DOWN]
 
     def logged_failures() -> int:

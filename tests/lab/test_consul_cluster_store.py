@@ -126,12 +126,14 @@ def test_a_rolling_reboot_is_interrupted_and_resumed(cluster: Lab, session: Sess
     assert (rebooted(), boot_id(cluster, first)) == (list(NUMBERS), first_boot)
     assert "lock expired" not in resumed.stdout + resumed.stderr
     assert markers(session) == []
-    assert "maintenance" not in json.dumps(session.of(CONSUL).client.get("/v1/health/state/critical", None))
+    assert "maintenance" not in json.dumps(
+        session.require_manager(CONSUL).client.get("/v1/health/state/critical", None)
+    )
 
 
 @pytest.mark.long
 def test_the_lock_avoids_the_plans_node_and_outlasts_its_own(cluster: Lab, session: Session) -> None:
-    client = session.of(CONSUL).client
+    client = session.require_manager(CONSUL).client
 
     def session_node() -> str:
         with suppress(StoreError):

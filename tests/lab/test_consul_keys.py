@@ -82,7 +82,7 @@ def test_edit_is_merged_with_a_concurrent_change_and_keeps_flags_and_lock(
 @pytest.mark.long
 def test_search_finds_a_key_and_tree_follows_a_restore(app: App, consul: ConsulApi) -> None:
     consul.put("/kv/site/name", "before")
-    manager = app.workspace.session.of(CONSUL)
+    manager = app.workspace.session.require_manager(CONSUL)
     (source,) = CONSUL.search_sources(manager.read(Job("test")), manager)
     app.workspace.run_action(next(item.command for item in source.load(Job("test")) if item.title == "/site/name"))
     keys = current_tab(app)

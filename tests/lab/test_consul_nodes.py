@@ -172,7 +172,7 @@ def test_candidate_succeeds_a_foreign_leader_and_resigns_on_close(cluster: Lab) 
     assert "There is no leader" in cli(cluster, "consul observe service/db/leader --once", status=Exit.FAILED)
     with on_hub(cluster.name), closing(Session(load_profile(cluster.profile_path))) as candidate:
         candidate.executor.run(plan_elect(candidate.profile.name, "service/db/leader", "me"), Job("elect"))
-        assert api.get("/kv/service/db/leader")[0]["Session"] in candidate.of(CONSUL).stores.own_sessions()
+        assert api.get("/kv/service/db/leader")[0]["Session"] in candidate.require_manager(CONSUL).stores.own_sessions()
     assert wait_until(lambda: api.get("/kv/service/db/?keys") == ["service/db/port"], 60, pause=0.5)
 
 

@@ -171,7 +171,7 @@ def test_restore_returns_to_the_snapshot_and_can_be_reversed(app: App, cluster: 
 def test_narrow_or_missing_token_changes_nothing(app: App, cluster: Lab, tmp_path: Path) -> None:
     consul = api(cluster.spec)
     session = consul.put("/session/create", {"Name": "kept"})["ID"]
-    tokens = app.session.of(CONSUL).client.tokens
+    tokens = app.session.require_manager(CONSUL).client.tokens
     with pytest.MonkeyPatch.context() as patch:
         patch.setattr(tokens, "fixed", Secret(consul.create_token(READ_ONLY_RULES)))
         assert "lacks the permission" in failure(app, review(app, registration(app, "denied")))

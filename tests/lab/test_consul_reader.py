@@ -65,7 +65,7 @@ def test_login_command_replaces_the_stored_token_only_with_a_valid_one(
     file = tmp_path / "token"
     options = Namespace(token_file=str(file), json=False)
     session = Mock(playback=None, profile=PROFILE)
-    session.of.return_value = ConsulManager(session, connect(consul, token=""))
+    session.require_manager.return_value = ConsulManager(session, connect(consul, token=""))
     file.write_text("wrong")
     with pytest.raises(ConsulError, match="does not know the ACL token"):
         login.log_in(session, options)

@@ -106,10 +106,10 @@ def test_recording_over_mutual_tls_has_the_state_but_no_secret(cluster: Lab, tmp
         closing(Session(replace(profile, consul=replace(mutual, server_name="other")))) as session,
     ):
         with pytest.raises(AgentUnavailable, match="Hostname mismatch"):
-            session.of(CONSUL).read(job)
+            session.require_manager(CONSUL).read(job)
         session.profile = replace(profile, consul=mutual)
         session.record(Recorder(lambda _now: file))
-        live = session.of(CONSUL).read(job)
+        live = session.require_manager(CONSUL).read(job)
     session.recorder.close()
     with closing(RecordingFile(path)) as recording:
         start, end = recording.span()
@@ -119,7 +119,7 @@ def test_recording_over_mutual_tls_has_the_state_but_no_secret(cluster: Lab, tmp
         assert secret not in content
     with closing(Playback([path])) as playback, closing(playback_session(playback)) as played:
         playback.clock.set(end)
-        assert replace(played.of(CONSUL).read_once(job), read_at=0.0) == replace(live, read_at=0.0)
+        assert replace(played.require_manager(CONSUL).read_once(job), read_at=0.0) == replace(live, read_at=0.0)
 
 
 @pytest.mark.long
@@ -159,7 +159,7 @@ def test_client_with_only_https_on_its_own_address_is_discovered(cluster: Lab) -
 def test_hung_server_is_skipped_and_blocks_the_reboot_of_another(cluster: Lab) -> None:
     job = Job("test")
     with on_hub(cluster.name), closing(Session(load_profile(cluster.profile_path))) as session:
-        manager = session.of(CONSUL)
+        manager = session.require_manager(CONSUL)
         assert wait_until(lambda: manager.read(job).failure_tolerance == 1, WAIT_SECONDS, pause=1)
         before = manager.read(job)
         hung = next(n for n in (1, 2) if f"node{n}" != before.leader.name)

@@ -30,7 +30,7 @@ def test_every_query_has_data_and_access_is_restricted(cluster: Lab, session: Se
         return not empty_panels(session, DASHBOARDS)
 
     assert wait_until(is_complete, 180, pause=3), (empty_panels(session, DASHBOARDS), read(session).targets)
-    members = session.of(MONITORING).query_instant("etcd_server_has_leader == 1", JOB)
+    members = session.require_manager(MONITORING).query_instant("etcd_server_has_leader == 1", JOB)
     assert len(members) == 3, "etcd requires client certificates in the lab"
     with pytest.raises(AlreadyInEffect):
         set_up(session)

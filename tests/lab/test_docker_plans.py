@@ -34,7 +34,7 @@ cat /proc/[0-9]*/cmdline /proc/[0-9]*/environ; sleep 0.1; done 2>/dev/null | gre
 
 
 def read_state(session: Session) -> DockerState:
-    return session.of(DOCKER).read(Job("read", quiet=True))
+    return session.require_manager(DOCKER).read(Job("read", quiet=True))
 
 
 def run_plan(session: Session, planner: Callable[..., Plan], *args: object, job: Job | None = None) -> DockerState:
@@ -51,7 +51,7 @@ def node_roles(state: DockerState) -> dict[str, str]:
 def test_node_without_docker_reports_reason(cluster: Lab, session: Session) -> None:
     def told(after: str) -> tuple[str, bool]:
         cluster.sh(3, after)
-        session.of(DOCKER).expire()
+        session.require_manager(DOCKER).expire()
         engine = read_state(session).engines[2]
         return engine.error, engine.docker_missing
 
@@ -159,7 +159,7 @@ def test_drained_node_has_no_tasks(session: Session) -> None:
 
 def test_container_is_converted_or_restored(cluster: Lab, session: Session) -> None:
     cluster.exec(2, "docker", "run", "--detach", "--name=app", "--publish=8081:80", "--volume=data:/data", "web:1")
-    service_spec, caveats = session.of(DOCKER).read_container_spec("node2", "app", Job("read", quiet=True))
+    service_spec, caveats = session.require_manager(DOCKER).read_container_spec("node2", "app", Job("read", quiet=True))
     assert (service_spec["publish"], service_spec["args"], caveats) == (("8081:80",), (), ())
     with pytest.raises(NasError, match="Exited with code"):
         run_plan(

@@ -122,10 +122,10 @@ def test_cluster_managers_are_detected_from_sample_files_and_stand_in_processes(
     }
     for path, text in samples.items():
         cluster.exec(1, "install", "-D", "/dev/stdin", path, text=text)
-    assert session.of(DRBD).read(Job("read")).resource("r0").managers == ()
+    assert session.require_manager(DRBD).read(Job("read")).resource("r0").managers == ()
     for name in ("pacemakerd", "drbd-reactor"):
         cluster.sh(1, f"cp /bin/sleep /root/{name} && systemd-run --service-type=exec /root/{name} 600")
-    assert session.of(DRBD).read(Job("read")).resource("r0").managers == ("Pacemaker", "drbd-reactor")
+    assert session.require_manager(DRBD).read(Job("read")).resource("r0").managers == ("Pacemaker", "drbd-reactor")
 
 
 def test_maintenance_switches_over_reboots_and_waits_for_the_resync(cluster: Lab) -> None:

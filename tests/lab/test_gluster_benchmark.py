@@ -49,7 +49,7 @@ def start(app: App, section: BenchmarkSection, seconds: int = 1) -> Job:
 
 
 def test_every_workload_is_measured_and_shown(app: App, section: BenchmarkSection) -> None:
-    result = app.finish(start(app, section), 300).facts
+    result = app.finish(start(app, section), 300).result_data
     assert len(result["findings"]) == 5
     assert all(finding["rate"] > 0 and finding["disk_limit"] > 0 for finding in result["findings"])
     assert [(link["node"], link["host"], link["error"]) for link in result["links"]] == [("node1", "node2", "")]
@@ -64,7 +64,7 @@ def test_a_slow_link_is_named_and_a_changed_option_is_listed(
     cluster.sh(1, f"{GLUSTER} set data client.event-threads 3")
     cluster.sh(1, "tc qdisc add dev eth0 root tbf rate 16mbit burst 64kb latency 50ms")
     try:
-        result = app.finish(start(app, section), 300).facts
+        result = app.finish(start(app, section), 300).result_data
     finally:
         cluster.sh(1, "tc qdisc del dev eth0 root")
     assert result["findings"][0]["bottleneck"] == "network-throughput", json.dumps(result)
@@ -95,7 +95,7 @@ def test_cancelling_removes_the_files(app: App, section: BenchmarkSection, clust
     job.cancel()
     app.wait(lambda: is_finished(job), "the end", 240)
     assert job.state is JobState.CANCELLED
-    assert not job.facts
+    assert not job.result_data
 
 
 @pytest.mark.long

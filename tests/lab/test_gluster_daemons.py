@@ -64,7 +64,7 @@ def separated(lab: Lab, first: int, second: int) -> Iterator[None]:
 @pytest.mark.parametrize("nodes", [(2, 3), pytest.param((4, 5), id="without bricks", marks=pytest.mark.long)])
 def test_two_peers_lose_each_other(app: MonitoredApp, cluster: Lab, nodes: tuple[int, int]) -> None:
     first, second = nodes
-    app.session.of(GLUSTER).pool.client.prefer("node1")
+    app.session.require_manager(GLUSTER).pool.client.prefer("node1")
     with separated(cluster, first, second):
         app.wait_for_alert(f"Peer node{first} is disconnected from node{second}", TIMEOUT)
         wait_for_status(app, cluster, "gluster/peer")

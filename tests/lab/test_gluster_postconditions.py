@@ -87,7 +87,7 @@ def test_postconditions_hold_after_changes(lab: Lab, area: str) -> None:
 
 def test_command_without_effect_fails_verification(lab: Lab, session: Session) -> None:
     job = Job("stop", quiet=True)
-    state = session.of(GLUSTER).read_for_planning(job)
+    state = session.require_manager(GLUSTER).read_for_planning(job)
     plan = plan_stop(state.volumes[0], state, session.profile.name)
     (step,) = plan.steps
     at_once = tuple(replace(condition, timeout=0.0) for condition in step.postconditions)

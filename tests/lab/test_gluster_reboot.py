@@ -48,7 +48,7 @@ def brick_process(lab: Lab, node: int) -> tuple[str, str]:
 
 def not_recovered(session: Session, node: str) -> list[str]:
     job = Job("test", quiet=True)
-    manager = session.of(GLUSTER)
+    manager = session.require_manager(GLUSTER)
     return GLUSTER.pending_recovery(None, manager.read_for_planning(job), manager, session, node, job)
 
 
@@ -195,7 +195,7 @@ def test_unhealed_entries_get_no_even_without_client_quorum(lab: Lab) -> None:
 
 def run_remedy(session: Session) -> None:
     job = Job("test", quiet=True)
-    manager = session.of(GLUSTER)
+    manager = session.require_manager(GLUSTER)
     effects = GLUSTER.check_reboot(manager.read_for_planning(job), manager, session, frozenset({"node2"}), job)
     (remedy,) = [effect.remedy for effect in effects if effect.remedy]
     session.executor.run(remedy(), job, confirmed="node2")

@@ -77,7 +77,7 @@ def test_stand_in_is_set_up_opened_updated_and_removed(cluster: Lab, session: Se
         assert all(is_healthy(forward.url) for _request in range(15))
 
     cluster.sh(1, "cd /etc/nascluster-grafana/dashboards && mv etcd.json obsolete.json")
-    (drift,) = MONITORING.drifts(session.of(MONITORING).read(JOB), None, session, JOB)
+    (drift,) = MONITORING.drifts(session.require_manager(MONITORING).read(JOB), None, session, JOB)
     session.executor.run(drift.enforce(cluster.name), JOB)
     assert find_running_grafana(session, JOB).is_up_to_date
     assert "obsolete" not in cluster.sh(1, "ls /etc/nascluster-grafana/dashboards").stdout

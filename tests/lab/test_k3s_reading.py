@@ -134,7 +134,7 @@ def test_recording_has_the_state_but_no_secret_and_no_key(session: Session, clus
     file = RecordingFile.create(path, recording_metadata(session.profile))
     session.record(Recorder(lambda _now: file))
     job = Job("test")
-    manager = session.of(K3S)
+    manager = session.require_manager(K3S)
     manager.api(job).get(ObjectRef(Kind.SECRET, "office", "database").api_path, job)
     read_logs(manager, PodLogQuery(ObjectRef.from_key(DATABASE_POD)), lambda _lines: None, job)
     live = manager.read(job)
@@ -150,9 +150,9 @@ def test_recording_has_the_state_but_no_secret_and_no_key(session: Session, clus
         assert text not in content
     with closing(Playback([path])) as playback, closing(playback_session(playback)) as played:
         playback.clock.set(end)
-        assert replace(played.of(K3S).read_once(job), read_at=0.0) == replace(live, read_at=0.0)
+        assert replace(played.require_manager(K3S).read_once(job), read_at=0.0) == replace(live, read_at=0.0)
         with pytest.raises(NotRecorded):
-            played.of(K3S).api(job)
+            played.require_manager(K3S).api(job)
 
 
 def test_expired_watch_lists_again(session: Session, cluster: Lab) -> None:
@@ -212,7 +212,7 @@ def test_cluster_is_discovered_from_an_agent(cluster: Lab) -> None:
 
 @pytest.mark.long
 def test_nodes_are_matched_under_other_names_and_hosts(session: Session) -> None:
-    manager = session.of(K3S)
+    manager = session.require_manager(K3S)
     # The connections keep their addresses, as with aliases from ~/.ssh/config.
     aliases = tuple(replace(node, host=f"alias-of-{node.name}") for node in session.profile.nodes)
     session.profile = replace(session.profile, nodes=aliases)
@@ -242,10 +242,10 @@ def test_kubeconfig_with_file_names_is_read_again_after_a_rejected_login(session
     try:
         write_kubeconfig("serving-kube-apiserver")  # not from the authority for clients
         with pytest.raises(ServiceDown, match="Unauthorized") as raised:
-            session.of(K3S).read(Job("test"))
+            session.require_manager(K3S).read(Job("test"))
         assert "Restarting K3s renews them" in raised.value.hint
         write_kubeconfig("client-admin")
-        assert len(session.of(K3S).read(Job("test")).nodes) == 2
+        assert len(session.require_manager(K3S).read(Job("test")).nodes) == 2
     finally:
         cluster.exec(1, "tee", KUBECONFIG, text=original)
 

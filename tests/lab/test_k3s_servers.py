@@ -48,7 +48,7 @@ def test_maintenance_respects_a_budget_then_drains_reboots_and_uncordons(cluster
 
 
 def test_watches_fail_over_and_a_lost_quorum_is_an_error(cluster: Lab, session: Session) -> None:
-    manager = session.of(K3S)
+    manager = session.require_manager(K3S)
     job = Job("test")
 
     def sees_namespace(name: str) -> bool:

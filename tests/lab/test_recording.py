@@ -99,7 +99,7 @@ def scenario(lab: Lab) -> Iterator[tuple[str, Callable[[ClusterState], bool]]]:
 def take_snapshot(session: Session, what: str = "") -> Snapshot:
     job = Job("look", quiet=True)
     state = replace(session.read_all(job), nodes=session.machines.read())
-    client = session.of(ETCD).store().client
+    client = session.require_manager(ETCD).store().client
     key = "/cluster/config/global/timezone"
     return Snapshot(what, time.time(), state, client.get_prefix("/cluster/config/").items, client.replay(key).events)
 
@@ -135,7 +135,7 @@ def test_playback_shows_same_states_as_live_cluster(cluster: Lab, session: Sessi
     file = RecordingFile.create(path, recording_metadata(session.profile))
     session.record(Recorder(lambda _now: file))
     session.start(lambda _name, _sample: None)
-    client = session.of(ETCD).store().client
+    client = session.require_manager(ETCD).store().client
     snapshots = []
     for n, (what, condition) in enumerate(scenario(cluster)):
         client.put("/cluster/config/global/timezone", f"Etc/GMT-{n}")

@@ -301,7 +301,7 @@ def test_services_and_cluster_lock(app: App, cluster: Lab, output: Path) -> None
     app.shot(output, "lab-coordination-services")
     ctl(cluster, "del", "--prefix", "/cluster/services/")
     ctl(cluster, "put", "/cluster/locks/operation", '{"who": "carla@desk-5", "title": "Add node5", "started": 1}')
-    app.wait(lambda: app.workspace.lock_watcher.lock_status.state is LockState.TAKEN, "the foreign lock")
+    app.wait(lambda: app.workspace.lock_watcher.lock_status.state is LockState.HELD_BY_OTHER, "the foreign lock")
     assert section.lock_status.text.text().startswith("carla@desk-5 is running “Add node5”")
     assert section.findChild(QTabBar) is None
     section.view_selector.setCurrentIndex(0)

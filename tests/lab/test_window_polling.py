@@ -64,7 +64,7 @@ def _readings_until_alert(app: MonitoredApp, cluster: Lab, page: str) -> int:
     app.page(page)
     app.wait(lambda: f"every {Settings().poll_seconds}\u00a0s" in app.status_text(), "the interval in the status bar")
     # reset the back-off caused by the previous test's use of the lock
-    app.session.of(GLUSTER)._status_cache._interval = MIN_INTERVAL
+    app.session.require_manager(GLUSTER)._status_cache._interval = MIN_INTERVAL
     brick = app.wait_volume("rep", lambda v: all(b.pid for b in v.bricks), "its processes").bricks[1]
     app.run_in_background(lambda: cluster.exec(2, "kill", "-9", str(brick.pid)))
     died = time.monotonic()
@@ -112,7 +112,7 @@ def test_rebalance_progress_is_polled_sparingly(app: MonitoredApp, cluster: Lab)
     app.page("gluster")
     app.workspace.services["gluster"].open_volume("dist", "rebalancing")
     asked: list[float] = []
-    reader = app.session.of(GLUSTER)._reader  # these calls can't be counted from outside
+    reader = app.session.require_manager(GLUSTER)._reader  # these calls can't be counted from outside
     plain = reader._read_task
 
     def counted(*words: object) -> object:

@@ -117,7 +117,7 @@ def test_failed_setup_leaves_node_unchanged(
     name = session.profile.name
     before = cluster.sh(3, TRACES).stdout
     cluster.sh(3, trouble[0])
-    steps = plan_setup(read(session.of(MONITORING)), "node1", 30, name).steps
+    steps = plan_setup(read(session.require_manager(MONITORING)), "node1", 30, name).steps
     with pytest.raises(CommandFailed, match=said):
         run(session, *(step for step in steps if step.node == "node3"))
     assert "prometheus" not in cluster.sh(3, "systemctl --failed").stdout
@@ -129,7 +129,7 @@ def test_cancelled_setup_keeps_only_completed_steps(cluster: Lab, session: Sessi
     """This must hold whether the cancellation hits a step, which is rolled back, or falls between two steps."""
     name = session.profile.name
     before = cluster.sh(1, TRACES).stdout
-    manager = session.of(MONITORING)
+    manager = session.require_manager(MONITORING)
     job = Job("run")
     threading.Timer(0.5, job.cancel).start()
     with pytest.raises(Cancelled):
@@ -145,7 +145,7 @@ def test_cancel_before_unit_is_marked_leaves_nothing(cluster: Lab, session: Sess
     name = session.profile.name
     before = cluster.sh(3, TRACES).stdout
     job = Job("run")
-    plan = plan_setup(read(session.of(MONITORING)), "node1", 30, name)
+    plan = plan_setup(read(session.require_manager(MONITORING)), "node1", 30, name)
     step = next(step for step in plan.steps if step.node == "node3")
     cluster.sh(3, SLOW_DF)
     with ThreadPoolExecutor() as threads:
@@ -213,7 +213,8 @@ def run_shown_plan(window: FullWindow) -> None:
 def scraped_nodes(window: FullWindow) -> set[str]:
     """Return the nodes for which the central server currently has exporter metrics."""
     return {
-        curve.labels["node"] for curve in session_of(window).of(MONITORING).query_instant('node_load1{job="node"}', JOB)
+        curve.labels["node"]
+        for curve in session_of(window).require_manager(MONITORING).query_instant('node_load1{job="node"}', JOB)
     }
 
 
@@ -230,7 +231,7 @@ def test_setup_alerting_and_removal_end_to_end(cluster: Lab, output: Path) -> No
         run_shown_plan(window)
         running = [
             each.node
-            for each in read(session_of(window).of(MONITORING)).nodes
+            for each in read(session_of(window).require_manager(MONITORING)).nodes
             if each.component(PROMETHEUS_SERVER).managed
         ]
         assert not running
@@ -264,13 +265,17 @@ def set_up(window: FullWindow, cluster: Lab) -> None:
         cluster.sh(n, OFTEN)
     gathered = 'prometheus_build_info{job="services", node="node2"}'
     window.wait(lambda: scraped_nodes(window) == ALL, "figures of all nodes")
-    window.wait(lambda: session_of(window).of(MONITORING).query_instant(gathered, JOB), "figures of a service")
-    window.wait(lambda: all(each.up for each in read(session_of(window).of(MONITORING)).targets), "all to answer")
+    window.wait(
+        lambda: session_of(window).require_manager(MONITORING).query_instant(gathered, JOB), "figures of a service"
+    )
+    window.wait(
+        lambda: all(each.up for each in read(session_of(window).require_manager(MONITORING)).targets), "all to answer"
+    )
 
 
 def check_metrics_match_ssh_samples(session: Session) -> None:
     """Compare the underlying counters, which only grow, because rates depend on the moment of sampling."""
-    manager = session.of(MONITORING)
+    manager = session.require_manager(MONITORING)
 
     def reading() -> ProcReading:
         """Read the counters as the sampler does."""
@@ -322,7 +327,7 @@ def check_query_and_failing_target(window: FullWindow, cluster: Lab) -> None:
 def check_notifications(window: FullWindow, cluster: Lab, output: Path) -> None:
     """Real load raises an alert that Alertmanager delivers; it is then silenced, unsilenced and resolved."""
     page = page_of(window)
-    manager = session_of(window).of(MONITORING)
+    manager = session_of(window).require_manager(MONITORING)
     name = session_of(window).profile.name
     page.tabs.show_tab("rules")
     page.rules.press("receivers")

@@ -245,7 +245,7 @@ def test_dead_quota_daemon_is_reported_and_restarted(
     """Full directories take priority in the banner, so their limits are raised first."""
     app.finish(set_limit(app, section, "/home/anna", "50MB"))
     app.finish(set_limit(app, section, "/vm", "100", files=True))
-    app.session.of(GLUSTER).pool.client.prefer("node2")  # this node cannot list limits without its daemon
+    app.session.require_manager(GLUSTER).pool.client.prefer("node2")  # this node cannot list limits without its daemon
     cluster.sh(2, "kill -9 $(cat /var/run/gluster/quotad/quotad.pid)")
     app.wait(
         lambda: "quota daemon is not running on node2" in section.banner.title() or section.reading.refresh(),

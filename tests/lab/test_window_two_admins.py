@@ -136,7 +136,7 @@ def test_second_change_waits_for_the_lock(app: App, cluster: Lab, second: Second
 def test_waiting_can_be_cancelled(app: App, cluster: Lab, second: SecondWindow) -> None:
     second.send("run Bert changes|2|2")
     assert second.receive() == "runs"
-    app.wait(lambda: app.workspace.lock_watcher.lock_status.state is LockState.TAKEN, "bert's lock")
+    app.wait(lambda: app.workspace.lock_watcher.lock_status.state is LockState.HELD_BY_OTHER, "bert's lock")
     job = app.agree(propose(app, "Anna changes"))
     app.wait(lambda: job.waits_for, "the job to wait")
     job.cancel()
@@ -213,7 +213,7 @@ def test_breaking_the_lock_requires_typing_the_holder(
 ) -> None:
     second.send("run Bert changes|9|3")
     assert second.receive() == "runs"
-    app.wait(lambda: app.workspace.lock_watcher.lock_status.state is LockState.TAKEN, "bert's lock")
+    app.wait(lambda: app.workspace.lock_watcher.lock_status.state is LockState.HELD_BY_OTHER, "bert's lock")
     dialog = propose(app, "Anna changes")
     app.click(dialog.break_lock_button)
     app.wait(lambda: app.workspace.plan_dialog not in (None, dialog), "the plan to break the lock")
@@ -235,7 +235,7 @@ def test_breaking_the_lock_requires_typing_the_holder(
 def test_lock_of_a_killed_process_expires(app: App, cluster: Lab, second: SecondWindow) -> None:
     second.send("run Bert changes|20|3")
     assert second.receive() == "runs"
-    app.wait(lambda: app.workspace.lock_watcher.lock_status.state is LockState.TAKEN, "bert's lock")
+    app.wait(lambda: app.workspace.lock_watcher.lock_status.state is LockState.HELD_BY_OTHER, "bert's lock")
     os.kill(second.process.pid, signal.SIGKILL)
     killed = time.monotonic()
     assert lock_key(cluster) is not None
@@ -318,7 +318,7 @@ def test_change_runs_unlocked_if_etcd_is_down(app: App, cluster: Lab, output: Pa
     """Must run last. A plan that repairs etcd must not be blocked by the lock stored in etcd."""
     for n in (1, 2, 3):
         cluster.exec(n, "systemctl", "stop", "etcd.service")
-    app.wait(lambda: app.workspace.lock_watcher.lock_status.state is LockState.MISSING, "the missing lock")
+    app.wait(lambda: app.workspace.lock_watcher.lock_status.state is LockState.UNAVAILABLE, "the missing lock")
     app.wait(lambda: "Cluster lock unavailable" in app.frame.status_bar.lock_text, "the status bar")
     app.shot(output, "lab-oplock-no-etcd")
     dialog = propose(app, "Mend etcd", 2, 0.2)

@@ -31,12 +31,12 @@ class RunningGrafana(NamedTuple):
 
 
 def read_facts(session: Session, job: Job) -> GrafanaFacts:
-    monitoring = session.of(MONITORING)
+    monitoring = session.require_manager(MONITORING)
     monitoring.expire()
     return GrafanaFacts(
         profile=session.profile,
         grafana=read_grafana(session, monitoring.read(job), job, all_firewalls=True),
-        balancer=session.of(BALANCER).read(job) if session.profile.balancers else None,
+        balancer=session.require_manager(BALANCER).read(job) if session.profile.balancers else None,
     )
 
 

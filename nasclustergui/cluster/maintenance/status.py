@@ -77,7 +77,7 @@ def others_maintenance(lock: LockStatus, state: ClusterState) -> RunningMaintena
     """
     records = node_records(state)
     holder = lock.holder
-    if lock.state is not LockState.TAKEN or holder is None or records is None:
+    if lock.state is not LockState.HELD_BY_OTHER or holder is None or records is None:
         return None
     node = next(
         (name for name in records.pending_maintenance if holder.resource_path == resource_path("node", name)), None

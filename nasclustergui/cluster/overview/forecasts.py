@@ -30,7 +30,7 @@ def history_loader(session: Session) -> HistoryLoader:
     """Return the loader of a cluster's chart history. Call it in a worker thread."""
     from nasclustergui.subsystems.monitoring.subsystem import MONITORING
 
-    return session.of(MONITORING).history.load
+    return session.require_manager(MONITORING).history.load
 
 
 def read_forecasts(

@@ -44,7 +44,7 @@ def read_catalog(session: Session, job: Job, consul: ConsulState | None = None) 
                 etcd = read_etcd_services(session, job)
                 instances += _checked_instances(session, etcd, job)
             else:
-                consul = consul or session.of(CONSUL).read(job)
+                consul = consul or session.require_manager(CONSUL).read(job)
                 instances += consul_instances(consul)
         except NasError as error:
             errors[store] = error

@@ -95,9 +95,9 @@ def _with_services(facts: SetupFacts, session: SetupSession, job: Job) -> SetupF
     specs = [EtcdNodeSpec(machine.name, machine.address, machine.description.role) for machine in facts.machines]
     readers: dict[SetupPart, Callable[[Job], Any]] = {
         SetupPart.BASE: partial(read_bootstrap_facts, session.nodes, session.profile, specs),
-        SetupPart.VIRTUAL_IP: lambda inner: session.of(BALANCER).read(inner),
-        SetupPart.SWARM: lambda inner: session.of(DOCKER).read(inner),
-        SetupPart.PROMETHEUS: lambda inner: session.of(MONITORING).read(inner),
+        SetupPart.VIRTUAL_IP: lambda inner: session.require_manager(BALANCER).read(inner),
+        SetupPart.SWARM: lambda inner: session.require_manager(DOCKER).read(inner),
+        SetupPart.PROMETHEUS: lambda inner: session.require_manager(MONITORING).read(inner),
         SetupPart.LOGS: partial(read_log_collection, session.nodes),
         SetupPart.SMB: partial(read_smb_facts, session),
     }

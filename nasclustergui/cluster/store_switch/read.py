@@ -35,5 +35,5 @@ def compare_stores(session: Session, target: StoreKind, job: Job) -> StoreCompar
 
 def _keyspace(session: Session, store: StoreKind) -> KeySpace:
     if store is StoreKind.ETCD:
-        return session.of(ETCD).store()
-    return ConsulKeySpace(session.of(CONSUL))
+        return session.require_manager(ETCD).store()
+    return ConsulKeySpace(session.require_manager(CONSUL))

@@ -44,6 +44,6 @@ def _read_cluster_lock(session: Session) -> LockStatus:
     if not isinstance(session.guard, StoreGuard):
         raise no_store_error()
     status = run_job(Job(_("Read the cluster lock"), quiet=True), session.guard.read)
-    if status.state is LockState.MISSING:
+    if status.state is LockState.UNAVAILABLE:
         raise StoreError(status.unavailable_reason)
     return status

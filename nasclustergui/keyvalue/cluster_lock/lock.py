@@ -418,7 +418,7 @@ class LockObserver:
 
     def mark_unavailable(self, reason: str) -> LockStatus:
         """Mark the lock as unavailable, with a sentence as the reason."""
-        self.status = LockStatus(LockState.MISSING, unavailable_reason=reason)
+        self.status = LockStatus(LockState.UNAVAILABLE, unavailable_reason=reason)
         return self.status
 
     def follow(
@@ -452,4 +452,4 @@ class LockObserver:
                 return
             holder = parse_holder(kv)
             is_own_lock = holder.instance_id == self._instance
-            self.status = LockStatus(LockState.OURS if is_own_lock else LockState.TAKEN, holder)
+            self.status = LockStatus(LockState.OURS if is_own_lock else LockState.HELD_BY_OTHER, holder)

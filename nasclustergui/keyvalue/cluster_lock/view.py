@@ -36,14 +36,14 @@ class ClusterLockStatus(QWidget):
         self._icon.set_state(state)
         self.text.set_text(text)
         self.details.set_text(details)
-        self.break_button.setVisible(status.state is LockState.TAKEN)
+        self.break_button.setVisible(status.state is LockState.HELD_BY_OTHER)
 
 
 def _lock_status_texts(status: LockStatus) -> tuple[str, str, str]:
     holder = status.holder
     explanation = _("Only one change runs at a time: the application takes the cluster lock for every change.")
     match status.state:
-        case LockState.TAKEN if holder is not None:
+        case LockState.HELD_BY_OTHER if holder is not None:
             return (
                 "wait",
                 holder.description,
@@ -51,7 +51,7 @@ def _lock_status_texts(status: LockStatus) -> tuple[str, str, str]:
             )
         case LockState.OURS if holder is not None:
             return DisplayState.BUSY, _("This window is running “{title}”.").format(title=holder.title), explanation
-        case LockState.MISSING:
+        case LockState.UNAVAILABLE:
             return DisplayState.UNKNOWN, _("Cluster lock unavailable"), status.unavailable_reason
         case LockState.FREE:
             return DisplayState.OK, _("No change is running on the cluster"), explanation

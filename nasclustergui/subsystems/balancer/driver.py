@@ -60,7 +60,7 @@ def measure_failover(read: Callable[[Job], BalancerState], step: Step, job: Job)
     tries = count(outage.tries)
     node = ", ".join(holder_nodes) or _("nobody")
     text = text.format(time=duration(outage.seconds), failed=failed, tries=tries, node=node, address=args["address"])
-    job.set_finding(text, {**outage._asdict(), "nodes": holder_nodes})
+    job.set_result_summary(text, {**outage._asdict(), "nodes": holder_nodes})
     if len(holder_nodes) != 1:
         raise NasError(text, hint=_("Check keepalived on {node}.").format(node=step.node))
 

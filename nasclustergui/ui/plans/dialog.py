@@ -135,14 +135,14 @@ class PlanDialog(DialogFrame):
         """Show the current state of the cluster lock, unless the plan does not take it."""
         if not self.plan.takes_cluster_lock:
             return
-        self.waits_for_lock = status.state is LockState.TAKEN and status.holder is not None
+        self.waits_for_lock = status.state is LockState.HELD_BY_OTHER and status.holder is not None
         if self.waits_for_lock and status.holder is not None:
             text = _(
                 "Only one change can run at a time. This one can wait; "
                 "each step checks the cluster again before it runs."
             )
             self.lock_banner.set_message(DisplayState.WAITING, status.holder.description, text)
-        is_missing = status.state is LockState.MISSING
+        is_missing = status.state is LockState.UNAVAILABLE
         notices_change = (self.waits_for_lock, is_missing) != (
             self.lock_banner.isVisible(),
             self._no_lock_notice.isVisible(),
@@ -317,9 +317,9 @@ def decisive_step(plan: Plan) -> int | None:
     """Return the position of the last of the riskiest steps, which the others lead up to. None if all are safe."""
     if plan.risk is Risk.SAFE:
         return None
-    # A `closing` step only cleans up after an earlier, temporary step, so any other step is preferred
+    # A cleanup step only undoes an earlier, temporary step, so any other step is preferred
     riskiest = [position for position, step in enumerate(plan.steps) if step.risk is plan.risk]
-    return max(riskiest, key=lambda position: (not plan.steps[position].closing, position))
+    return max(riskiest, key=lambda position: (not plan.steps[position].is_cleanup, position))
 
 
 def _duration_text(plan: Plan) -> str:

@@ -52,7 +52,7 @@ def docker(lab: Lab, *words: str, n: int = 1) -> str:
 def deploy(lab: Lab, session: Session) -> None:
     """Start all containers."""
     stack = read_compose(INTRANET.encode(), "intranet", {}, lambda _name: b"not-in-the-recording")
-    plan = plan_deploy(session.of(DOCKER).read(Job("read", quiet=True)), stack, session.profile.name)
+    plan = plan_deploy(session.require_manager(DOCKER).read(Job("read", quiet=True)), stack, session.profile.name)
     session.executor.run(plan, Job("run"), confirmed=plan.confirmation_name)
     limits = ("--limit-cpu=0.05", "--limit-memory=64M")
     docker(lab, "service", "create", "--detach", f"--name={THUMBNAILS}", "--replicas=2", *limits, "thumbnails:3.0")

@@ -73,17 +73,17 @@ def plan_scaling_policy(session: Session) -> Plan:
 def run_queries(session: Session) -> None:
     """Run the example queries, so that their results are recorded."""
     for query in QUERIES:
-        session.of(MONITORING).run_query(query, 900, Job("query"))
+        session.require_manager(MONITORING).run_query(query, 900, Job("query"))
 
 
 def _monitoring_state(session: Session) -> MonitoringState:
     session.expire()
-    return session.of(MONITORING).read(Job("read", quiet=True))
+    return session.require_manager(MONITORING).read(Job("read", quiet=True))
 
 
 def _scaling_state(session: Session) -> ScalingState:
     session.expire()
-    return session.of(SCALING).read(Job("read", quiet=True))
+    return session.require_manager(SCALING).read(Job("read", quiet=True))
 
 
 def _run(session: Session, plan: Plan) -> None:

@@ -49,7 +49,7 @@ class Supplement(NamedTuple):
 
 
 def _read_ceph(session: Session, job: Job) -> None:
-    manager = session.of(CEPH)
+    manager = session.require_manager(CEPH)
     job.sleep(CEPH_STATISTICS_DELAY)
     for image in manager.read_once(job).images:
         manager.rbd_reader(job).used_bytes(image.spec)
@@ -57,7 +57,7 @@ def _read_ceph(session: Session, job: Job) -> None:
 
 
 def _read_consul(session: Session, job: Job) -> None:
-    session.of(CONSUL).read(job)
+    session.require_manager(CONSUL).read(job)
 
 
 def _fill_drbd(lab: Lab) -> None:
@@ -68,7 +68,7 @@ def _fill_drbd(lab: Lab) -> None:
 
 
 def _read_drbd(session: Session, job: Job) -> None:
-    manager = session.of(DRBD)
+    manager = session.require_manager(DRBD)
     for resource in manager.read(job).resources:
         manager.inspect(resource.name, job)
     for name in session.nodes:
@@ -76,7 +76,7 @@ def _read_drbd(session: Session, job: Job) -> None:
 
 
 def _read_k3s(session: Session, job: Job) -> None:
-    manager = session.of(K3S)
+    manager = session.require_manager(K3S)
     state = manager.read(job)
     client = manager.api(job)
     recorder = session.recorder
@@ -113,7 +113,7 @@ def _fill_shares(lab: Lab) -> None:
 
 
 def _read_shares(session: Session, job: Job) -> None:
-    session.of(SHARE).read(job)
+    session.require_manager(SHARE).read(job)
 
 
 # None of them uses the fourth node, which the office scenario powers off.

@@ -29,8 +29,8 @@ HOLDER = LockHolder(
     other_plan_count=0,
     create_revision=7,
 )
-TAKEN = LockStatus(LockState.TAKEN, HOLDER)
-MISSING = LockStatus(LockState.MISSING, unavailable_reason="No etcd endpoint is reachable.")
+TAKEN = LockStatus(LockState.HELD_BY_OTHER, HOLDER)
+MISSING = LockStatus(LockState.UNAVAILABLE, unavailable_reason="No etcd endpoint is reachable.")
 FREE = LockStatus(LockState.FREE)
 
 
@@ -106,7 +106,7 @@ def test_status_bar_follows_the_lock(qtbot: QtBot) -> None:
     with qtbot.waitSignal(watch.changed):
         guard.on_change()  # as if called from the watcher thread
     assert status.lock_text == HOLDER.description
-    guard.lock_status = LockStatus(LockState.MISSING, unavailable_reason="etcd did not respond in time.")
+    guard.lock_status = LockStatus(LockState.UNAVAILABLE, unavailable_reason="etcd did not respond in time.")
     watch.refresh()
     assert (status.lock_text, watch.lock_status.unavailable_reason) == (
         "Cluster lock unavailable",

@@ -78,7 +78,7 @@ class FakeSession:
         self.calls.append(f"run {plan.title} by {plan.by} confirmed {confirmed!r}{waits}")
         if self.refuses is not None:
             raise self.refuses
-        job.set_finding("All went.", {})
+        job.set_result_summary("All went.", {})
         return ()
 
     def managers(self) -> dict[str, Any]:

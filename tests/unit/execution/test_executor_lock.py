@@ -100,7 +100,7 @@ def test_missing_lock_is_logged(driver: FakeDriver, audit: FakeAudit) -> None:
 
 def test_finding_is_logged(driver: FakeDriver, audit: FakeAudit) -> None:
     job = Job("x")
-    driver.behaviour["run a"] = lambda: job.set_finding("All went.", {})
+    driver.behaviour["run a"] = lambda: job.set_result_summary("All went.", {})
     Executor({"gluster": driver}, audit, PROFILE).run(plan(step("a")), job)
     assert (audit.entries[-1].kind, audit.entries[-1].output) == ("end", "All went.")
 

@@ -130,7 +130,7 @@ def test_a_named_lock_excludes_consuls_own_command(servers: ConsulServers, sessi
 
     session.executor.run(plan_lock("lab", "jobs/backup", ttl=60), Job("lock"))
     assert "timeout during lock acquisition" in consul_lock().stderr
-    session.of(CONSUL).stores.named_locks["/jobs/backup/.lock"].close(seconds=PATIENCE)
+    session.require_manager(CONSUL).stores.named_locks["/jobs/backup/.lock"].close(seconds=PATIENCE)
     assert consul_lock().stdout == "ran\n"
 
 

@@ -70,10 +70,10 @@ def test_override_under_an_earlier_name_is_called() -> None:
             super().find(text.upper(), data)
 
     job = ShoutingJob("Ring")
-    job.set_finding("rings", {})
+    job.set_result_summary("rings", {})
     plain = Job("Ring")
-    plain.set_finding("RINGS", {})
-    assert job.finding == plain.finding
+    plain.set_result_summary("RINGS", {})
+    assert job.result_text == plain.result_text
 
 
 def test_unknown_names_still_fail() -> None:

@@ -100,8 +100,8 @@ def test_merged_subsystems_have_the_names_and_times_of_the_office(session: Sessi
 
 def test_image_usage_and_backing_disks_are_recorded(session: Session) -> None:
     job = Job("read")
-    assert session.of(CEPH).rbd_reader(job).used_bytes("vms/debian-base") == 48 << 20
-    assert [disk.size for disk in session.of(DRBD).inspect("mail", job).disks] == [64 << 20] * 2
+    assert session.require_manager(CEPH).rbd_reader(job).used_bytes("vms/debian-base") == 48 << 20
+    assert [disk.size for disk in session.require_manager(DRBD).inspect("mail", job).disks] == [64 << 20] * 2
 
 
 def test_docker_scenario(session: Session) -> None:
@@ -136,12 +136,12 @@ def test_playback_opens_no_connections(session: Session, monkeypatch: pytest.Mon
     assert session.playback is not None
     assert not state_at(session, session.playback.clock.last).errors
     with pytest.raises(NodeError, match="not possible in a recording"):
-        session.of(DOCKER).logs(ContainerLogQuery(("services/thumbnails",)), called.append, Job("logs"))
+        session.require_manager(DOCKER).logs(ContainerLogQuery(("services/thumbnails",)), called.append, Job("logs"))
     assert called == []
 
 
 def test_on_demand_sections_are_recorded(session: Session) -> None:
-    store = session.of(ETCD).store()
+    store = session.require_manager(ETCD).store()
     assert read_access(store, Job("look")).error is None
     assert all(one.certificate for one in read_tls_state(store, Job("look")).endpoints)
 
@@ -181,8 +181,8 @@ def test_every_page_has_content_at_the_opening_moment(session: Session) -> None:
     assert state.of(MONITORING).targets
     assert state.of(MONITORING).rules
     assert state.of(SCALING).decisions
-    query = session.of(MONITORING).recorded_queries()[0]
-    assert session.of(MONITORING).run_query(query, 900, Job("query")).series
+    query = session.require_manager(MONITORING).recorded_queries()[0]
+    assert session.require_manager(MONITORING).run_query(query, 900, Job("query")).series
     with patch.object(type(MONITORING), "drifts") as compare_monitoring:
         drifts = read_drift(session, state, Job("compare")).drifts
     compare_monitoring.assert_not_called()  # it had no drift, so its plans are not needed

@@ -68,7 +68,7 @@ def test_playback_shows_all_recorded_states(session: Session, playback: Playback
 
 
 def test_playback_has_etcd_keys_and_logs(session: Session, playback: Playback) -> None:
-    client = session.of(ETCD).store().client
+    client = session.require_manager(ETCD).store().client
     zones = set()
     for at in playback.files[0].change_times("etcd", "state"):
         playback.clock.set(at)

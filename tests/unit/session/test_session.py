@@ -20,7 +20,7 @@ def test_unconfigured_service_raises_error_with_hint() -> None:
     session = Session(PROFILE)
     assert not session.has(ETCD)
     with pytest.raises(InvalidInput, match="has no etcd endpoint") as refused:
-        session.of(ETCD)
+        session.require_manager(ETCD)
     assert "settings" in refused.value.hint
     assert set(session.managers()) == {"gluster", "docker", "monitoring"}
     assert session.manager(LOGS) is None
@@ -37,7 +37,7 @@ def test_closed_session_keeps_managers_but_creates_none() -> None:
     late = Session(PROFILE)
     late.close()
     with pytest.raises(Cancelled):
-        late.of(GLUSTER)
+        late.require_manager(GLUSTER)
 
 
 @pytest.mark.parametrize(

@@ -73,9 +73,9 @@ def promote(session: Session, options: Namespace) -> Exit:
 
     def read_facts(job: Job) -> tuple[PromotionCandidate, str]:
         facts = read_candidate(
-            store=session.of(ETCD).store(), node=options.name, job=job, choice=choice, host=options.address
+            store=session.require_manager(ETCD).store(), node=options.name, job=job, choice=choice, host=options.address
         )
-        return facts, read_role(session.of(ETCD).store(), options.name, job)
+        return facts, read_role(session.require_manager(ETCD).store(), options.name, job)
 
     facts, registered_role = run_job(Job(_("Read cluster state"), quiet=True), read_facts)
     if not options.json:
@@ -89,7 +89,7 @@ def demote(session: Session, options: Namespace) -> Exit:
     """Remove the node's etcd member, or clean up what is left of it."""
 
     def read_facts(job: Job) -> DemotionCandidate:
-        return read_demotion_candidate(session.of(ETCD).store(), options.name, job)
+        return read_demotion_candidate(session.require_manager(ETCD).store(), options.name, job)
 
     facts = run_job(Job(_("Read cluster state"), quiet=True), read_facts)
     return run_plan_command(session, plan_demote(facts, session.profile), options)

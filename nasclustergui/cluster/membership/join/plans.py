@@ -32,8 +32,8 @@ from nasclustergui.machines.heartbeat.files import version
 from nasclustergui.machines.heartbeat.model import HeartbeatLogin, HeartbeatSettings, HeartbeatStatus
 from nasclustergui.machines.joining import prepare
 from nasclustergui.machines.scripts import shell
+from nasclustergui.session.plan_scope import membership_paths, system_paths
 from nasclustergui.session.profile_driver import verified_in_profile
-from nasclustergui.session.touched import membership_paths, system_paths
 from nasclustergui.subsystems.etcd import registration as etcd_registration
 from nasclustergui.subsystems.etcd.access.plans import ACCESS_RESOURCE
 from nasclustergui.subsystems.etcd.node_roles.certificates import format_time

@@ -322,11 +322,11 @@ def _read_cluster(session: Session, facts: JoinFacts, job: Job) -> JoinFacts:
         "lifecycle": partial(read_lifecycle_steps, session, facts.name, LifecycleEvent.JOIN),
     }
     if session.has(GLUSTER):
-        tasks["gluster"] = session.of(GLUSTER).pool.read_info
+        tasks["gluster"] = session.require_manager(GLUSTER).pool.read_info
     if session.has(CONSUL):
-        tasks["consul"] = partial(read_node_facts, session.of(CONSUL), facts.name)
+        tasks["consul"] = partial(read_node_facts, session.require_manager(CONSUL), facts.name)
     if session.has(ETCD):
-        tasks["etcd"] = session.of(ETCD).read
+        tasks["etcd"] = session.require_manager(ETCD).read
     for name in facts.other_nodes:
         tasks[f"machine {name}"] = partial(read.read_join_facts, session.nodes[name], ())
         tasks[f"clock {name}"] = partial(read.measure_clock, session.nodes[name])
@@ -417,7 +417,9 @@ def _is_certificate_required(session: Session, facts: JoinFacts, _job: Job) -> b
         return False
     from nasclustergui.remote.etcd.certs import endpoint_states  # slow to import
 
-    results = {endpoint.requires_client_cert for endpoint in endpoint_states(session.of(ETCD).store().client)} - {None}
+    results = {
+        endpoint.requires_client_cert for endpoint in endpoint_states(session.require_manager(ETCD).store().client)
+    } - {None}
     if results:
         return all(results)
     return any(other.etcd.get("ETCD_TRUSTED_CA_FILE") for other in facts.other_machines.values())
@@ -539,7 +541,7 @@ def _test_connections(session: Session, facts: JoinFacts, target: Node, job: Job
     tasks: dict[str, ReadTask] = {name: partial(read.probe_ports, session.nodes[name], pairs) for name in others}
     tasks[_MACHINE_TASK] = partial(read.probe_ports, target, required_outbound_ports(facts))
     if session.has(ETCD) and facts.etcd is not None:
-        tasks["users"] = lambda inner: read_users_and_roles(session.of(ETCD).store(), inner) or False
+        tasks["users"] = lambda inner: read_users_and_roles(session.require_manager(ETCD).store(), inner) or False
     if facts.store is StoreKind.ETCD and _can_test_login(facts):
         tasks["login"] = lambda inner: check_login(
             node=target,
@@ -576,7 +578,7 @@ def read_lifecycle_steps(session: Session, node: str, event: LifecycleEvent, job
     Raises Cancelled, or the NasError of a subsystem that cannot be read.
     """
     subsystems = [item for item in configured_subsystems(session.profile) if item.has_lifecycle_steps]
-    states = gather_or_raise({item.id: partial(session.of(item).read) for item in subsystems}, job)
+    states = gather_or_raise({item.id: partial(session.require_manager(item).read) for item in subsystems}, job)
     parts = [item.lifecycle_steps(states[item.id], node, event) for item in subsystems]
     parts += [item.read_lifecycle_steps(session, node, event, job) for item in configured_subsystems(session.profile)]
     return _concatenate(parts)

@@ -34,7 +34,7 @@ from nasclustergui.keyvalue.nodes import drain as drain_steps
 from nasclustergui.keyvalue.nodes.drain import sanitize_line
 from nasclustergui.keyvalue.nodes.health import drain_note
 from nasclustergui.keyvalue.nodes.model import Drain
-from nasclustergui.session.touched import membership_paths, system_paths
+from nasclustergui.session.plan_scope import membership_paths, system_paths
 from nasclustergui.subsystems.consul.membership.login import revoke_steps
 from nasclustergui.subsystems.etcd import registration as etcd_registration
 from nasclustergui.subsystems.etcd.members.plans import MEMBERS_RESOURCE

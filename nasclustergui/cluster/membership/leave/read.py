@@ -64,7 +64,7 @@ def read_drain_facts(session: Session, node: str, job: Job, event: LifecycleEven
         "lifecycle": partial(read_lifecycle_steps, session, node, event),
     }
     if session.has(ETCD):  # its leadership moves even if the drain is recorded in Consul
-        tasks[StoreKind.ETCD] = session.of(ETCD).read
+        tasks[StoreKind.ETCD] = session.require_manager(ETCD).read
     for name in session.nodes:
         if name != node:
             tasks[f"mounts {name}"] = partial(session.nodes[name].run, LIST_MOUNTS)
@@ -97,7 +97,7 @@ def read_drain_facts(session: Session, node: str, job: Job, event: LifecycleEven
 
 def _read_pool(session: Session, job: Job) -> GlusterState:
     """Read the pool, which is empty in a cluster without GlusterFS."""
-    return session.of(GLUSTER).pool.read(job) if session.has(GLUSTER) else GlusterState()
+    return session.require_manager(GLUSTER).pool.read(job) if session.has(GLUSTER) else GlusterState()
 
 
 def _required_results(answers: Mapping[str, Any], needed: Iterable[str]) -> dict[str, Any]:
@@ -129,9 +129,9 @@ def read_removal_facts(session: Session, node: str, job: Job) -> NodeRemovalFact
         "lifecycle": partial(read_lifecycle_steps, session, node, LifecycleEvent.LEAVE),
     }
     if session.has(ETCD):
-        tasks["demotion"] = lambda inner: read_demotion_candidate(session.of(ETCD).store(), node, inner)
+        tasks["demotion"] = lambda inner: read_demotion_candidate(session.require_manager(ETCD).store(), node, inner)
         tasks["users"] = lambda inner: (
-            etcd_registration.read_users_and_roles(session.of(ETCD).store(), inner) or ((), ())
+            etcd_registration.read_users_and_roles(session.require_manager(ETCD).store(), inner) or ((), ())
         )
     if cluster_store(session.profile):
         tasks["drain"] = lambda inner: read_drain(session.key_value_store(), node, inner)
@@ -191,8 +191,10 @@ def _read_hosted_bricks(
     by_name = {volume.name: volume for volume, _brick in own_bricks}
     for disk in disks:
         paths_by_node.setdefault(disk.node, []).extend(path for name in by_name for path in candidate_paths(disk, name))
-    inspected = inspect_paths(session.of(GLUSTER).pool, paths_by_node, job)
-    pending = {name: read_pending(session.of(GLUSTER).pool, volume, job) for name, volume in by_name.items()}
+    inspected = inspect_paths(session.require_manager(GLUSTER).pool, paths_by_node, job)
+    pending = {
+        name: read_pending(session.require_manager(GLUSTER).pool, volume, job) for name, volume in by_name.items()
+    }
     return tuple(
         _hosted_brick(facts, volume, brick, disks, inspected=inspected, pending=pending[volume.name])
         for volume, brick in own_bricks
@@ -231,7 +233,7 @@ def read_destinations(session: Session, facts: NodeRemovalFacts, names: list[str
     """Inspect destinations given as "node1:/bricks/d2/data". Raises InvalidInput or NasError."""
     destinations = []
     for name in names:
-        spec, storage = inspect_destination(session.of(GLUSTER).pool, facts.state, name, job)
+        spec, storage = inspect_destination(session.require_manager(GLUSTER).pool, facts.state, name, job)
         if spec.node_or_host == facts.node:
             text = _("{brick} is on {node} itself.").format(brick=name, node=facts.node)
             raise InvalidInput(text, field="to", hint=_("Specify a disk on another node."))

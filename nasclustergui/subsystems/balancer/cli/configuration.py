@@ -51,7 +51,9 @@ def check(session: Session, options: Namespace) -> Exit:
     nodes = [host.node for host in state.usable_hosts]
     if not nodes:
         raise InvalidInput(_("Load balancers cannot be changed at the moment."))
-    run_query(session, _("Check the new configuration"), partial(session.of(BALANCER).validate, text, nodes))
+    run_query(
+        session, _("Check the new configuration"), partial(session.require_manager(BALANCER).validate, text, nodes)
+    )
     if options.json:
         print_json({"accepted_by": nodes})
     else:

@@ -15,7 +15,7 @@ from nasclustergui.subsystems.balancer.subsystem import BALANCER
 
 def follow(session: Session, options: Namespace) -> Exit:
     store = StoreKind(options.store or require_cluster_store(session.profile))
-    prerequisites = run_query(session, title="", task=session.of(BALANCER).follower_prerequisites)
+    prerequisites = run_query(session, title="", task=session.require_manager(BALANCER).follower_prerequisites)
     return run_planner(session, options, plan_follow, prerequisites, options.name, options.service, store)
 
 

@@ -30,7 +30,7 @@ from nasclustergui.subsystems.balancer.subsystem import BALANCER
 
 
 def read_state(session: Session) -> BalancerState:
-    return run_query(session, _("Read the load balancers"), session.of(BALANCER).read_once)
+    return run_query(session, _("Read the load balancers"), session.require_manager(BALANCER).read_once)
 
 
 # ---- Queries
@@ -69,7 +69,7 @@ def list_vips(session: Session, options: Namespace) -> Exit:
 
 
 def versions(session: Session, options: Namespace) -> Exit:
-    history = run_query(session, _("Read the configuration history"), session.of(BALANCER).versions)
+    history = run_query(session, _("Read the configuration history"), session.require_manager(BALANCER).versions)
     rows = [
         (_("Version"), _("Replaced"), _("Replaced by")),
         *((version.id, exact_time(version.at), version.title) for version in history),
@@ -152,7 +152,9 @@ def read_certificates(session: Session, options: Namespace, paths: Iterable[str 
     named = [path for path in paths if path]
     if not named:
         return ()
-    certificates = run_query(session, _("Read certificates"), partial(session.of(BALANCER).certificates, named))
+    certificates = run_query(
+        session, _("Read certificates"), partial(session.require_manager(BALANCER).certificates, named)
+    )
     if options.yes:
         for warning in expiry_warnings(certificates):
             print_note(join_sentences(warning.title, warning.text))
@@ -161,7 +163,9 @@ def read_certificates(session: Session, options: Namespace, paths: Iterable[str 
 
 def restore(session: Session, options: Namespace) -> Exit:
     text = run_query(
-        session, _("Read the previous configuration"), partial(session.of(BALANCER).version, options.version)
+        session,
+        _("Read the previous configuration"),
+        partial(session.require_manager(BALANCER).version, options.version),
     )
     title = _("Restore configuration {version}").format(version=options.version)
     return run_planner(session, options, plans.plan_config, text, title)

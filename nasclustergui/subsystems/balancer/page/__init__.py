@@ -11,4 +11,4 @@ from nasclustergui.ui.jobs.runner import Jobs
 
 def make(session: Session, jobs: Jobs) -> BalancerPage:
     """Create the page for a cluster's window."""
-    return BalancerPage(session.profile, BackgroundReader(jobs, lambda: session.of(BALANCER)))
+    return BalancerPage(session.profile, BackgroundReader(jobs, lambda: session.require_manager(BALANCER)))

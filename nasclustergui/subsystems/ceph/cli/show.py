@@ -21,7 +21,7 @@ from nasclustergui.ui.tables.columns import Column, build_text_rows
 
 
 def read_state(session: Session, *, with_images: bool = False) -> CephState:
-    manager = session.of(CEPH)
+    manager = session.require_manager(CEPH)
     return run_query(session, _("Read Ceph's state"), lambda job: manager.read(job, fresh_images=with_images))
 
 
@@ -105,7 +105,7 @@ def list_images(session: Session, options: Namespace) -> Exit:
 def show_image_usage(session: Session, options: Namespace) -> Exit:
     read_state(session)  # Finds an admin node that responds
     used = run_query(
-        session, _("Measure usage"), lambda job: session.of(CEPH).rbd_reader(job).used_bytes(options.image)
+        session, _("Measure usage"), lambda job: session.require_manager(CEPH).rbd_reader(job).used_bytes(options.image)
     )
     table = [(pgettext("RBD", "Image"), _("Used")), (options.image, size(used))]
     return print_result(options, {"image": options.image, "used": used}, table)

@@ -149,7 +149,7 @@ def _verify_mapped(manager: CephManager, args: Mapping[str, str], job: Job) -> s
     for mapping in _read_mappings(manager, args, job):
         if not mapping.snapshot:
             facts: dict[str, object] = {"image": mapping.spec, "node": mapping.node, "device": mapping.device}
-            job.set_finding(_("{image} is {device} on {node}.").format(**facts), facts)
+            job.set_result_summary(_("{image} is {device} on {node}.").format(**facts), facts)
             return ""
     return _("{image} is not mapped on {node}.").format(image=args["spec"], node=args["node"])
 

@@ -12,4 +12,4 @@ from nasclustergui.ui.pages.page import ServicePage
 def make(session: Session, jobs: Jobs) -> ServicePage:
     from nasclustergui.subsystems.ceph.page.page import CephPage
 
-    return CephPage(session.profile, BackgroundReader(jobs, lambda: session.of(CEPH)))
+    return CephPage(session.profile, BackgroundReader(jobs, lambda: session.require_manager(CEPH)))

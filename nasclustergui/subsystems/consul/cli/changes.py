@@ -61,6 +61,6 @@ def destroy_session(session: Session, options: Namespace) -> Exit:
 
 
 def recover(session: Session, options: Namespace) -> Exit:
-    survey = run_job(Job(_("Checking the nodes…"), quiet=True), session.of(CONSUL).survey_quorum)
+    survey = run_job(Job(_("Checking the nodes…"), quiet=True), session.require_manager(CONSUL).survey_quorum)
     plan = plan_rebuild_quorum if options.rebuild else plan_start_servers
     return run_plan_command(session, plan(survey, session.profile.name), options)

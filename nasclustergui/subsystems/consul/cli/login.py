@@ -21,7 +21,7 @@ from nasclustergui.subsystems.consul.wording import missing_rights_text
 
 def log_in(session: Session, options: Namespace) -> Exit:
     """Read a token from the terminal or a file, and store it if Consul knows it."""
-    manager = session.of(CONSUL)
+    manager = session.require_manager(CONSUL)
     store = SecretStore()
     _require_keyring(store)
     credentials = StoredCredentials(store, partial(_ask_for_token, options.token_file))

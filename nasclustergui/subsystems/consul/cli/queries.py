@@ -23,7 +23,7 @@ from nasclustergui.ui.tables.columns import build_text_rows
 
 
 def read_state(session: Session, datacenter: str = "") -> ConsulState:
-    manager = session.of(CONSUL)
+    manager = session.require_manager(CONSUL)
     read = partial(manager.read_datacenter, datacenter) if datacenter else manager.read_once
     return run_query(session, _("Read the Consul state"), read)
 
@@ -57,7 +57,7 @@ def list_checks(session: Session, options: Namespace) -> Exit:
     if options.failing:
         checks = [check for check in checks if check.status is not CheckStatus.PASSING]
     checks = run_query(
-        session, _("Read the Consul state"), partial(session.of(CONSUL).with_latest_output, state, checks)
+        session, _("Read the Consul state"), partial(session.require_manager(CONSUL).with_latest_output, state, checks)
     )
     data = {"checks": list(map(status_text.check_json, checks))}
     return _print_list(options, state, ConsulTab.SERVICES, data, build_text_rows(tables.check_columns(), checks))
@@ -65,7 +65,9 @@ def list_checks(session: Session, options: Namespace) -> Exit:
 
 def list_sessions(session: Session, options: Namespace) -> Exit:
     state = read_state(session, options.datacenter)
-    sessions = run_query(session, _("Read the Consul state"), partial(session.of(CONSUL).sessions_with_locks, state))
+    sessions = run_query(
+        session, _("Read the Consul state"), partial(session.require_manager(CONSUL).sessions_with_locks, state)
+    )
     names = "id name node ttl behavior lock_delay_seconds checks locks"
     data = {"sessions": [pick_fields(entry, names) for entry in sessions]}
     return _print_list(options, state, ConsulTab.SESSIONS, data, build_text_rows(tables.session_columns(), sessions))

@@ -58,7 +58,7 @@ def elect(session: Session, options: Namespace) -> int:
 
 def _hold(session: Session, plan: Plan, key: str, options: Namespace) -> int:
     """Acquire and hold a key. There is no confirmation prompt, since nothing remains after this process ends."""
-    stores = session.of(CONSUL).stores
+    stores = session.require_manager(CONSUL).stores
     plan = plan.with_author(session.user)
     if options.dry_run:
         session.executor.dry_run(plan, Job(plan.title))
@@ -81,7 +81,7 @@ def _hold(session: Session, plan: Plan, key: str, options: Namespace) -> int:
 
 def observe(session: Session, options: Namespace) -> Exit:
     key = election_key(options.name)
-    store = session.of(CONSUL).key_value_store()
+    store = session.require_manager(CONSUL).key_value_store()
 
     def follow(job: Job) -> Exit:
         def read_leader() -> str | None:
@@ -95,7 +95,7 @@ def observe(session: Session, options: Namespace) -> Exit:
 
 def unlock(session: Session, options: Namespace) -> Exit:
     """Destroy the session that holds a lock or leads an election."""
-    manager = session.of(CONSUL)
+    manager = session.require_manager(CONSUL)
 
     def build_plan(job: Job) -> Plan:
         for key in (lock_key(options.name), election_key(options.name.rstrip("/"))):

@@ -17,7 +17,7 @@ from nasclustergui.subsystems.consul.subsystem import CONSUL
 
 def _on_consul(shared_handler: KeyHandler) -> Callable[[Session, Namespace], Exit]:
     def handler(session: Session, options: Namespace) -> Exit:
-        keyspace = ConsulKeySpace(session.of(CONSUL), options.datacenter)
+        keyspace = ConsulKeySpace(session.require_manager(CONSUL), options.datacenter)
         return shared_handler(KeyCommand(session, options, keyspace.location, lambda: keyspace), options)
 
     return handler

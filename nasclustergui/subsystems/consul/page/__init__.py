@@ -12,4 +12,4 @@ from nasclustergui.ui.pages.page import ServicePage
 def make(session: Session, jobs: Jobs) -> ServicePage:
     from nasclustergui.subsystems.consul.page.page import ConsulPage
 
-    return ConsulPage(session.profile, BackgroundReader(jobs, lambda: session.of(CONSUL)))
+    return ConsulPage(session.profile, BackgroundReader(jobs, lambda: session.require_manager(CONSUL)))

@@ -39,7 +39,7 @@ def run_save(manager: ConsulManager, _node: str, command: Command, job: Job) -> 
 
     snapshot = write_verified(path, download, partial(inspect_snapshot, job=job))
     facts = {"file": str(path), "size": snapshot.size, "sha256": snapshot.sha256, "index": snapshot.index}
-    job.set_finding(_("Saved {file} ({size}).").format(file=path, size=size(snapshot.size)), facts)
+    job.set_result_summary(_("Saved {file} ({size}).").format(file=path, size=size(snapshot.size)), facts)
     return Result(0, f"index {snapshot.index}, sha256 {snapshot.sha256}\n")
 
 

@@ -52,7 +52,7 @@ PLANS: dict[str, tuple[Any, ...]] = {  # command → (plan function, names of th
 
 def read_state(session: Session) -> DockerState:
     """Read the state and report the nodes that failed. Raise ServiceDown if all of them did."""
-    state = run_query(session, _("Read the Docker state"), session.of(DOCKER).read_once)
+    state = run_query(session, _("Read the Docker state"), session.require_manager(DOCKER).read_once)
     errors = [engine.error for engine in state.engines if engine.error]
     if errors and len(errors) == len(state.engines):
         raise ServiceDown(errors[0])
@@ -115,7 +115,7 @@ def logs(session: Session, options: Namespace) -> Exit:
                 json.dumps(line._asdict()) if options.json else f"{line.position} | {_one_line(line.text)}", exact=True
             )
 
-    run_query(session, _("Read the logs"), lambda job: session.of(DOCKER).logs(query, on_lines, job))
+    run_query(session, _("Read the logs"), lambda job: session.require_manager(DOCKER).logs(query, on_lines, job))
     return Exit.OK
 
 
@@ -175,7 +175,7 @@ def _given_flags(options: Namespace) -> dict[str, Any]:
 def convert_container(session: Session, options: Namespace) -> Exit:
     """Convert a container to a service, after listing what cannot be carried over."""
     node, name = split_node_and_name(session, options.name)
-    docker = session.of(DOCKER)
+    docker = session.require_manager(DOCKER)
     state = read_state(session)
     objects.require_container(state, node, name)
     spec, caveats = run_query(session, _("Inspect the container"), partial(docker.read_container_spec, node, name))

@@ -54,7 +54,7 @@ FLOW = StackSourceFlow  # the window creates this helper and tells it when a pla
 
 def make(session: Session, jobs: Jobs) -> DockerPage:
     """Create the page for a cluster's window."""
-    return DockerPage(session.profile, BackgroundReader(jobs, lambda: session.of(DOCKER)))
+    return DockerPage(session.profile, BackgroundReader(jobs, lambda: session.require_manager(DOCKER)))
 
 
 class DockerPage(ServicePage):

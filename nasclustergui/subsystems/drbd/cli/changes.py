@@ -38,7 +38,9 @@ def _run_for_node(make: Callable[[DrbdState, str, str, str], Plan], session: Ses
 
 
 def _run_after_inspection(make: Callable[[InspectedResource, str], Plan], session: Session, options: Namespace) -> Exit:
-    inspected = run_query(session, _("Examining the disks…"), partial(session.of(DRBD).inspect, options.resource))
+    inspected = run_query(
+        session, _("Examining the disks…"), partial(session.require_manager(DRBD).inspect, options.resource)
+    )
     return run_plan_command(session, make(inspected, session.profile.name), options)
 
 

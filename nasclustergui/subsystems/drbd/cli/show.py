@@ -22,7 +22,7 @@ from nasclustergui.subsystems.drbd.subsystem import DRBD
 
 
 def read_state(session: Session) -> DrbdState:
-    return run_query(session, _("Read the DRBD resources"), session.of(DRBD).read)
+    return run_query(session, _("Read the DRBD resources"), session.require_manager(DRBD).read)
 
 
 def list_resources(session: Session, options: Namespace) -> Exit:

@@ -22,7 +22,7 @@ from nasclustergui.subsystems.drbd.sync.plans import pausing_nodes
 
 
 def wait(session: Session, options: Namespace) -> Exit:
-    read = partial(_read_when_idle, session.of(DRBD), options.resource)
+    read = partial(_read_when_idle, session.require_manager(DRBD), options.resource)
     resource = run_query(session, _("Read the DRBD resources"), read)
     print_result(options, resource_json(resource), resources_table([resource]))
     try:

@@ -13,4 +13,4 @@ def make(session: Session, jobs: Jobs) -> ServicePage:
     """Create the page for a cluster's window."""
     from nasclustergui.subsystems.drbd.page.page import DrbdPage
 
-    return DrbdPage(session.profile, BackgroundReader(jobs, lambda: session.of(DRBD)))
+    return DrbdPage(session.profile, BackgroundReader(jobs, lambda: session.require_manager(DRBD)))

@@ -20,7 +20,9 @@ Handler = Callable[[Session, Namespace], Exit]
 
 def read_etcd(session: Session, title: str, read: Callable[..., T], *args: object, **kwargs: object) -> T:
     """Call `read(store, *args, job, **kwargs)` in a job and return its result."""
-    return run_job(Job(title, quiet=True), lambda job: read(session.of(ETCD).store(), *args, job, **kwargs))
+    return run_job(
+        Job(title, quiet=True), lambda job: read(session.require_manager(ETCD).store(), *args, job, **kwargs)
+    )
 
 
 def plan_handler(read: Callable[[Session], T], make_plan: Callable[..., Plan], *option_names: str) -> Handler:

@@ -17,7 +17,9 @@ from nasclustergui.subsystems.etcd.subsystem import ETCD
 
 def _on_etcd(shared_handler: KeyHandler) -> Handler:
     def handler(session: Session, options: Namespace) -> Exit:
-        return shared_handler(KeyCommand(session, options, IN_ETCD, lambda: session.of(ETCD).store()), options)
+        return shared_handler(
+            KeyCommand(session, options, IN_ETCD, lambda: session.require_manager(ETCD).store()), options
+        )
 
     return handler
 

@@ -212,7 +212,7 @@ def _hold(session: Session, plan: Plan, options: Namespace) -> int:
         print_plan(plan)
         return Exit.OK
     outcomes = run_job(Job(plan.title), lambda job: session.executor.run(plan, job))
-    store = run_job(Job("store", quiet=True), lambda _job: session.of(ETCD).store())
+    store = run_job(Job("store", quiet=True), lambda _job: session.require_manager(ETCD).store())
     holding = store.holdings.all()[0]
     if options.json:
         print_json({"kind": holding.kind.value, "key": decoded(holding.key), "lease": f"{holding.lease:x}"})

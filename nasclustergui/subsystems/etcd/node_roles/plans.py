@@ -16,7 +16,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.profile import NodeRole, Profile
-from nasclustergui.session.touched import system_paths
+from nasclustergui.session.plan_scope import system_paths
 from nasclustergui.subsystems.etcd.bootstrap.model import has_setup_token
 from nasclustergui.subsystems.etcd.bootstrap.steps import write_drop_in
 from nasclustergui.subsystems.etcd.members.plans import MEMBERS_RESOURCE

@@ -43,7 +43,7 @@ class NodeRolesFlow(Flow):
         super().__init__(window)
         self._session = session
         self._window = window
-        self._reader: BackgroundReader[Store] = BackgroundReader(jobs, lambda: session.of(ETCD).store())
+        self._reader: BackgroundReader[Store] = BackgroundReader(jobs, lambda: session.require_manager(ETCD).store())
         self.nodes_with_leftovers: frozenset[str] = frozenset()
         self._inspected: frozenset[str] = frozenset()
         self._is_inspecting = False

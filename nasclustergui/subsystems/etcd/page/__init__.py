@@ -16,4 +16,4 @@ __all__ = ["ConfigurationPage", "EtcdReader"]
 def make(session: Session, jobs: Jobs) -> ConfigurationPage:
     """Create the page for a cluster's window. If the cluster has no etcd, the tabs say so."""
     profile = session.profile
-    return ConfigurationPage(EtcdReader(profile, jobs, lambda: session.of(ETCD).store()))
+    return ConfigurationPage(EtcdReader(profile, jobs, lambda: session.require_manager(ETCD).store()))

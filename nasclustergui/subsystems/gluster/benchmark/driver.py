@@ -19,7 +19,7 @@ def follow_benchmark_results(pool: Pool, step: Step, job: Job) -> None:
     volume = pool.volume(step.args["volume"], job)
     settings = from_plain(BenchmarkSettings, json.loads(step.args["settings"]))
     run = read_run(pool, volume, settings, nodes=step.args["nodes"].splitlines(), job=job)
-    job.set_finding(summary(run), run_json(run, previous_run(run, load_history(volume.uuid).runs)))
+    job.set_result_summary(summary(run), run_json(run, previous_run(run, load_history(volume.uuid).runs)))
     save_run(volume.uuid, run)
 
 

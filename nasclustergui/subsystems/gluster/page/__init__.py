@@ -14,6 +14,8 @@ __all__ = ["StorageContext", "StoragePage"]
 
 def make(session: Session, jobs: Jobs) -> StoragePage:
     profile = session.profile
-    page = StoragePage(profile.name, context=StorageContext(profile.name, profile, jobs, session.of(GLUSTER).pool))
+    page = StoragePage(
+        profile.name, context=StorageContext(profile.name, profile, jobs, session.require_manager(GLUSTER).pool)
+    )
     page.set_loading(_("Reading volumes from {n} nodes…").format(n=len(profile.nodes)))
     return page

@@ -69,7 +69,7 @@ def _run_status(session: Session, options: Namespace) -> Exit:
         step = plan_monitor_rebalance(volume, state, session.profile.name).steps[0]
         monitor_job = Job(step.title, quiet=options.json)
         # raises if the rebalance fails
-        run_job(monitor_job, lambda job: session.of(GLUSTER).follow(step, job), read_only=True)
+        run_job(monitor_job, lambda job: session.require_manager(GLUSTER).follow(step, job), read_only=True)
         state, volume = read_volume(session, options)
     return _print_status(volume, state, _read_survey(session, volume), options.json)
 

@@ -49,7 +49,7 @@ from nasclustergui.subsystems.gluster.volumes import plans
 
 def run(session: Session, options: Namespace) -> Exit:
     if options.action in ("list", "info"):
-        state = run_job(Job("", quiet=True), session.of(GLUSTER).read)
+        state = run_job(Job("", quiet=True), session.require_manager(GLUSTER).read)
         if options.action == "info":
             return _show_info(state, options)
         if options.json:

@@ -25,7 +25,7 @@ from nasclustergui.subsystems.k3s.tables import Listing
 
 def read_state(session: Session) -> K3sState:
     """Read the state, and report the servers that are not ready."""
-    state = run_query(session, _("Read the K3s state"), session.of(K3S).read_once)
+    state = run_query(session, _("Read the K3s state"), session.require_manager(K3S).read_once)
     for server in state.servers:
         if server.error:
             print_note(server.error)
@@ -44,7 +44,7 @@ def list_objects(session: Session, options: Namespace) -> Exit:
 def show_object(session: Session, options: Namespace) -> Exit:
     state = read_state(session)
     path = find_object(state, options.object, options.namespace).ref.api_path
-    client = session.of(K3S).client(state.queried_server)
+    client = session.require_manager(K3S).client(state.queried_server)
     document = redact(run_query(session, _("Read the K3s state"), partial(client.get, path)))
     if options.json:
         print_json(document)
@@ -69,5 +69,5 @@ def show_logs(session: Session, options: Namespace) -> Exit:
             else:
                 print_line(f"{line.position} | {printable_lines(line.text)}", exact=True)
 
-    run_query(session, _("Read the logs"), partial(read_logs, session.of(K3S), query, print_lines))
+    run_query(session, _("Read the logs"), partial(read_logs, session.require_manager(K3S), query, print_lines))
     return Exit.OK

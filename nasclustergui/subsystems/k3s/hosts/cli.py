@@ -46,7 +46,9 @@ def snapshot(session: Session, options: Namespace) -> Exit:
 
 
 def _survey(session: Session) -> HostSurvey:
-    return run_query(session, _("Checking the nodes…"), partial(survey_hosts, session.of(K3S).cluster.nodes))
+    return run_query(
+        session, _("Checking the nodes…"), partial(survey_hosts, session.require_manager(K3S).cluster.nodes)
+    )
 
 
 def _date(expires_at: float | None) -> str:

@@ -53,7 +53,9 @@ def _change_json(change: ObjectChange) -> dict[str, object]:
 
 def _preview(session: Session, options: Namespace, *, force_conflicts: bool) -> ApplyPreview:
     request = ApplyRequest(parse_manifests(_read_files(options.files)), options.namespace, force_conflicts)
-    return run_query(session, _("Dry run"), lambda job: preview_apply(session.of(K3S).api(job), request, job))
+    return run_query(
+        session, _("Dry run"), lambda job: preview_apply(session.require_manager(K3S).api(job), request, job)
+    )
 
 
 def _read_files(paths: Sequence[str]) -> Iterator[ManifestFile]:

@@ -12,4 +12,4 @@ from nasclustergui.ui.pages.page import ServicePage
 def make(session: Session, jobs: Jobs) -> ServicePage:
     from nasclustergui.subsystems.k3s.page.page import K3sPage
 
-    return K3sPage(session.profile, BackgroundReader(jobs, lambda: session.of(K3S)))
+    return K3sPage(session.profile, BackgroundReader(jobs, lambda: session.require_manager(K3S)))

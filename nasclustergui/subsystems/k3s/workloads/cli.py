@@ -57,4 +57,4 @@ def _find_workload(session: Session, options: Namespace, kinds: Collection[Kind]
 
 
 def _read_history(session: Session, ref: ObjectRef) -> RolloutHistory:
-    return run_query(session, _("Reading…"), lambda job: load_history(session.of(K3S), ref, job))
+    return run_query(session, _("Reading…"), lambda job: load_history(session.require_manager(K3S), ref, job))

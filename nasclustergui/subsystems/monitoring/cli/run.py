@@ -41,7 +41,7 @@ SEVERITIES = {"info": Severity.INFO, "warning": Severity.WARN, "critical": Sever
 
 def read_state(session: Session) -> MonitoringState:
     """Read the state and print a note about anything that could not be read."""
-    state = run_query(session, _("Read the monitoring state"), session.of(MONITORING).read_once)
+    state = run_query(session, _("Read the monitoring state"), session.require_manager(MONITORING).read_once)
     for text in (*(item.error for item in state.nodes), state.store_error, state.external_error):
         if text:
             print_note(text)
@@ -69,7 +69,7 @@ def show_list(session: Session, options: Namespace) -> Exit:
 
 
 def query(session: Session, options: Namespace) -> Exit:
-    manager = session.of(MONITORING)
+    manager = session.require_manager(MONITORING)
     current_time = wall_time()
 
     def task(job: Job) -> Any:
@@ -142,7 +142,9 @@ def preview_rule(session: Session, options: Namespace) -> Exit:
     spec = _rule_from_options(read_state(session), options)
     days = max(1, options.days)
     plans.validate_rule(spec)
-    result = run_query(session, _("Preview the rule"), lambda job: session.of(MONITORING).preview_rule(spec, days, job))
+    result = run_query(
+        session, _("Preview the rule"), lambda job: session.require_manager(MONITORING).preview_rule(spec, days, job)
+    )
     if options.json:
         print_json(to_plain(result.periods))
     else:

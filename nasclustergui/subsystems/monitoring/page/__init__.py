@@ -49,11 +49,11 @@ _TABLE_ACTIONS = {
 
 def make(session: Session, jobs: Jobs) -> MonitoringPage:
     """Create the page for a cluster's window."""
-    history_reader = BackgroundReader(jobs, lambda: session.of(MONITORING).history)
+    history_reader = BackgroundReader(jobs, lambda: session.require_manager(MONITORING).history)
     return MonitoringPage(
         profile=session.profile,
         history_reader=history_reader,
-        reader=BackgroundReader(jobs, lambda: session.of(MONITORING)),
+        reader=BackgroundReader(jobs, lambda: session.require_manager(MONITORING)),
         jobs=jobs,
         user=session.user,
     )

@@ -53,7 +53,9 @@ class AlertsFlow(Flow):
         super().__init__(window)
         self._session = session
         self._window = window
-        self._reader: BackgroundReader[MonitoringManager] = BackgroundReader(jobs, lambda: session.of(MONITORING))
+        self._reader: BackgroundReader[MonitoringManager] = BackgroundReader(
+            jobs, lambda: session.require_manager(MONITORING)
+        )
         self._state: MonitoringState | None = None
         self.notification_setup = NotificationSetup(jobs, window, self)
         self.notification_setup.action_requested.connect(self.run_action)

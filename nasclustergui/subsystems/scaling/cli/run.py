@@ -25,7 +25,7 @@ POLICY_OPTIONS = ("metric", "query", "high", "low", "seconds", "cooldown", "mini
 
 
 def _read_state(session: Session) -> ScalingState:
-    return run_query(session, _("Read the scaling state"), session.of(SCALING).read_or_raise)
+    return run_query(session, _("Read the scaling state"), session.require_manager(SCALING).read_or_raise)
 
 
 def show_list(session: Session, options: Namespace) -> Exit:
@@ -67,7 +67,7 @@ def save_policy(session: Session, options: Namespace) -> Exit:
 
 def preview_policy(session: Session, options: Namespace) -> Exit:
     policy = _policy_from_options(_read_state(session), options)
-    manager = session.of(SCALING)
+    manager = session.require_manager(SCALING)
     preview = run_job(
         Job(_("Preview the policy"), quiet=True), lambda job: manager.preview_policy(policy, options.days, job)
     )

@@ -32,7 +32,7 @@ _SIDE_BY_SIDE_WIDTH = 860
 
 def make(session: Session, jobs: Jobs) -> ScalingPage:
     """Create the page for a cluster's window."""
-    return ScalingPage(session.profile, session.user, BackgroundReader(jobs, lambda: session.of(SCALING)))
+    return ScalingPage(session.profile, session.user, BackgroundReader(jobs, lambda: session.require_manager(SCALING)))
 
 
 class _ActivityPane(QWidget):

@@ -15,7 +15,7 @@ from nasclustergui.subsystems.share.subsystem import SHARE
 
 
 def read_state(session: Session) -> ShareState:
-    return run_query(session, _("Read the shares"), session.of(SHARE).read)
+    return run_query(session, _("Read the shares"), session.require_manager(SHARE).read)
 
 
 def read_configured_state(session: Session) -> ShareState:

@@ -12,4 +12,4 @@ from nasclustergui.ui.pages.page import ServicePage
 def make(session: Session, jobs: Jobs) -> ServicePage:
     from nasclustergui.subsystems.share.page.page import SharesPage
 
-    return SharesPage(session.profile, BackgroundReader(jobs, lambda: session.of(SHARE)))
+    return SharesPage(session.profile, BackgroundReader(jobs, lambda: session.require_manager(SHARE)))

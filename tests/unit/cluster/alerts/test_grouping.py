@@ -127,7 +127,7 @@ def test_maintenance_of_another_administrator_needs_both_the_record_and_the_lock
     healthy = cluster_scenes.healthy()
     etcd = replace(cluster_scenes.etcd(), pending_maintenance={"node3": Drain("node3")})
     recorded = silenced(having(healthy, etcd=etcd), "node3")
-    lock = LockStatus(LockState.TAKEN, LockHolder("anna@desk", "1", "Reboot node3", "node/node3"))
+    lock = LockStatus(LockState.HELD_BY_OTHER, LockHolder("anna@desk", "1", "Reboot node3", "node/node3"))
     maintenance = others_maintenance(lock, recorded)
     assert maintenance is not None
     assert (maintenance.title, maintenance.may_be_down) == ("node3 is in maintenance", True)

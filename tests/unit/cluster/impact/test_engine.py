@@ -307,7 +307,7 @@ def test_swarm_reschedules_tasks_only_while_it_has_quorum() -> None:
 
 
 def test_taken_cluster_lock_gives_wait() -> None:
-    lock = LockStatus(LockState.TAKEN, LockHolder("anna@desk", "1", "Heal volume data"))
+    lock = LockStatus(LockState.HELD_BY_OTHER, LockHolder("anna@desk", "1", "Heal volume data"))
     found = decide_reboot(cluster(), ["node1"], lock)
     assert (found.answer, found.reasons[0].effect.title[:41]) == (WAIT, "anna@desk is running “Heal volume data” (")
 

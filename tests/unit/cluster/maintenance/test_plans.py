@@ -68,7 +68,7 @@ def test_node_is_drained_rebooted_and_undrained() -> None:
         "Remove the maintenance record of node2 from etcd",
     ]
     begun = {step.undo for step in plan.steps if step.undo_text == "Reverted when this node's maintenance ends"}
-    assert begun == {step.command for step in plan.steps if step.closing}
+    assert begun == {step.command for step in plan.steps if step.is_cleanup}
     reboot = next(step for step in plan.steps if step.title == "Reboot node2")
     assert (reboot.check, reboot.follow, reboot.args["boot"]) == ("go", "back", "boot2")
     assert plan.follow_up is None

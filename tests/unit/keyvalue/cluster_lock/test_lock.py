@@ -281,12 +281,12 @@ def test_observer_reads_the_lock_state(store: MemoryStore, anna: ClusterLock) ->
     assert observer.read(store).state is LockState.FREE  # type: ignore[arg-type]
     hold = anna.hold(plan(), Job("x"), 0.0)
     view = observer.read(store)  # type: ignore[arg-type]
-    assert view.state is LockState.TAKEN
+    assert view.state is LockState.HELD_BY_OTHER
     assert view.holder is not None
     assert view.holder.user == "anna@desk-3"
     assert LockObserver(anna.instance).read(store).state is LockState.OURS  # type: ignore[arg-type]
     store.down = DOWN
-    assert (observer.read(store).state, observer.status.unavailable_reason) == (LockState.MISSING, str(DOWN))  # type: ignore[arg-type]
+    assert (observer.read(store).state, observer.status.unavailable_reason) == (LockState.UNAVAILABLE, str(DOWN))  # type: ignore[arg-type]
     store.down = None
     hold.release()
 
@@ -305,11 +305,11 @@ def test_observer_follows_the_watch_and_ignores_older_revisions() -> None:
     store.on_state(WatchState(WatchKind.CONNECTED, "u", 1))
     store.on_state(WatchState(WatchKind.LOST, "u", 1))
     store.on_events((WatchEvent(EventKind.PUT, KeyValue(LOCK_KEY_BYTES, b'{"who": "a"}', 5, 5)),))
-    assert observer.status.state is LockState.TAKEN
+    assert observer.status.state is LockState.HELD_BY_OTHER
     store.on_events((WatchEvent(EventKind.PUT, KeyValue(LOCK_KEY_BYTES + b"/x", b"", 6, 6)),))
     # older than what has been seen
     store.on_events((WatchEvent(EventKind.DELETE, KeyValue(LOCK_KEY_BYTES, mod_revision=4)),))
-    assert observer.status.state is LockState.TAKEN
+    assert observer.status.state is LockState.HELD_BY_OTHER
     store.on_events((WatchEvent(EventKind.DELETE, KeyValue(LOCK_KEY_BYTES, mod_revision=7)),))
     assert observer.status.state is LockState.FREE
     assert told == ["ask", "changed", "changed", "changed", "changed"]
@@ -318,6 +318,6 @@ def test_observer_follows_the_watch_and_ignores_older_revisions() -> None:
 def test_observer_accepts_the_lower_revision_of_a_restored_etcd(store: MemoryStore, anna: ClusterLock) -> None:
     observer = LockObserver("me")
     anna.hold(plan(), Job("x"), 0.0)
-    assert observer.read(store).state is LockState.TAKEN  # type: ignore[arg-type]
+    assert observer.read(store).state is LockState.HELD_BY_OTHER  # type: ignore[arg-type]
     restored = MemoryStore()
     assert observer.read(restored).state is LockState.FREE  # type: ignore[arg-type]

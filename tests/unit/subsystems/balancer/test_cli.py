@@ -38,7 +38,7 @@ class FakeSession:
         self.ran: list[tuple[str, Command]] = []
         self.executor = Executor({"balancer": self}, self, self.profile)  # type: ignore[arg-type]
 
-    def of(self, _service: object) -> FakeSession:
+    def require_manager(self, _service: object) -> FakeSession:
         return self
 
     def connect_all(self) -> None:
@@ -198,7 +198,7 @@ def test_drift_is_shown_and_resolved(session: FakeSession, capsys: pytest.Captur
 
 
 def test_failover_test_result_is_printed(session: FakeSession, capsys: pytest.CaptureFixture[str]) -> None:
-    session.follow = lambda step, job: job.set_finding("No answer for 2 s.", {"seconds": 2.0})  # type: ignore[method-assign]
+    session.follow = lambda step, job: job.set_result_summary("No answer for 2 s.", {"seconds": 2.0})  # type: ignore[method-assign]
     assert run(session, "vip test-failover VI_51 --yes --json") is Exit.OK
     assert json.loads(capsys.readouterr().out)["result"] == {"seconds": 2.0}
     run(session, "vip test-failover VI_51 --yes")

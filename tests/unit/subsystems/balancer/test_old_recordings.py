@@ -14,6 +14,6 @@ RECORDING = Path(__file__).parents[3] / "recorded" / "release_f3df4f8d" / "offic
 def test_earlier_recording_has_configuration_history() -> None:
     with closing(Playback([RECORDING])) as playback, closing(playback_session(playback)) as session:
         playback.clock.set(playback.clock.last)
-        manager = session.of(BALANCER)
+        manager = session.require_manager(BALANCER)
         newest = manager.versions(Job("read"))[0]
         assert b"\nlisten " in manager.version(newest.id, Job("read"))

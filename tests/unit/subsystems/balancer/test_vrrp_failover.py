@@ -74,7 +74,7 @@ def test_result_is_reported(monkeypatch: pytest.MonkeyPatch) -> None:
     job = Job("drill")
     driver.FOLLOWS[step.follow](lambda _job: sample_state(), step, job)
     expected = "Longest outage: 1.6\u00a0s. 32 of 220 requests failed. 10.20.0.100 is now held by node2."
-    assert job.finding.endswith(expected)
-    assert job.facts == {"seconds": 1.62, "failed": 32, "tries": 220, "nodes": ("node2",)}
+    assert job.result_text.endswith(expected)
+    assert job.result_data == {"seconds": 1.62, "failed": 32, "tries": 220, "nodes": ("node2",)}
     with pytest.raises(NasError, match="is now held by nobody"):
         driver.FOLLOWS[step.follow](lambda _job: sample_state(virtual_ips=()), step, job)

@@ -51,7 +51,7 @@ class LoopbackSession:
         self.executor = Executor({"consul": self.manager}, FakeAudit(), self.profile)
         self._capsys = capsys
 
-    def of(self, _subsystem: object) -> ConsulManager:
+    def require_manager(self, _subsystem: object) -> ConsulManager:
         return self.manager
 
     def command(self, *words: object, status: Exit = Exit.OK) -> Any:

@@ -52,7 +52,7 @@ class FakeSession:
     def __iter__(self) -> Any:
         return iter(node.name for node in self.profile.nodes)
 
-    def of(self, _service: object) -> FakeSession:
+    def require_manager(self, _service: object) -> FakeSession:
         return self
 
     def connect_all(self) -> None:

@@ -102,7 +102,7 @@ class FakeSession:
         self.queries: list[tuple[Any, ...]] = []
         self.executor = Executor({"nodes": self, "etcd": self}, self, self.profile)  # type: ignore[arg-type]
 
-    def of(self, _service: object) -> FakeSession:
+    def require_manager(self, _service: object) -> FakeSession:
         return self
 
     def connect_all(self) -> None:

@@ -139,7 +139,9 @@ def wait_for_chart(session: Session) -> float:
     while time.monotonic() < end:
         now = time.time()
         with suppress(NasError):
-            if series := session.of(MONITORING).history.load("cpu_percent", ["nas-1"], now - 60, now, 60, JOB):
+            if series := session.require_manager(MONITORING).history.load(
+                "cpu_percent", ["nas-1"], now - 60, now, 60, JOB
+            ):
                 return float(series["nas-1"][1][-1])
         time.sleep(0.5)
     pytest.fail(check(session))
@@ -153,8 +155,8 @@ def test_real_server_feeds_the_charts(
     session = open_session(prometheus=replace(request.getfixturevalue(server), node=node))
     assert 0 <= round(wait_for_chart(session)) <= 100
     assert "has metrics of all nodes" in check(session)
-    session.of(MONITORING).expire()
-    state = session.of(MONITORING).read(JOB)
+    session.require_manager(MONITORING).expire()
+    state = session.require_manager(MONITORING).read(JOB)
     assert state.external_error == ""
     assert [target.node for target in state.targets] == ["nas-1"]
     assert PASSWORD not in repr(state) + format_profile(session.profile)

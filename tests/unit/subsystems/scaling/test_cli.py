@@ -34,7 +34,7 @@ class FakeSession:
         self.nodes = self
         self.executor = Executor({"etcd": self, "nodes": self}, self, self.profile)  # type: ignore[arg-type]
 
-    def of(self, _service: object) -> FakeSession:
+    def require_manager(self, _service: object) -> FakeSession:
         return self
 
     def connect_all(self) -> None:

@@ -198,9 +198,9 @@ def test_cluster_lock_status_is_always_shown(qtbot: QtBot, section: Coordination
     section.command.connect(commands.append)
     for state, text, broken in (
         (LockState.FREE, "No change is running on the cluster", False),
-        (LockState.TAKEN, holder.description, True),
+        (LockState.HELD_BY_OTHER, holder.description, True),
         (LockState.OURS, "This window is running “Heal volume data”.", False),
-        (LockState.MISSING, "Cluster lock unavailable", False),
+        (LockState.UNAVAILABLE, "Cluster lock unavailable", False),
         (LockState.UNKNOWN, "The cluster lock has not been read yet", False),
     ):
         section.reader.set_lock(LockStatus(state, holder, "etcd did not respond in time."))

@@ -99,7 +99,7 @@ def test_the_cluster_locks_own_keys_do_not_outdate_an_import(cli: StoreCli, tmp_
 def test_key_that_changed_after_planning_is_kept(cli: StoreCli, consul: ConsulCluster, tmp_path: Path) -> None:
     consul.api().put("/kv/app/a", "old")
     with cli.session() as session:
-        keys = ConsulKeySpace(session.of(CONSUL))
+        keys = ConsulKeySpace(session.require_manager(CONSUL))
         save = plan_save(b"/app/a", keys.client.get("/app/a"), b"mine", "lab", store=keys.location)
         delete = plan_delete_prefix(read_prefix_stats(keys, "/app/", Job("test")), tmp_path / "backup.json", "lab")
         consul.api().put("/kv/app/a", "theirs")
@@ -120,7 +120,7 @@ def test_locked_key(cli: StoreCli, consul: ConsulCluster, tmp_path: Path) -> Non
     assert cli("consul kv get app/leader --json").data["session"] == holder
     assert "breaks the lock" in cli("consul kv delete app/leader --dry-run").out
     with cli.session() as session:
-        keys = ConsulKeySpace(session.of(CONSUL))
+        keys = ConsulKeySpace(session.require_manager(CONSUL))
         with pytest.raises(InvalidInput, match="locks it"):
             plan_rename(keys.client.get("/app/leader"), b"/app/other", "lab", store=keys.location)
 

@@ -32,7 +32,7 @@ def test_commands_wait_for_brick_status(module: str, function: str, words: dict[
         raise AssertionError("brick states would be missing after a moment")
 
     gluster = SimpleNamespace(pool=SimpleNamespace(read=patient), read=hasty)
-    session = SimpleNamespace(nodes=SimpleNamespace(connect_all=lambda: None), of=lambda _service: gluster)
+    session = SimpleNamespace(nodes=SimpleNamespace(connect_all=lambda: None), require_manager=lambda _service: gluster)
     run = getattr(import_module(f"nasclustergui.subsystems.gluster.{module}.cli"), function)
     with pytest.raises(InvalidInput, match="Volume “nosuch” does not exist"):
         run(session, Namespace(name="nosuch", json=True, **words))

@@ -77,7 +77,7 @@ class FakeSession:
         self.gluster = GlusterManager(self.fake_nodes, {}, "lab")
         self.executor = Executor({"gluster": self.gluster}, NullAuditLog(), PROFILE)  # type: ignore[arg-type]
 
-    def of(self, _service: object) -> GlusterManager:
+    def require_manager(self, _service: object) -> GlusterManager:
         """Return the only manager."""
         return self.gluster
 

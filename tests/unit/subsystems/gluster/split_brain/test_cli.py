@@ -41,7 +41,7 @@ class FakeSession:
     def read(self, _job: Job) -> GlusterState:
         return self.now
 
-    def of(self, _service: object) -> object:
+    def require_manager(self, _service: object) -> object:
         """Return the only manager."""
         return self.gluster
 

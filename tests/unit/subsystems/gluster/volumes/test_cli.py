@@ -154,7 +154,7 @@ class FakeSession:
         self.executor = Executor({"gluster": self.gluster}, self.audit, profile)
         self.nodes = self
 
-    def of(self, subsystem: object) -> FakeGluster:
+    def require_manager(self, subsystem: object) -> FakeGluster:
         """Return the only manager."""
         return self.gluster
 

@@ -28,7 +28,7 @@ def membership_paths(node: str, steps: Iterable[Step]) -> tuple[str, ...]:
     return (resource_path("node", node), *system_paths(node, steps)[1:])
 
 
-def changed_by(plan: Plan, subsystems: Collection[str]) -> set[str]:
+def subsystems_changed_by(plan: Plan, subsystems: Collection[str]) -> set[str]:
     """Return the subsystems that the plan may have changed. A step that belongs to none of them may affect all."""
     drivers = {step.driver for step in plan.steps}
     affects_all = not drivers <= set(subsystems)
