@@ -30,7 +30,8 @@ def missing_part(line: str) -> str:
         return "the name"
     key = f"{getattr(owner, '__module__', '').removeprefix('nasclustergui.')}:{getattr(owner, '__name__', '')}"
     if member:
-        if not hasattr(owner, member) and member not in getattr(owner, "__dataclass_fields__", ()):
+        is_declared = any(member in inspect.get_annotations(base) for base in owner.__mro__)
+        if not hasattr(owner, member) and not is_declared:
             return "the member"
         member = _table()["members"].get(key, {}).get(member, member)
         target = getattr(owner, member, None)
