@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 
+from nasclustergui.core.errors import StoreError
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.stored import stored_as
@@ -38,6 +39,10 @@ class Member:
     def label(self) -> str:
         """The display name: the node name, else the member name, else the member ID in hexadecimal."""
         return self.node or self.name or f"{self.id:x}"
+
+    def is_named(self, name: str) -> bool:
+        """Return whether `name` is the member's node, its own name or its ID in hexadecimal."""
+        return bool(name) and name in (self.node, self.name, f"{self.id:x}")
 
 
 @stored_as(online_voters="answering")
@@ -127,7 +132,7 @@ class EtcdState:
     members_hidden: bool = False  # only root may list the members
     alarms_hidden: bool = False  # only root may list the alarms
     leader_requires_root: bool = False  # there is a leader, but only root may see which member it is
-    stray_heartbeats: tuple[str, ...] = ()  # see `NodeRecords`
+    stray_heartbeats: tuple[str, ...] = ()  # nodes that still register in etcd although Consul has replaced it
 
     @property
     def leader(self) -> Member | None:
@@ -183,6 +188,17 @@ def hidden_info_text(state: EtcdState) -> str:
 
 def login_hint() -> str:
     return _("Log in as root under etcd, Access (on the command line: --as root).")
+
+
+def root_required_error(message: str) -> StoreError:
+    return StoreError(message, hint=login_hint(), permission_denied=True, request_rejected=True)
+
+
+def require_visible_alarms(state: EtcdState) -> tuple[MemberAlarm, ...]:
+    """Return the alarms. Raises StoreError if it is unknown whether there are any."""
+    if state.alarms_hidden and not state.alarms:
+        raise root_required_error(_("Only root may see etcd alarms") + ".")
+    return state.alarms
 
 
 def unknown_leader_reason(state: EtcdState) -> str:

@@ -138,10 +138,10 @@ class Etcd(Subsystem[EtcdState, EtcdService]):
     def sidebar_status(self, state: EtcdState, error: NasError | None) -> tuple[str, bool]:
         """Return the sidebar's text and whether etcd is healthy."""
         if state.members_hidden:
-            return "", error is None
+            return "", error is None and state.has_leader
         healthy = 0 if error is not None else _online_members(state)
         text = _("etcd {healthy} of {members}").format(healthy=healthy, members=len(state.members))
-        return text, healthy == len(state.members)
+        return text, healthy == len(state.members) and state.has_leader
 
     def connection_test_result(self, state: EtcdState) -> tuple[bool, str]:
         text = f"{_online_count_text(state.quorum.online_voters, state.quorum.voters)}."

@@ -23,6 +23,7 @@ from nasclustergui.remote.keyvalue.types import to_bytes
 from nasclustergui.subsystems.etcd.access.commands import parse_permission
 from nasclustergui.subsystems.etcd.commands.members import parse_member_id
 from nasclustergui.subsystems.etcd.coordination.commands import parse_lease_id
+from nasclustergui.subsystems.etcd.coordination.model import queue_name
 from nasclustergui.subsystems.etcd.coordination.read import read_lease
 from nasclustergui.subsystems.etcd.store import Store
 
@@ -112,11 +113,12 @@ def _lease_alive(store: Store, step: Step, job: Job) -> bool:
 
 
 def _lock_held(store: Store, step: Step, job: Job) -> bool:
-    """Return whether the oldest key under the name belongs to a lease of this application."""
+    """Return whether the oldest queue entry belongs to a lease of this application."""
     name = next(word for word in step.command.argv[2:] if not word.startswith("--ttl="))
     for holding in store.holdings.all():
         if holding.name == name and holding.key:
-            queue = store.client.get_prefix(holding.key.rpartition(b"/")[0] + b"/", job=job).items
+            items = store.client.get_prefix(to_bytes(name) + b"/", job=job).items
+            queue = [kv for kv in items if queue_name(kv.key, kv.lease) == to_bytes(name)]
             owner = min(queue, key=lambda kv: kv.create_revision, default=None)
             if owner is not None and owner.key == holding.key:
                 return True

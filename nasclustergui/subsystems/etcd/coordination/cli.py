@@ -80,7 +80,10 @@ def locks(session: Session, options: Namespace) -> Exit:
     if options.name:
         queues: tuple[ContenderQueue, ...] = (_read_store(session, read_queue, validate_name(options.name)),)
     else:
-        queues = _read_store(session, read_coordination).queues
+        coordination = _read_store(session, read_coordination)
+        if coordination.leases_error is not None:  # Locks are found through their leases.
+            raise coordination.leases_error
+        queues = coordination.queues
     rows = [(_("Name"), _("Type"), _("Position"), _("Value"), _("Lease"), _("Remaining"))]
     for queue in queues:
         kind = _("election") if queue.is_election else _("lock")

@@ -19,7 +19,7 @@ from nasclustergui.session.session import Session
 from nasclustergui.subsystems.etcd.cli.helpers import Handler, plan_handler, read_etcd
 from nasclustergui.subsystems.etcd.members import plans, recovery
 from nasclustergui.subsystems.etcd.members.driver import raft_lag
-from nasclustergui.subsystems.etcd.model import EtcdState, Member, hidden_info_text, login_hint
+from nasclustergui.subsystems.etcd.model import EtcdState, Member, hidden_info_text, login_hint, require_visible_alarms
 
 
 def _read_state(session: Session) -> EtcdState:
@@ -121,7 +121,7 @@ def defrag(session: Session, options: Namespace) -> Exit:
 
 def alarm_list(session: Session, options: Namespace) -> Exit:
     """List the alarms. Exit with FAILED if there are any."""
-    alarms = _read_state(session).alarms
+    alarms = require_visible_alarms(_read_state(session))
     rows = [(_("Alarm"), _("Member")), *((alarm.kind, alarm.member) for alarm in alarms)]
     print_result(options, [pick_fields(alarm, "kind member") for alarm in alarms], rows, _("No alarm is active."))
     return Exit.FAILED if alarms else Exit.OK

@@ -24,6 +24,7 @@ from nasclustergui.ui.widgets.parts import (
 )
 
 _PEER_PORT = 2380
+_SPIN_BOX_LIMIT = 2**31 - 1
 
 
 class AddMemberDialog(PlanForm):
@@ -85,8 +86,8 @@ class CompactDialog(PlanForm):
         self._state = state
         newest = plans.latest_revision(state) or 0
         self.keep_spin_box = QSpinBox()
-        self.keep_spin_box.setRange(0, max(0, newest - 1))
-        self.keep_spin_box.setValue(min(plans.DEFAULT_KEPT_REVISIONS, max(0, newest - 1)))
+        self.keep_spin_box.setRange(0, min(max(0, newest - 1), _SPIN_BOX_LIMIT))
+        self.keep_spin_box.setValue(plans.DEFAULT_KEPT_REVISIONS)
         self.keep_spin_box.setGroupSeparatorShown(True)
         hint = _("The current revision is {n}.").format(n=count(newest))
         self.build_form(self.field("keep", _("Revisions to keep"), self.keep_spin_box, hint))

@@ -25,7 +25,7 @@ from nasclustergui.subsystems.etcd.commands.members import (
     parse_member_id,
 )
 from nasclustergui.subsystems.etcd.members.quorum import initial_cluster
-from nasclustergui.subsystems.etcd.model import EtcdState, Member, hidden_info_text, login_hint
+from nasclustergui.subsystems.etcd.model import EtcdState, Member, hidden_info_text, root_required_error
 from nasclustergui.subsystems.etcd.store import Store
 
 T = TypeVar("T")
@@ -112,7 +112,7 @@ def _require_leader(store: Store, job: Job) -> Member:
     if state.leader is not None and state.leader.endpoint:
         return state.leader
     if state.leader_requires_root:
-        raise StoreError(hidden_info_text(state), hint=login_hint(), permission_denied=True, request_rejected=True)
+        raise root_required_error(hidden_info_text(state))
     hint = _("Bring enough members back online to restore quorum first.")
     raise StoreError(_("etcd currently has no leader."), hint=hint, details=_NO_LEADER)
 

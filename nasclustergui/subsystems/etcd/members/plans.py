@@ -28,7 +28,13 @@ from nasclustergui.subsystems.etcd.members.quorum import (
     assess_remove,
     initial_cluster,
 )
-from nasclustergui.subsystems.etcd.model import EtcdState, Member, hidden_info_text, unknown_leader_reason
+from nasclustergui.subsystems.etcd.model import (
+    EtcdState,
+    Member,
+    hidden_info_text,
+    require_visible_alarms,
+    unknown_leader_reason,
+)
 from nasclustergui.subsystems.etcd.store import etcd_plan, etcd_step, sort_by_severity
 
 MEMBERS_RESOURCE = "etcd/members"  # a plan that `touches` this path locks it against other plans
@@ -188,7 +194,7 @@ def member_ids(state: EtcdState) -> str:
 def find_member(state: EtcdState, name: str) -> Member:
     """Find a member by node, name or ID. Raises NotFound with a list of the existing members."""
     for member in state.members:
-        if name in (member.node, member.name, member.label, format_id(member.id)):
+        if member.is_named(name):
             return member
     names = ", ".join(member.label for member in state.members)
     text = _("etcd has no member “{name}”.").format(name=printable(name))
@@ -412,7 +418,7 @@ def _defragment_step(member: Member) -> Step:
 
 @replannable
 def plan_disarm(state: EtcdState, cluster: str) -> Plan:
-    if not state.alarms:
+    if not require_visible_alarms(state):
         raise AlreadyInEffect(_("No alarm is active."))
     warning = _("If the cause persists, the next write raises the alarm again")
     advice = _("Compact and defragment first. “Free up space…” compacts, defragments and disarms the alarm.")

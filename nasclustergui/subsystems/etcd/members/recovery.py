@@ -15,8 +15,8 @@ from nasclustergui.core.postcondition import observed_by_follow
 from nasclustergui.core.units import count, size
 from nasclustergui.remote.etcd import txn
 from nasclustergui.remote.keyvalue.types import Delete, Put
-from nasclustergui.subsystems.etcd.commands import format_id, on_node
 from nasclustergui.subsystems.etcd.commands import members as commands
+from nasclustergui.subsystems.etcd.commands import on_node
 from nasclustergui.subsystems.etcd.members import plans
 from nasclustergui.subsystems.etcd.members.quorum import assess_remove, initial_cluster
 from nasclustergui.subsystems.etcd.members.read import EtcdNodeSettings, read_settings
@@ -238,6 +238,8 @@ def plan_force_new_cluster(
     if state.has_leader:
         text = _("etcd has a leader. A new cluster can be forced only after quorum is permanently lost.")
         raise InvalidInput(text, hint=_("Recover the failed member instead."))
+    if member.learner:
+        raise InvalidInput(_("A learner cannot become the leader."), field="member")
     node = settings.node
     reached = {other.node for other in others}
     unreachable = [
@@ -341,10 +343,7 @@ def read_quota(store: Store, state: EtcdState, job: Job) -> int | None:
 def prepare_recover_member(store: Store, cluster: str, name: str, job: Job) -> Plan:
     """Read the state and plan recovering a member, or a node that is no longer a member. Raises NasError."""
     state = store.read(job)
-    member = next(
-        (member for member in state.members if name in (member.label, member.node, member.name, format_id(member.id))),
-        None,
-    )
+    member = next((member for member in state.members if member.is_named(name)), None)
     node = member.node if member is not None else name
     if not node:
         text = _(
@@ -357,7 +356,7 @@ def prepare_recover_member(store: Store, cluster: str, name: str, job: Job) -> P
 def prepare_force_new_cluster(store: Store, cluster: str, name: str, job: Job) -> Plan:
     """Read the state and plan forcing a new cluster from the named member. Raises NasError."""
     state = store.read(job)
-    member = next((member for member in state.members if name in (member.label, member.node, member.name)), None)
+    member = next((member for member in state.members if member.is_named(name)), None)
     if member is None or not member.healthy:
         raise InvalidInput(_("{member} is not an online member.").format(member=name))
     others = [

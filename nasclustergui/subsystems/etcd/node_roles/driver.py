@@ -14,7 +14,7 @@ from nasclustergui.remote.keyvalue.types import Put
 from nasclustergui.subsystems.etcd.commands.members import parse_member_id
 from nasclustergui.subsystems.etcd.members.driver import catching_up_text
 from nasclustergui.subsystems.etcd.members.quorum import assess_remove
-from nasclustergui.subsystems.etcd.model import EtcdState, Member
+from nasclustergui.subsystems.etcd.model import EtcdState, Member, hidden_info_text
 from nasclustergui.subsystems.etcd.store import Store
 
 START_TIMEOUT = 120.0  # seconds; systemd gives up after 90
@@ -27,7 +27,10 @@ _UNIT_STATE_COMMAND = Command(("systemctl", "is-active", "etcd.service"), timeou
 def check_not_voting(store: Store, step: Step, job: Job) -> str:
     """Check that `args["node"]` is not a voting member, so that its etcd can be stopped and its data moved aside."""
     node = step.args["node"]
-    member = next((member for member in store.read(job).members if member.node == node and not member.learner), None)
+    state = store.read(job)
+    if state.members_hidden:
+        return hidden_info_text(state)
+    member = next((member for member in state.members if member.node == node and not member.learner), None)
     if member is None or not member.name:
         return ""
     return _("{node} is a voting member of etcd.").format(node=node)

@@ -210,7 +210,7 @@ def _check_connectivity(candidate: PromotionCandidate) -> Iterator[PreflightFind
         )
     if failed:
         return
-    if candidate.reachability:
+    if any(source != candidate.node for source in candidate.reachability):
         yield PreflightFinding(Severity.OK, _("The ports are free and reachable in both directions"))
     elif candidate.host and candidate.stage in (PromotionStage.OUTSIDE, PromotionStage.ANNOUNCED):
         text = _("Connectivity from the members to {host} was not tested.").format(host=candidate.host)

@@ -20,7 +20,7 @@ from nasclustergui.machines.heartbeat.commands import read_heartbeats
 from nasclustergui.machines.heartbeat.model import HeartbeatStatus
 from nasclustergui.remote.etcd.endpoint import Endpoint, parse_endpoint
 from nasclustergui.subsystems.etcd.members.quorum import QuorumAssessment, assess_promote, initial_cluster
-from nasclustergui.subsystems.etcd.model import EtcdState, Member
+from nasclustergui.subsystems.etcd.model import EtcdState, Member, hidden_info_text, root_required_error
 from nasclustergui.subsystems.etcd.node_roles import probe
 from nasclustergui.subsystems.etcd.node_roles import settings as etcd_settings
 from nasclustergui.subsystems.etcd.node_roles.certificates import (
@@ -179,7 +179,7 @@ def _check_network_and_certificates(
     if "listen" in results:
         ports |= probe.parse_listen(results["listen"])
     reached = {n.removeprefix("from "): probe.parse_connect(r) for n, r in results.items() if n.startswith("from ")}
-    tried = {n: r for n, r in reached.items() if r} if "listen" in results else {}
+    tried = {node: errors for node, errors in reached.items() if errors} if "listen" in results else {}
     missing = [path for path in etcd_settings.other_files(draft.settings) if path not in node_files.contents]
     candidate = _with_findings(replace(draft, port_errors=ports, reachability=tried, missing_files=missing))
     if draft.stage is PromotionStage.VOTER or (
@@ -288,11 +288,9 @@ def read_demotion_candidate(store: Store, node: str, job: Job) -> DemotionCandid
     state = store.read(job)
     answer = gather({node: partial(read_installation, store, node)}, job)[node]
     installation, error = (None, str(answer)) if isinstance(answer, NasError) else (answer, "")
-    member = member_of_node(state, node)
-    hosts = [address.partition("/")[0] for address in installation.addresses] if installation is not None else []
-    member = member or next((m for host in hosts if (m := member_of_node(state, node, host)) is not None), None)
+    member = _member_running_on(node, installation, state)
     dependent = _dependent_nodes(store, state, member, job) if member is not None else ()
-    return DemotionCandidate(
+    candidate = DemotionCandidate(
         node=node,
         state=state,
         member=member,
@@ -301,6 +299,21 @@ def read_demotion_candidate(store: Store, node: str, job: Job) -> DemotionCandid
         registered_role=read_role(store, node, job),
         dependent_nodes=dependent,
     )
+    if state.members_hidden and (installation is None or candidate.has_leftovers):  # It may be a voting member.
+        raise root_required_error(hidden_info_text(state))
+    return candidate
+
+
+def _member_running_on(node: str, installation: EtcdInstallation | None, state: EtcdState) -> Member | None:
+    """Find the node's member by the node's name, by its addresses, or by the peer URLs in its etcd settings."""
+    if installation is None:
+        return member_of_node(state, node)
+    for address in installation.addresses:
+        if member := member_of_node(state, node, peer_host=address.partition("/")[0]):
+            return member
+    peer_urls = set(installation.settings.get("ETCD_INITIAL_ADVERTISE_PEER_URLS", "").split(","))
+    by_url = (member for member in state.members if not member.node and peer_urls & set(member.peer_urls))
+    return member_of_node(state, node) or next(by_url, None)
 
 
 def _dependent_nodes(store: Store, state: EtcdState, leaving: Member, job: Job) -> tuple[str, ...]:
@@ -322,10 +335,11 @@ def read_demotion_candidates(store: Store, nodes: Sequence[str], job: Job) -> di
     """Inspect several nodes for a leftover etcd service or data. Roles are not read; unreachable nodes are omitted."""
     installations = gather({node: partial(read_installation, store, node) for node in nodes}, job)
     state = store.read(job)
-    members = {node: member_of_node(state, node) for node in nodes}
+    if state.members_hidden:
+        return {}
     return {
-        n: DemotionCandidate(n, state, members[n], installation)
-        for n, installation in installations.items()
+        node: DemotionCandidate(node, state, _member_running_on(node, installation, state), installation)
+        for node, installation in installations.items()
         if isinstance(installation, EtcdInstallation)
     }
 

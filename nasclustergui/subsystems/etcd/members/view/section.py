@@ -142,7 +142,7 @@ class MembersSection(EtcdSection):
         if state and key in action_buttons:
             action_buttons[key].click()
         for member in state.members if state else ():
-            if key in (member.label, member.node, member.name, f"{member.id:x}"):
+            if member.is_named(key):
                 self.tree.select_key(f"{member.id:x}")
 
     def create_new(self) -> None:

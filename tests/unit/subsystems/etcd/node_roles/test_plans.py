@@ -439,3 +439,8 @@ def test_quorum_rows() -> None:
     verdict = CANDIDATE.assessment
     assert verdict is not None
     assert [row[1:] for row in quorum_rows(verdict.before, verdict.after)] == [(3, 4), (2, 3), (1, 1), (3, 4)]
+
+
+def test_outgoing_connections_alone_do_not_prove_reachability() -> None:
+    findings = run_preflight_checks(replace(SUITABLE, reachability={"node4": {"10.0.0.1:2380": ""}}))
+    assert any("was not tested" in finding.text for finding in findings)
