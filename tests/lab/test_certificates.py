@@ -142,7 +142,7 @@ def test_packaged_etcd_with_keys_is_left_alone(cluster: Lab, workstation: Workst
         with pytest.raises(InvalidInput, match="node2 holds keys"):
             workstation.plan(session, ALL_ROLES)
         with pytest.raises(CommandFailed, match="etcd is in use"):
-            session.executor.run(Plan("Outdated", cluster.name, (steps.set_stray_aside("node2"),)), Job("run"))
+            session.executor.run(Plan("Outdated", cluster.name, (steps.disable_default_etcd("node2"),)), Job("run"))
     assert cluster.sh(2, "etcdctl del precious").stdout.strip() == "1"
 
 

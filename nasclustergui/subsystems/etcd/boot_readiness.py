@@ -71,14 +71,18 @@ def _check_daemon(
     title = _("etcd on {node} would not rejoin its cluster").format(node=node.name)
     advice = _("Fix this before the reboot.")
     arguments, environment = read_process(node, daemon.pid, job)
-    on_host = bool(daemon.unit) and not daemon.in_container
-    start = read_service_start(node, daemon.unit, job) if on_host else ServiceStartConfig({}, {})
+    is_systemd_service = bool(daemon.unit) and not daemon.in_container
+    start = (
+        read_service_start(node, daemon.unit, job)
+        if is_systemd_service
+        else ServiceStartConfig(settings={}, environment={})
+    )
     for file in start.missing_files:
         yield Effect(Harm.OUTAGE, title, _missing_file_text(file, node.name), advice)
     next_environment = [f"{name}={value}" for name, value in start.environment.items()]
-    is_direct = bool(start.argv) and PurePosixPath(start.argv[0]).name == "etcd"
+    starts_etcd_directly = bool(start.argv) and PurePosixPath(start.argv[0]).name == "etcd"
     try:
-        if is_direct:
+        if starts_etcd_directly:
             options = resolve_options(node, daemon.pid, arguments=start.argv, environment=next_environment, job=job)
         else:  # assume that a wrapper or container passes the same flags again
             options = resolve_options(
@@ -95,12 +99,15 @@ def _check_daemon(
             _("Its flags, environment or configuration file set force-new-cluster (ETCD_FORCE_NEW_CLUSTER)."),
             _("Remove that option."),
         )
-    faults = list(listener_faults(options, _listening_addresses(node, daemon, job), addresses)) if on_host else []
-    if on_host:
-        program = start.argv[0] if is_direct else ""
+    faults: list[str] = []
+    if is_systemd_service:
+        faults += listener_faults(options, _listening_addresses(node, daemon, job), addresses)
+        program = start.argv[0] if starts_etcd_directly else ""
         faults += _file_faults(node, daemon, start, options, program=program, versions=versions, job=job)
     if not faults:
-        faults += filter(None, (_certificate_fault(node, daemon, options, side, job=job) for side in ("peer-", "")))
+        faults += filter(
+            None, (_certificate_fault(node, daemon, options, option_prefix, job=job) for option_prefix in ("peer-", ""))
+        )
     for fault in dict.fromkeys(faults):
         yield Effect(Harm.OUTAGE, title, fault, advice)
 
@@ -115,8 +122,8 @@ def _certificate_fault(
 
     def path(option: str) -> str:
         file = options.get(option_prefix + option, "")
-        is_plain = not file or (file.startswith("/") and not daemon.in_container)
-        return file if is_plain else process_file_path(daemon.pid, file)
+        is_host_path = not file or (file.startswith("/") and not daemon.in_container)
+        return file if is_host_path else process_file_path(daemon.pid, file)
 
     if not path("cert-file"):
         return ""
@@ -154,7 +161,7 @@ def listener_faults(options: Options, listening: Sequence[str], addresses: Colle
             port = None
         if url.startswith("unix") or "%" in url:
             continue
-        is_foreign = _is_remote_address(host) and host not in (*addresses, *(host for host, _port in bound))
+        is_foreign = _is_specific_ip_address(host) and host not in (*addresses, *(host for host, _port in bound))
         if port is None or is_foreign:
             yield _("It is configured to listen on {url}, which is not possible on this node.").format(url=url)
         planned.append((host, port))
@@ -162,11 +169,11 @@ def listener_faults(options: Options, listening: Sequence[str], addresses: Colle
         return
     for host, port in bound:
         hosts = [planned_host for planned_host, planned_port in planned if planned_port == port]
-        if host not in _LOOPBACK and all(listen_address in _LOOPBACK for listen_address in hosts):
+        if host not in _LOOPBACK and all(planned_host in _LOOPBACK for planned_host in hosts):
             yield _("It would no longer accept connections from other machines on port {port}.").format(port=port)
 
 
-def _is_remote_address(host: str) -> bool:
+def _is_specific_ip_address(host: str) -> bool:
     try:
         return not ipaddress.ip_address(host).is_loopback and host not in _ANY_ADDRESS
     except ValueError:
@@ -186,8 +193,12 @@ def _file_faults(
     data_dir = options.get("data-dir") or f"{options.get('name', 'default')}.etcd"
     wal_dir = options.get("wal-dir") or f"{data_dir}/member/wal"
     sets_owner = "StateDirectory" in start.settings or "chown" in " ".join(start.settings.get("ExecStartPre", ()))
-    # The user whose access to the files is tested. "-" skips the test, and "" means the user of the running process.
-    user = "-" if sets_owner else start.setting("User") or ("root" if program else "")
+    if sets_owner:
+        user = "-"  # The script then does not test access to the files.
+    elif program:
+        user = start.setting("User") or "root"
+    else:
+        user = start.setting("User")  # If empty, the script tests the user of the running process.
     files = dict.fromkeys(options[name] for name in (*_TLS_FILES, "config-file") if options.get(name))
     command = shell(resource_text("reboot", "etcd_files.sh"), str(daemon.pid), user, program, data_dir, wal_dir, *files)
     result = node.run(replace(command, recorded=False, only_reads=True), job)

@@ -166,21 +166,21 @@ def alarm_title(alarm: MemberAlarm) -> str:
 
 def _learner_problems(state: EtcdState, offline_nodes: Collection[str]) -> Iterator[Problem]:
     text = _("A learner does not vote, so quorum is not affected.")
-    for m in state.members:
-        if m.learner and not m.healthy:
+    for member in state.members:
+        if member.learner and not member.healthy:
             title = _("etcd learner {member} is offline")
-            key = f"etcd/learner/{m.label}"
-            title = title.format(member=m.label)
-            todo = (_start_advice(m, offline_nodes),)
+            key = f"etcd/learner/{member.label}"
+            title = title.format(member=member.label)
+            todo = (_start_advice(member, offline_nodes),)
             yield Problem(
                 key=key,
                 severity=Severity.WARN,
                 title=title,
                 text=text,
                 todo=todo,
-                action=_open_members_action(m.label),
-                subject=m.label,
-                caused_by_nodes=(m.node or m.label,),
+                action=_open_members_action(member.label),
+                subject=member.label,
+                caused_by_nodes=(member.node or member.label,),
             )
 
 

@@ -31,7 +31,7 @@ from nasclustergui.subsystems.etcd.members import read as member_queries
 from nasclustergui.subsystems.etcd.model import EtcdState, Member, MemberAlarm
 from nasclustergui.subsystems.etcd.store import CommandHandler, Store
 
-_ALARM_PATTERN = re.compile(r"memberID:\s*(\d+)\s+alarm:\s*(\w+)")  # etcd 3.7 separates the fields by one or two spaces
+_ALARM_PATTERN = re.compile(r"memberID:\s*(?P<member>\d+)\s+alarm:\s*(?P<kind>\w+)")  # the spacing varies
 _NO_LEADER = "no leader"
 # copied from each member's status; "seconds" is the response time
 _STATUS_FIELDS = ("version", "db_size", "db_in_use", "raft_term", "raft_index", "seconds")
@@ -73,21 +73,25 @@ class EtcdManager:
         Offline members and information that only root may see are marked as such in the result. Raises StoreError if no
         member responds or the login is rejected.
         """
-        statuses = member_queries.read_statuses(self.store, (), job)
+        statuses = member_queries.read_statuses(self.store, endpoints=(), job=job)
         infos = member_queries.read_members(self.store, job)
         statuses += self._query_remaining_members(infos or (), statuses, job)
         replies = [status for status in statuses if not status.error]  # trust the member with the highest Raft term
-        leader = max(replies, key=lambda s: (s.raft_term, s.leader_id != 0)).leader_id if replies else 0
-        members = tuple(self._build_member(info, _status_of(info, statuses), leader) for info in infos or ())
+        leader_id = (
+            max(replies, key=lambda status: (status.raft_term, status.leader_id != 0)).leader_id if replies else 0
+        )
+        members = tuple(self._build_member(info, _status_of(info, statuses), leader_id) for info in infos or ())
         # some etcd releases show the status only to root
-        hidden = any(status.denied_reason for status in statuses)
-        records, error = refresh_records(self._records, self._client, job, has_leader=bool(leader) or hidden)
+        status_hidden = any(status.denied_reason for status in statuses)
+        records, error = refresh_records(self._records, self._client, job, has_leader=bool(leader_id) or status_hidden)
         self._records = records
         if not self._holds_cluster_keys():
             stray = tuple(name for name in self._expected_nodes if name in records.registered_nodes)
             records = NodeRecords(StoreKind.ETCD, stray_heartbeats=stray, login_refused=records.login_refused)
-        hidden_leader = hidden and not leader and not (error is not None and _NO_LEADER in error.details)
-        listed_alarms = self._alarm_cache.current(self.store, job) if hidden and (leader or hidden_leader) else ()
+        hidden_leader = status_hidden and not leader_id and not (error is not None and _NO_LEADER in error.details)
+        listed_alarms = (
+            self._alarm_cache.current(self.store, job) if status_hidden and (leader_id or hidden_leader) else ()
+        )
         alarms = _merge_alarms(statuses, listed_alarms, {member.id: member.label for member in members})
         return EtcdState(
             members=members,
@@ -103,7 +107,7 @@ class EtcdManager:
             pending_maintenance=records.pending_maintenance,
             certificates=self._certificates(),
             members_hidden=infos is None,
-            alarms_hidden=hidden and self._alarm_cache.hidden,
+            alarms_hidden=status_hidden and self._alarm_cache.hidden,
             leader_requires_root=hidden_leader,
             stray_heartbeats=records.stray_heartbeats,
         )
@@ -161,12 +165,14 @@ class EtcdManager:
             _host_and_port(status.endpoint) for status in statuses
         }
         urls = [
-            i.client_urls[0] for i in infos if i.client_urls and not known & {i.id, *map(_host_and_port, i.client_urls)}
+            info.client_urls[0]
+            for info in infos
+            if info.client_urls and not known & {info.id, *map(_host_and_port, info.client_urls)}
         ]
         valid_urls = [url for url in urls if _host_and_port(url)]
         return member_queries.read_statuses(self.store, tuple(valid_urls), job) if valid_urls else ()
 
-    def _build_member(self, info: MemberInfo, status: MemberStatus | None, leader: int) -> Member:
+    def _build_member(self, info: MemberInfo, status: MemberStatus | None, leader_id: int) -> Member:
         online = status is not None and not status.error
         if status is not None:
             error = status.error
@@ -182,7 +188,7 @@ class EtcdManager:
             peer_urls=info.peer_urls,
             healthy=online,
             error=error,
-            leader=info.id == leader,
+            leader=info.id == leader_id,
             learner=info.learner,
             endpoint=status.endpoint if status else "",
         )
@@ -229,7 +235,10 @@ def _merge_alarms(
     """Merge the listed alarms with those in the members' status errors, such as "memberID:1911… alarm:NOSPACE"."""
     raised = {(alarm.member_id, alarm.kind) for alarm in listed_alarms}
     raised |= {
-        (int(m[1]), m[2]) for status in statuses for error in status.errors if (m := _ALARM_PATTERN.search(error))
+        (int(match["member"]), match["kind"])
+        for status in statuses
+        for error in status.errors
+        if (match := _ALARM_PATTERN.search(error))
     }
     named = {MemberAlarm(kind, labels.get(member_id, f"{member_id:x}")) for member_id, kind in raised}
     return tuple(sorted(named, key=lambda alarm: (alarm.kind, alarm.member)))

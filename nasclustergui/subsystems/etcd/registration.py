@@ -43,9 +43,9 @@ def create_user_steps(node: str, password: Secret, existing: UsersAndRoles) -> t
     """Return the steps that create the node's heartbeat user and, as far as it is missing, its role."""
     users, roles = existing
     user = heartbeat_user(node)
-    result = []
+    steps = []
     if HEARTBEAT_ROLE not in roles:
-        result.append(
+        steps.append(
             etcd_step(
                 _("Create etcd role {role}").format(role=HEARTBEAT_ROLE),
                 commands.role_add(HEARTBEAT_ROLE),
@@ -53,17 +53,17 @@ def create_user_steps(node: str, password: Secret, existing: UsersAndRoles) -> t
             )
         )
     title = _("Grant role {role} write access to the nodes' keys").format(role=HEARTBEAT_ROLE)
-    result.append(etcd_step(title, commands.role_grant_prefix(HEARTBEAT_ROLE, NODES_PREFIX), _("The role is kept")))
+    steps.append(etcd_step(title, commands.role_grant_prefix(HEARTBEAT_ROLE, NODES_PREFIX), _("The role is kept")))
     if user in users:
         title = _("Set a new password for etcd user {user}").format(user=user)
-        result.append(etcd_step(title, commands.user_password(user, password), _("The new password is kept")))
+        steps.append(etcd_step(title, commands.user_password(user, password), _("The new password is kept")))
     else:
         undo = commands.user_delete(user)
         title = _("Create etcd user {user}").format(user=user)
-        result.append(etcd_step(title, commands.user_add(user, password), _("Undo: delete the user"), undo))
+        steps.append(etcd_step(title, commands.user_add(user, password), _("Undo: delete the user"), undo))
     title = _("Grant role {role} to {user}").format(user=user, role=HEARTBEAT_ROLE)
-    result.append(etcd_step(title, commands.user_grant_role(user, HEARTBEAT_ROLE), _("Removed with the user")))
-    return tuple(result)
+    steps.append(etcd_step(title, commands.user_grant_role(user, HEARTBEAT_ROLE), _("Removed with the user")))
+    return tuple(steps)
 
 
 def delete_user_step(node: str) -> Step:

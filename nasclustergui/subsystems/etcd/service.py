@@ -11,7 +11,7 @@ import threading
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from nasclustergui.core.command import Command, Result, Secret
 from nasclustergui.core.errors import Cancelled, NasError, StoreError
@@ -39,6 +39,11 @@ if TYPE_CHECKING:
 _SHOW_LOCK_ACTION = "config.coordination:operation"  # "config" is the etcd page, and "operation" the cluster lock.
 
 
+class _Connection(NamedTuple):
+    client: EtcdClient
+    manager: EtcdManager
+
+
 class EtcdService(Manager[EtcdState]):
     """Reads etcd's state and runs its plan steps, by delegating to an `EtcdManager` that is created on first use.
 
@@ -50,9 +55,12 @@ class EtcdService(Manager[EtcdState]):
     def __init__(self, cluster: Cluster) -> None:
         self._cluster = cluster
         self.guard = StoreGuard(StoreKind.ETCD, self.etcd_client, user=cluster.user, show_lock_action=_SHOW_LOCK_ACTION)
-        self._has_password = self._login_refused = self._needs_reconnect = self._closed = False
+        self._has_password = False
+        self._login_refused = False
+        self._needs_reconnect = False
+        self._closed = False
         self._lock = threading.Lock()
-        self._connection: tuple[EtcdClient, EtcdManager] | None = None
+        self._connection: _Connection | None = None
         # An optional login as another etcd user, for operations that require root. It outlives a recreated client.
         self._second_login: SecondaryLogin | None = None
         self._expiry_cache: CertificateExpiryCache | None = None
@@ -138,9 +146,9 @@ class EtcdService(Manager[EtcdState]):
                 raise Cancelled
             if self._connection is None:
                 self._connection = self._connect()
-            return self._connection[1]
+            return self._connection.manager
 
-    def _connect(self) -> tuple[EtcdClient, EtcdManager]:
+    def _connect(self) -> _Connection:
         from nasclustergui.remote.etcd.users import SecondaryLogin
         from nasclustergui.subsystems.etcd.manager import EtcdManager
 
@@ -164,7 +172,7 @@ class EtcdService(Manager[EtcdState]):
             self.guard.follow(client, self._on_change)
         if client.recorder is not None:
             client.recorder.start(lambda job: read_tabs_for_recording(manager.store, job))
-        return client, manager
+        return _Connection(client, manager)
 
     def _certificate_check(self) -> Callable[[], ExpiryTimes]:
         """Return a function that gives the certificates' expiry times, which are read in the background.
@@ -219,14 +227,14 @@ class EtcdService(Manager[EtcdState]):
             connection = self._connection
             self._connection = None
         if connection is not None:
-            connection[0].close()
+            connection.client.close()
 
     def apply_profile(self, profile: Profile) -> None:
         """Switch to the profile's endpoints if they have changed."""
         with self._lock:
             connection = self._connection
-        if connection is not None and profile.etcd.endpoints != connection[0].profile.endpoints:
-            connection[0].use_endpoints(profile.etcd.endpoints)
+        if connection is not None and profile.etcd.endpoints != connection.client.profile.endpoints:
+            connection.client.use_endpoints(profile.etcd.endpoints)
 
     def past_events(self, job: Job) -> tuple[Event, ...]:
         """Return the past events of nodes registering and losing their heartbeat."""
@@ -266,7 +274,7 @@ class EtcdService(Manager[EtcdState]):
         if self._second_login is not None:
             self._second_login.close()
         if connection is not None:
-            self._release_and_close(connection[0], connection[1].store.holdings)
+            self._release_and_close(connection.client, connection.manager.store.holdings)
 
     def _release_and_close(self, client: EtcdClient, holdings: Holdings) -> None:
         """Close the client, after releasing in the background whatever is still held."""

@@ -74,7 +74,7 @@ class Etcd(Subsystem[EtcdState, EtcdService]):
     ) -> Iterator[Effect]:
         from nasclustergui.subsystems.etcd.reboot import check_reboot
 
-        return check_reboot(manager.manager().store, state, nodes, job)
+        return check_reboot(manager.store(), state, nodes, job)
 
     def error_action(self, error: Exception) -> Action | None:
         if not isinstance(error, StoreError) or not error.permission_denied:
@@ -97,7 +97,8 @@ class Etcd(Subsystem[EtcdState, EtcdService]):
     def roles(self, state: EtcdState) -> Mapping[str, Role]:
         """Return each node's current or last registered role. A voting member that never registered is a manager."""
         members = {
-            m.node or m.name: Role("" if m.learner else NodeRole.MANAGER, is_leader=m.leader) for m in state.members
+            member.node or member.name: Role("" if member.learner else NodeRole.MANAGER, is_leader=member.leader)
+            for member in state.members
         }
         registered = registered_roles(state.node_records)
         leader = {node for node, role in members.items() if role.is_leader}

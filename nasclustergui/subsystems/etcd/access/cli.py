@@ -98,13 +98,15 @@ role_delete = plan_handler(_read_users_and_roles, plans.plan_delete_role, "role"
 
 
 def role_grant(session: Session, options: Namespace) -> Exit:
-    options.allowed = _permission_from_options(options, options.permission)
-    return plan_handler(_read_users_and_roles, plans.plan_grant_permission, "role", "allowed")(session, options)
+    permission = _permission_from_options(options, kind=options.permission)
+    plan = plans.plan_grant_permission(_read_users_and_roles(session), session.profile.name, options.role, permission)
+    return run_plan_command(session, plan, options)
 
 
 def role_revoke(session: Session, options: Namespace) -> Exit:
-    options.allowed = _permission_from_options(options, "readwrite")
-    return plan_handler(_read_users_and_roles, plans.plan_revoke_permission, "role", "allowed")(session, options)
+    permission = _permission_from_options(options, kind="readwrite")  # Only the key range matters for revoking.
+    plan = plans.plan_revoke_permission(_read_users_and_roles(session), session.profile.name, options.role, permission)
+    return run_plan_command(session, plan, options)
 
 
 def _permission_from_options(options: Namespace, kind: str) -> Permission:
@@ -135,10 +137,10 @@ def auth_status(session: Session, options: Namespace) -> Exit:
 def auth_enable(session: Session, options: Namespace) -> Exit:
     """Enable authentication, creating the missing users and roles first."""
     access = _read_users_and_roles(session)
-    own_password = read_password_file(options.password_file) if options.password_file else None
+    profile_password = read_password_file(options.password_file) if options.password_file else None
     needs_password = bool(access.profile_user) and not access.auth_enabled  # otherwise the plan is rejected anyway
     root_password = read_new_password(ROOT, options.root_password_file) if needs_password else Secret()
-    plan = plans.plan_enable_auth(access, session.profile.name, plans.AuthPasswords(root_password, own_password))
+    plan = plans.plan_enable_auth(access, session.profile.name, plans.AuthPasswords(root_password, profile_password))
     return run_plan_command(session, plan, options)
 
 
@@ -150,7 +152,7 @@ def certs(session: Session, options: Namespace) -> Exit:
     tls = read_etcd(session, _("Read certificates"), read_tls_state)
     now = wall_time()
 
-    def data(certificate: Certificate | None) -> dict[str, Any] | None:
+    def certificate_data(certificate: Certificate | None) -> dict[str, Any] | None:
         if certificate is None:
             return None
         days_left = round(days_until_expiry(certificate, now), 1)
@@ -164,7 +166,7 @@ def certs(session: Session, options: Namespace) -> Exit:
         return (certificate.subject, count(int(days_until_expiry(certificate, now)))) if certificate else (DASH, DASH)
 
     def source_data(source: EndpointTls | ProfileCertificate) -> dict[str, Any]:
-        return {"fault": source.fault or None, "certificate": data(source.certificate)}
+        return {"fault": source.fault or None, "certificate": certificate_data(source.certificate)}
 
     endpoints = [
         pick_fields(endpoint, "url encrypted")

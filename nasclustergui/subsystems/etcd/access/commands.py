@@ -11,11 +11,12 @@ from functools import partial
 from nasclustergui.core.command import Command, Secret
 from nasclustergui.remote.etcd.users import Permission
 from nasclustergui.remote.keyvalue.types import prefix_end, to_bytes
+from nasclustergui.subsystems.etcd.access.model import UNBOUNDED
 from nasclustergui.subsystems.etcd.commands import etcdctl
 
 _PREFIX_FLAG = "--prefix=true"
 _FROM_KEY_FLAG = "--from-key=true"
-_ALL_KEYS = (b"\0", b"\0")
+_ALL_KEYS = (UNBOUNDED, UNBOUNDED)
 
 
 # These take the role name, the user name, or both.
@@ -68,10 +69,10 @@ def parse_permission(argv: tuple[str, ...]) -> tuple[str, Permission]:
     kind, keys = (rest[0], rest[1:]) if argv[2] == "grant-permission" else ("readwrite", rest)
     key = to_bytes(keys[0])
     if _PREFIX_FLAG in flags:
-        start = key or b"\0"
-        return role, Permission(kind, start, prefix_end(key) if key else b"\0")
+        start = key or UNBOUNDED
+        return role, Permission(kind, start, prefix_end(key) if key else UNBOUNDED)
     if _FROM_KEY_FLAG in flags:
-        return role, Permission(kind, key or b"\0", b"\0")
+        return role, Permission(kind, key or UNBOUNDED, UNBOUNDED)
     return role, Permission(kind, key, to_bytes(keys[1]) if len(keys) > 1 else b"")
 
 
@@ -81,8 +82,8 @@ def _range_arguments(permission: Permission) -> tuple[tuple[str, ...], tuple[str
     end = permission.end
     if (permission.key, end) == _ALL_KEYS:
         return (_PREFIX_FLAG,), ("",)
-    if end == prefix_end(permission.key) and end != b"\0":
+    if end == prefix_end(permission.key) and end != UNBOUNDED:
         return (_PREFIX_FLAG,), (key,)
-    if end == b"\0":
+    if end == UNBOUNDED:
         return (_FROM_KEY_FLAG,), (key,)
     return (), (key, end.decode("utf-8", "surrogateescape")) if end else (key,)

@@ -152,21 +152,23 @@ class EnableAuthDialog(PlanForm):
         self.fields["root"] = self.root_password.field
         self.profile_password = password_edit()
         text = _("This must be the password that the application logs in with.")
-        own = self.field("own", _("Password for {user}").format(user=access.profile_user), self.profile_password, text)
-        missing = (
+        profile_password_field = self.field(
+            "own", _("Password for {user}").format(user=access.profile_user), self.profile_password, text
+        )
+        must_create_user = (
             access.profile_user not in ("", ROOT)
             and access.user(access.profile_user) is None
             and not access.by_certificate
         )
-        own.setVisible(missing)
-        self.build_form(self.root_password.widget, own)
+        profile_password_field.setVisible(must_create_user)
+        self.build_form(self.root_password.widget, profile_password_field)
         self.root_password.first_edit.setFocus()
 
     def make_plan(self) -> Plan:
-        own = Secret(self.profile_password.text()) if self.profile_password.text() else None
+        profile_password = Secret(self.profile_password.text()) if self.profile_password.text() else None
         # Without a profile user the plan is refused anyway; a placeholder lets that reason be shown first.
         password = self.root_password.secret("root") if self._access.profile_user else Secret("-")
-        return plan_enable_auth(self._access, self._cluster_name, AuthPasswords(password, own))
+        return plan_enable_auth(self._access, self._cluster_name, AuthPasswords(password, profile_password))
 
 
 def _role_names(access: AccessState) -> tuple[str, ...]:

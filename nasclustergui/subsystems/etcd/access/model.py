@@ -11,6 +11,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.remote.etcd.users import Permission
 from nasclustergui.remote.keyvalue.types import prefix_end, printable
 
+UNBOUNDED = b"\0"  # etcd's notation for a key range without a start or without an end
 ROOT = "root"  # the name of both etcd's superuser and its role
 
 
@@ -38,7 +39,7 @@ class EtcdRole:
 class AccessState:
     """The authentication settings, users and roles at one point in time."""
 
-    auth_enabled: bool  # authentication is enabled
+    auth_enabled: bool
     users: tuple[EtcdUser, ...] = ()  # empty if `error` is set
     roles: tuple[EtcdRole, ...] = ()  # empty if `error` is set
     profile_user: str = ""  # the profile's user, or the common name of its certificate; "" if there is neither
@@ -69,7 +70,7 @@ class AccessState:
 def build_permission(kind: str, scope: str, key: str, end: str = "") -> Permission:
     """Build a permission from user input. `scope` is "key", "prefix", "range" or "all". Raises InvalidInput."""
     if scope == "all":
-        return Permission(kind, b"\0", b"\0")
+        return Permission(kind, UNBOUNDED, UNBOUNDED)
     if not key:
         raise InvalidInput(_("Enter a key."), field="key")
     start = key.encode("utf-8", "surrogateescape")
@@ -87,15 +88,15 @@ def range_text(permission: Permission) -> str:
     """Describe the key range, for example "everything under /cluster/"."""
     key = permission.key
     end = permission.end
-    if (key, end) == (b"\0", b"\0"):
+    if (key, end) == (UNBOUNDED, UNBOUNDED):
         return _("all keys")
     if not end:
         return _("the key {key}").format(key=printable(key))
-    if end == b"\0":
+    if end == UNBOUNDED:
         return _("all keys from {key} onwards").format(key=printable(key))
     if end == prefix_end(key):
-        below = _("everything under {key}") if key.endswith(b"/") else _("all keys with the prefix {key}")
-        return below.format(key=printable(key))
+        text = _("everything under {key}") if key.endswith(b"/") else _("all keys with the prefix {key}")
+        return text.format(key=printable(key))
     return _("the keys from {key} up to but excluding {end}").format(key=printable(key), end=printable(end))
 
 
@@ -131,7 +132,7 @@ def _includes(outer: Permission, inner: Permission) -> bool:
     if outer.kind not in ("readwrite", inner.kind):
         return False
     return outer.key <= inner.key and (
-        outer.end == b"\0" or (_range_end(inner) <= _range_end(outer) and inner.end != b"\0")
+        outer.end == UNBOUNDED or (_range_end(inner) <= _range_end(outer) and inner.end != UNBOUNDED)
     )
 
 

@@ -86,7 +86,7 @@ def plan_change_password(access: AccessState, cluster: str, user: str, password:
 
 @replannable
 def plan_delete_user(access: AccessState, cluster: str, user: str) -> Plan:
-    known = _require_user(access, user)
+    account = _require_user(access, user)
     if access.auth_enabled and user == ROOT:
         raise _required_by_auth_error(_("The root user cannot be deleted while authentication is enabled."))
     if access.auth_enabled and user == access.profile_user:
@@ -98,13 +98,12 @@ def plan_delete_user(access: AccessState, cluster: str, user: str) -> Plan:
         title,
         command=commands.user_delete(user),
         undo_text=undo_text,
-        undo=None,
         risk=Risk.CAUTION,
         check="access.safe",
         args=args,
     )
     loss_text = _("Current permissions: {permissions}. Clients that log in as this user stop working.").format(
-        permissions=model.effective_permissions_text(known, access)
+        permissions=model.effective_permissions_text(account, access)
     )
     consequences = [Consequence(Severity.WARN, _("{user} can no longer log in").format(user=user), loss_text)]
     return _access_plan(
@@ -118,11 +117,11 @@ def plan_delete_user(access: AccessState, cluster: str, user: str) -> Plan:
 
 @replannable
 def plan_grant_role(access: AccessState, cluster: str, user: str, role: str) -> Plan:
-    known = _require_user(access, user)
+    account = _require_user(access, user)
     _require_role(access, role)
-    if role in known.roles:
+    if role in account.roles:
         raise AlreadyInEffect(_("{user} already has the role {role}.").format(user=user, role=role), field="role")
-    after = model.effective_permissions_text(EtcdUser(user, (*known.roles, role)), access)
+    after = model.effective_permissions_text(EtcdUser(user, (*account.roles, role)), access)
     severity = Severity.WARN if role == ROOT else Severity.INFO
     consequences = [
         Consequence(severity, _("New permissions of {user}: {permissions}").format(user=user, permissions=after))
@@ -138,12 +137,12 @@ def plan_grant_role(access: AccessState, cluster: str, user: str, role: str) -> 
 
 @replannable
 def plan_revoke_role(access: AccessState, cluster: str, user: str, role: str) -> Plan:
-    known = _require_user(access, user)
-    if role not in known.roles:
+    account = _require_user(access, user)
+    if role not in account.roles:
         raise AlreadyInEffect(_("{user} does not have the role {role}.").format(user=user, role=role), field="role")
     if access.auth_enabled and user == role == ROOT:
         raise _required_by_auth_error(_("The root role cannot be revoked from root while authentication is enabled."))
-    remaining = tuple(name for name in known.roles if name != role)
+    remaining = tuple(name for name in account.roles if name != role)
     if access.auth_enabled and user == access.profile_user and not remaining:
         raise _lockout_error(user)
     title = _("Revoke role {role} from {user}").format(role=role, user=user)
@@ -189,8 +188,10 @@ def plan_add_role(access: AccessState, cluster: str, role: str, permissions: tup
 
 @replannable
 def plan_grant_permission(access: AccessState, cluster: str, role: str, permission: Permission) -> Plan:
-    known = _require_role(access, role)
-    before = next((p for p in known if (p.key, p.end) == (permission.key, permission.end)), None)
+    permissions = _require_role(access, role)
+    before = next(
+        (granted for granted in permissions if (granted.key, granted.end) == (permission.key, permission.end)), None
+    )
     if before == permission:
         raise AlreadyInEffect(_("{role} already has this permission.").format(role=role), field="key")
     undo = commands.role_grant_permission(role, before) if before else commands.role_revoke_permission(role, permission)
@@ -210,8 +211,10 @@ def plan_grant_permission(access: AccessState, cluster: str, role: str, permissi
 @replannable
 def plan_revoke_permission(access: AccessState, cluster: str, role: str, permission: Permission) -> Plan:
     """Plan revoking the role's permission for exactly this key range."""
-    known = _require_role(access, role)
-    existing = next((p for p in known if (p.key, p.end) == (permission.key, permission.end)), None)
+    permissions = _require_role(access, role)
+    existing = next(
+        (granted for granted in permissions if (granted.key, granted.end) == (permission.key, permission.end)), None
+    )
     if existing is None:
         raise AlreadyInEffect(_("{role} has no permission for exactly these keys.").format(role=role), field="key")
     title = _("Revoke from {role}: {permission}").format(role=role, permission=model.permission_text(existing))
@@ -234,7 +237,7 @@ def plan_revoke_permission(access: AccessState, cluster: str, role: str, permiss
 
 @replannable
 def plan_delete_role(access: AccessState, cluster: str, role: str) -> Plan:
-    known = _require_role(access, role)
+    permissions = _require_role(access, role)
     if access.auth_enabled and role == ROOT:
         raise _required_by_auth_error(_("The root role cannot be deleted while authentication is enabled."))
     profile_user = access.user(access.profile_user)
@@ -242,7 +245,7 @@ def plan_delete_role(access: AccessState, cluster: str, role: str) -> Plan:
         raise _lockout_error(profile_user.name)
     title = _("Delete role {role}").format(role=role)
     main_step = etcd_step(title, commands.role_delete(role), _("Undo: add it and grant it again"), risk=Risk.CAUTION)
-    description = "; ".join(model.permission_text(permission) for permission in known) or _("nothing")
+    description = "; ".join(model.permission_text(permission) for permission in permissions) or _("nothing")
     consequences = [
         *_lost_permission_consequences(access, role),
         Consequence(Severity.INFO, _("Current permissions of the role: {permissions}").format(permissions=description)),
@@ -408,14 +411,14 @@ def plan_enable_auth(access: AccessState, cluster: str, passwords: AuthPasswords
     )
     steps = (*_root_steps(access, passwords), *_profile_user_steps(access, passwords), enable_step)
     title = _("Enable etcd authentication")
-    plan_undo = _("Disable authentication. Users and roles are kept.")
+    plan_undo_text = _("Disable authentication. Users and roles are kept.")
     cancel_text = _("Users and roles that were created are kept. Authentication may already be enabled.")
     consequences = sort_by_severity(_enable_consequences(access, passwords))
     return etcd_plan(
         cluster,
         steps,
         consequences,
-        plan_undo,
+        plan_undo_text,
         cancel_text=cancel_text,
         title=title,
         icon="shield",
@@ -450,7 +453,7 @@ def _profile_user_steps(access: AccessState, passwords: AuthPasswords) -> Iterat
     profile_user = access.profile_user
     if profile_user == ROOT:
         return
-    if (known := access.user(profile_user)) is None:
+    if (account := access.user(profile_user)) is None:
         if not access.by_certificate and not passwords.profile_password:
             raise InvalidInput(_("Enter the password of {user}.").format(user=profile_user), field="own")
         add_without_password = commands.user_add_without_password(profile_user)
@@ -459,7 +462,7 @@ def _profile_user_steps(access: AccessState, passwords: AuthPasswords) -> Iterat
             add_without_password if access.by_certificate or not password else commands.user_add(profile_user, password)
         )
         yield etcd_step(_("Add user {user}").format(user=profile_user), command, _("The user is kept"))
-    elif known.roles:
+    elif account.roles:
         return
     if access.role(DEFAULT_ROLE) is None:
         yield etcd_step(
@@ -474,10 +477,10 @@ def _profile_user_steps(access: AccessState, passwords: AuthPasswords) -> Iterat
 
 
 def _enable_consequences(access: AccessState, passwords: AuthPasswords) -> Iterator[Consequence]:
-    known = ", ".join(user.name for user in access.users) or _("none")
+    user_names = ", ".join(user.name for user in access.users) or _("none")
     text = _("Existing users: {users}. Heartbeat services that were installed without a user can no longer register.")
     title = _("Clients without a login will be rejected")
-    yield Consequence(Severity.WARN, title, text.format(users=known))
+    yield Consequence(Severity.WARN, title, text.format(users=user_names))
     method = _("by certificate") if access.by_certificate else _("by password")
     text = _("The login is tested right after the change. If it fails, authentication is disabled again immediately.")
     yield Consequence(

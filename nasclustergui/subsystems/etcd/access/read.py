@@ -95,7 +95,7 @@ def read_expiry_times(client: EtcdClient, nodes: Nodes, job: Job, *, probe_all: 
     """Return (endpoint URL or file, expiry as Unix time) for each readable certificate, without its copies on nodes.
 
     It takes one command per node. etcd logs every probe as a rejected connection, so without `probe_all` an endpoint
-    is probed only if no node has told its certificate. Raises InvalidInput if a file in the profile is unusable.
+    is probed only if no node has reported its certificate. Raises InvalidInput if a file in the profile is unusable.
     """
     if not any(endpoint.tls for endpoint in client.endpoints):
         return ()

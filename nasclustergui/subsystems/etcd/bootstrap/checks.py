@@ -24,7 +24,7 @@ def check_facts(facts: BootstrapFacts) -> None:
             raise InvalidInput(text, hint=_demotion_hint(node))
     etcd = facts.profile.etcd
     has_other_endpoints = not set(etcd.endpoints) <= set(facts.endpoints)
-    if not facts.cluster_exists and (facts.profile_has_other_files or has_other_endpoints):
+    if not facts.cluster_exists and (facts.has_custom_client_certificate or has_other_endpoints):
         hint = _("Remove the etcd settings from the profile to create a new etcd cluster.")
         raise InvalidInput(_("The profile refers to another etcd cluster."), hint=hint)
     tokens = {node.installation.file_settings["ETCD_INITIAL_CLUSTER_TOKEN"] for node in facts.nodes if node.has_started}
@@ -53,7 +53,7 @@ def _check_existing_etcd(node: EtcdNodeFacts) -> None:
         text = _("etcd on {node} is already configured for another cluster.").format(node=name)
         hint = _("If it is no longer needed, stop it and remove its settings, usually in {file}.")
         raise InvalidInput(text, hint=hint.format(file=ENVIRONMENT_FILE))
-    if node.stray_has_keys:
+    if node.default_etcd_has_keys:
         hint = _(
             "If they are no longer needed, run “systemctl stop etcd” there. Its data is then renamed, not deleted."
         )
@@ -67,7 +67,7 @@ def _check_membership(facts: BootstrapFacts, node: EtcdNodeFacts) -> None:
         text = _("etcd on {node} was set up with another address.")
     elif not node.has_started and stage in (PromotionStage.LEARNER, PromotionStage.VOTER):
         text = _("{node} is an etcd member, but has lost its etcd data or settings.")
-    elif node.has_started and facts.members and stage is PromotionStage.OUTSIDE:
+    elif node.has_started and facts.members and stage is PromotionStage.NOT_MEMBER:
         text = _("{node} is not a member but has etcd leftovers.")
     else:
         return

@@ -58,7 +58,7 @@ class EtcdNodeFacts:
 
     Attributes:
         certificate: Its certificate, or None if that, its key or the CA certificate is missing.
-        stray_has_keys: Whether the etcd that the package started holds keys. None if it does not respond.
+        default_etcd_has_keys: Whether the etcd that the package started holds keys. None if it does not respond.
         registered_role: The role that its heartbeat has registered in etcd, or "".
     """
 
@@ -67,7 +67,7 @@ class EtcdNodeFacts:
     heartbeat: HeartbeatStatus = field(default_factory=HeartbeatStatus)
     certificate: Certificate | None = None
     has_drop_in: bool = False
-    stray_has_keys: bool | None = None
+    default_etcd_has_keys: bool | None = None
     registered_role: str = ""
 
     @property
@@ -102,7 +102,7 @@ class BootstrapFacts:
     Attributes:
         members: By peer URL. Empty if etcd has no quorum or does not exist.
         authority: The stored CA's certificate, if there is one.
-        profile_has_other_files: Whether the profile names a client certificate that the setup did not place.
+        has_custom_client_certificate: Whether the profile names a client certificate that the setup did not place.
     """
 
     profile: Profile
@@ -110,7 +110,7 @@ class BootstrapFacts:
     members: Mapping[str, ListedMember] = field(default_factory=dict)
     authority: Certificate | None = None
     workstation_certificate: Certificate | None = None
-    profile_has_other_files: bool = False
+    has_custom_client_certificate: bool = False
 
     @property
     def managers(self) -> tuple[EtcdNodeFacts, ...]:
@@ -126,7 +126,7 @@ class BootstrapFacts:
 
     def stage(self, node: EtcdNodeFacts) -> PromotionStage:
         member = self.members.get(node.spec.peer_url)
-        return member.stage if member else PromotionStage.OUTSIDE
+        return member.stage if member else PromotionStage.NOT_MEMBER
 
 
 @dataclass(frozen=True)

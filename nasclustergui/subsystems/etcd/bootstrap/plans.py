@@ -44,7 +44,7 @@ def bootstrap_steps(facts: BootstrapFacts) -> BootstrapSteps:
     if facts.authority is None and not facts.cluster_exists:
         authority_steps.append(certificate_steps.create_authority())
         consequences.append(certificate_steps.backup_reminder(facts.profile))
-    if not facts.profile_has_other_files and not _is_usable(facts, facts.workstation_certificate):
+    if not facts.has_custom_client_certificate and not _is_usable(facts, facts.workstation_certificate):
         authority_steps.append(certificate_steps.issue_workstation_certificate(facts.profile))
     node_steps = list(_certificate_steps(facts))
     if authority_steps or node_steps:
@@ -64,7 +64,7 @@ def bootstrap_steps(facts: BootstrapFacts) -> BootstrapSteps:
 
 def _old_data_warnings(facts: BootstrapFacts) -> Iterator[Consequence]:
     for node in facts.managers:
-        if not node.is_configured and node.installation.data_entries and node.stray_has_keys is None:
+        if not node.is_configured and node.installation.data_entries and node.default_etcd_has_keys is None:
             title = _("{node} has etcd data that may hold keys").format(node=node.spec.name)
             text = _("The new cluster does not use it. It is kept as {path}.")
             yield Consequence(Severity.WARN, title, text.format(path=f"{DEFAULT_DATA_DIR}{BACKUP_SUFFIX}-…"))
@@ -98,7 +98,7 @@ def _must_join(facts: BootstrapFacts, node: EtcdNodeFacts) -> bool:
     if not facts.members:
         return not is_initial and not node.has_started
     stage = facts.stage(node)
-    return stage is not PromotionStage.VOTER and not (is_initial and stage is PromotionStage.ANNOUNCED)
+    return stage is not PromotionStage.VOTER and not (is_initial and stage is PromotionStage.UNSTARTED)
 
 
 def _member_steps(facts: BootstrapFacts, members: Sequence[EtcdNodeFacts]) -> Iterator[Step]:
@@ -126,13 +126,13 @@ def _joining_steps(facts: BootstrapFacts, joining: Sequence[EtcdNodeFacts]) -> I
         raise InvalidInput(text, hint=_("Start etcd on the existing managers first."))
     endpoints = [node.spec.client_url for node in voters]
     names = {url: member.name for url, member in facts.members.items()}
-    for node in sorted(joining, key=lambda node: facts.stage(node) is PromotionStage.OUTSIDE):
+    for node in sorted(joining, key=lambda node: facts.stage(node) is PromotionStage.NOT_MEMBER):
         spec = node.spec
         names[spec.peer_url] = spec.name
         initial_cluster = sorted(f"{name}={url}" for url, name in names.items())
         settings = derive_settings(voters[0].installation.file_settings, spec.name, spec.address, initial_cluster)
         yield from _preparation_steps(node, settings | _network_settings(spec))
-        if facts.stage(node) is PromotionStage.OUTSIDE:
+        if facts.stage(node) is PromotionStage.NOT_MEMBER:
             yield steps.add_learner(spec, endpoints)
         if not _is_up(node):
             yield steps.start_member(spec.name)
@@ -149,7 +149,7 @@ def _is_up(node: EtcdNodeFacts) -> bool:
 
 def _preparation_steps(node: EtcdNodeFacts, settings: EtcdSettings) -> Iterator[Step]:
     if not node.is_configured:
-        yield steps.set_stray_aside(node.spec.name)
+        yield steps.disable_default_etcd(node.spec.name)
     if not node.has_drop_in:
         yield steps.write_drop_in(node.spec.name)
     if not node.has_started and node.installation.file_settings != settings:

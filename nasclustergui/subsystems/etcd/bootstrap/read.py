@@ -27,8 +27,8 @@ from nasclustergui.subsystems.etcd.bootstrap.model import (
     EtcdNodeSpec,
     ListedMember,
 )
-from nasclustergui.subsystems.etcd.bootstrap.steps import FIRST_STRAY_KEY
-from nasclustergui.subsystems.etcd.commands.node_etcdctl import REGISTERED_ROLE, etcdctl_script
+from nasclustergui.subsystems.etcd.bootstrap.steps import READ_FIRST_LOCAL_KEY
+from nasclustergui.subsystems.etcd.commands.node_etcdctl import READ_REGISTERED_ROLE, etcdctl_script
 from nasclustergui.subsystems.etcd.node_roles import probe
 from nasclustergui.subsystems.etcd.node_roles.model import CertificateFiles, PromotionStage
 
@@ -40,14 +40,14 @@ def read_bootstrap_facts(nodes: Nodes, profile: Profile, specs: Sequence[EtcdNod
     results = gather_or_raise({spec.name: partial(_read_node, nodes[spec.name], spec) for spec in specs}, job)
     node_facts = tuple(results.values())
     authority = StoredAuthority.of(profile)
-    own_files = with_client_files(profile.etcd, workstation_folder(profile))
+    workstation_files = with_client_files(profile.etcd, workstation_folder(profile))
     return BootstrapFacts(
         profile=profile,
         nodes=node_facts,
         members=_read_members(nodes, node_facts, job),
         authority=authority.certificate() if authority.exists() else None,
-        workstation_certificate=_read_workstation_certificate(own_files),
-        profile_has_other_files=profile.etcd.cert not in ("", own_files.cert),
+        workstation_certificate=_read_workstation_certificate(workstation_files),
+        has_custom_client_certificate=profile.etcd.cert not in ("", workstation_files.cert),
     )
 
 
@@ -59,10 +59,10 @@ def _read_node(node: Node, spec: EtcdNodeSpec, job: Job) -> EtcdNodeFacts:
     files = probe.parse_files(run_checked(node, replace(command, recorded=False), job))
     facts = replace(facts, certificate=_complete_certificate(files, paths), has_drop_in=DROP_IN_PATH in files.contents)
     if spec.is_manager and installation.running and not installation.file_settings:
-        result = node.run(shell(FIRST_STRAY_KEY), job)
-        facts = replace(facts, stray_has_keys=None if result.status else bool(result.stdout))
+        result = node.run(shell(READ_FIRST_LOCAL_KEY), job)
+        facts = replace(facts, default_etcd_has_keys=None if result.status else bool(result.stdout))
     if facts.heartbeat.running:
-        facts = replace(facts, registered_role=node.run(REGISTERED_ROLE, job).stdout.strip())
+        facts = replace(facts, registered_role=node.run(READ_REGISTERED_ROLE, job).stdout.strip())
     return facts
 
 
@@ -100,7 +100,7 @@ def parse_members(output: str) -> dict[str, ListedMember]:
     for line in output.splitlines():
         match line.split(", "):
             case [_id, _status, name, peer_url, "", _learner]:
-                members[peer_url] = ListedMember(name, PromotionStage.ANNOUNCED)
+                members[peer_url] = ListedMember(name, PromotionStage.UNSTARTED)
             case [_id, _status, name, peer_url, _client_urls, learner]:
                 stage = PromotionStage.LEARNER if learner == "true" else PromotionStage.VOTER
                 members[peer_url] = ListedMember(name, stage)

@@ -13,7 +13,7 @@ from nasclustergui.machines.heartbeat import commands as heartbeat
 from nasclustergui.machines.heartbeat.model import HeartbeatSettings, HeartbeatStatus
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.etcd.bootstrap.model import DROP_IN_PATH, MEMBER_FILES, TOKEN_PREFIX, EtcdNodeSpec
-from nasclustergui.subsystems.etcd.commands.node_etcdctl import REGISTERED_ROLE, etcdctl_script
+from nasclustergui.subsystems.etcd.commands.node_etcdctl import READ_REGISTERED_ROLE, etcdctl_script
 from nasclustergui.subsystems.etcd.node_roles.probe import ETCD_USER
 from nasclustergui.subsystems.etcd.node_roles.settings import (
     DEFAULT_DATA_DIR,
@@ -23,7 +23,7 @@ from nasclustergui.subsystems.etcd.node_roles.settings import (
 )
 from nasclustergui.subsystems.etcd.node_roles.steps import BACKUP_SUFFIX, ETCD_UNIT
 
-FIRST_STRAY_KEY = "ETCDCTL_API=3 etcdctl --endpoints=http://localhost:2379 get '' --from-key --keys-only --limit=1"
+READ_FIRST_LOCAL_KEY = "ETCDCTL_API=3 etcdctl --endpoints=http://localhost:2379 get '' --from-key --keys-only --limit=1"
 
 # The packaged unit gives up if the address is not configured yet when it starts.
 _DROP_IN = """# Written by NAS Cluster GUI
@@ -34,11 +34,12 @@ After=network-online.target
 Restart=on-failure
 RestartSec=5
 """
+# Arguments: the data directory, the environment file, and the message for a refusal.
 _SET_ASIDE_SCRIPT = f"""set -e
 ! grep -qs '^ETCD_INITIAL_CLUSTER_TOKEN={TOKEN_PREFIX}' "$2" || exit 0
 ! grep -qs '^ETCD_' "$2" || {{ printf '%s\\n' "$3" >&2; exit 1; }}
 if systemctl is-active --quiet {ETCD_UNIT}; then
-    keys=$({FIRST_STRAY_KEY})
+    keys=$({READ_FIRST_LOCAL_KEY})
     [ -z "$keys" ] || {{ printf '%s\\n' "$3" >&2; exit 1; }}
 fi
 systemctl disable --now {ETCD_UNIT}
@@ -62,7 +63,7 @@ retry promote "$2" || {_SHOW_JOURNAL}
 _REGISTRATION_TIMEOUT = 60.0
 
 
-def set_stray_aside(node: str) -> Step:
+def disable_default_etcd(node: str) -> Step:
     """Stop the one-member cluster that the package starts, and rename its data. Fails if it has come into use."""
     refusal = _("etcd is in use on this node, so it was left as it is.")
     command = shell(_SET_ASIDE_SCRIPT, DEFAULT_DATA_DIR, ENVIRONMENT_FILE, refusal, timeout=150.0)
@@ -113,7 +114,7 @@ def install_heartbeat(settings: HeartbeatSettings, status: HeartbeatStatus) -> t
     *writes, start = heartbeat.install_steps(settings.name, settings, status)
     registered = command_succeeds(
         _("{node} is registered in etcd").format(node=settings.name),
-        REGISTERED_ROLE,
+        READ_REGISTERED_ROLE,
         output=settings.role,
         timeout=_REGISTRATION_TIMEOUT,
     )

@@ -94,7 +94,7 @@ def read_workstation_files(etcd: EtcdProfile) -> Iterator[CertificateFile]:
             certificate = read_certificate(read_file(path))
         except InvalidInput:
             certificate = None
-        yield CertificateFile("", path, use, certificate)
+        yield CertificateFile(node="", path=path, use=use, certificate=certificate)
 
 
 def expired_certificate_hint(etcd: EtcdProfile) -> str:

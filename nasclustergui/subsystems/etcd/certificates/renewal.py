@@ -47,8 +47,8 @@ def plan_renew(
     authority = inventory.authority
     if authority is None:
         raise missing_authority_error()
-    own_files = [file for file in inventory.files if _belongs_to(file, authority)]
-    ca_expiry = min([authority.not_after, *_ca_copy_expiries(own_files, authority)])
+    files_of_ca = [file for file in inventory.files if _belongs_to(file, authority)]
+    ca_expiry = min([authority.not_after, *_ca_copy_expiries(files_of_ca, authority)])
     ca_has_expired = ca_expiry <= wall_time()
     _check_scope(inventory, nodes, include_ca=include_ca, ca_has_expired=ca_has_expired)
     selected = [
@@ -56,7 +56,7 @@ def plan_renew(
         for file in inventory.files
         if (not nodes or file.node in nodes) and (include_ca or file.use is not CertificateUse.CA)
     ]
-    files = [file for file in selected if file in own_files]
+    files = [file for file in selected if file in files_of_ca]
     if not files:
         raise InvalidInput(_("No certificate issued by the stored CA was found."))
 
@@ -125,7 +125,10 @@ def _renewal_step(file: CertificateFile, inventory: CertificateInventory, profil
 
 
 def _restart_steps(members: Sequence[RunningMember], *, keep_quorum: bool) -> Iterator[Step]:
-    """Restart the members, each only while all are healthy. With an expired CA, none is until most were restarted."""
+    """Restart the members one at a time. With `keep_quorum`, wait before each until all are healthy.
+
+    That is impossible with an expired CA: no member is healthy until a majority has been restarted.
+    """
     for member in members:
         if keep_quorum:
             yield _wait_for_all_members(member)

@@ -16,6 +16,7 @@ from nasclustergui.machines.heartbeat.model import HeartbeatLogin
 from nasclustergui.session.session import CERTIFICATES_DRIVER
 
 _READ_BACK_TIMEOUT = 2.0
+_WORKSTATION = ""  # in place of a node name
 
 
 def create_authority() -> Step:
@@ -29,13 +30,13 @@ def import_authority(certificate: str, key: str) -> Step:
 
 def extend_authority(profile: Profile) -> Step:
     path = str(StoredAuthority.of(profile).certificate_file)
-    return _step(_("Renew the CA certificate"), "extend-ca").verified_by(_has_new_certificate("", path))
+    return _step(_("Renew the CA certificate"), "extend-ca").verified_by(_has_new_certificate(_WORKSTATION, path))
 
 
 def issue_workstation_certificate(profile: Profile) -> Step:
     path = with_client_files(profile.etcd, workstation_folder(profile)).cert
     step = _step(_("Issue a certificate for this workstation"), "issue-workstation")
-    return step.verified_by(_has_new_certificate("", path))
+    return step.verified_by(_has_new_certificate(_WORKSTATION, path))
 
 
 def issue_node_certificate(node: str, files: HeartbeatLogin, *, owner: str, hosts: Sequence[str] = ()) -> Step:
@@ -64,7 +65,7 @@ def connect_profile(endpoints: Sequence[str]) -> Step:
 
 def add_administrator(profile: Profile, name: str, folder: Path) -> Step:
     step = _step(_("Create a profile and a certificate for {name}").format(name=name), "add-admin", name, str(folder))
-    return step.verified_by(_has_new_certificate("", with_client_files(profile.etcd, folder).cert))
+    return step.verified_by(_has_new_certificate(_WORKSTATION, with_client_files(profile.etcd, folder).cert))
 
 
 def is_served(node: str, path: str, url: str) -> Postcondition:

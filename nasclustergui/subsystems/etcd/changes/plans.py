@@ -49,12 +49,12 @@ def plan_restore(history: KeyHistory, version: KeyVersion, cluster: str) -> Plan
     if current is None:
         undo_text = _("Undo: delete it again")
         undo = txn(conditions, [Delete(key)])
-        plan_undo = _("Delete the key again.")
+        plan_undo_text = _("Delete the key again.")
         restore_step = etcd_step(title, put_if_unchanged(key, value, 0), undo_text, undo)
     else:
         undo_text = _("Undo: write the current value back")
         undo = txn(conditions, [Put(key, current.value or b"", current.lease)])
-        plan_undo = _("Restore revision {n}, the key's current value.").format(n=current.revision)
+        plan_undo_text = _("Restore revision {n}, the key's current value.").format(n=current.revision)
         restore_step = etcd_step(
             title,
             command=put_if_unchanged(key, value, current.revision, current.lease),
@@ -69,7 +69,7 @@ def plan_restore(history: KeyHistory, version: KeyVersion, cluster: str) -> Plan
         cluster,
         restore_step,
         consequences,
-        undo_text=plan_undo,
+        undo_text=plan_undo_text,
         cancel_text=cancel_text,
         title=title,
         icon="undo-2",
@@ -120,27 +120,27 @@ def plan_restore_keys(comparison: PrefixComparison, selected: Sequence[KeyDiffer
     overwritten = sum(difference.kind is DifferenceKind.CHANGED for difference in restorable)
     n = len(restorable)
     title = ngettext("Restore {n} key to revision {rev}", "Restore {n} keys to revision {rev}", n)
-    confirm = comparison.prefix.decode("utf-8", "backslashreplace")
+    confirmation_name = comparison.prefix.decode("utf-8", "backslashreplace")
     if n == 1 and restorable[0].name:
         title = _("Restore {key} to revision {rev}")
-        confirm = restorable[0].name
-    title = title.format(n=count(n), key=confirm, rev=comparison.from_revision)
+        confirmation_name = restorable[0].name
+    title = title.format(n=count(n), key=confirmation_name, rev=comparison.from_revision)
     risk = edit_risk(deletes=bool(removed), overwrites=bool(overwritten))
     steps = edit_steps(edits, risk, IN_ETCD)
     consequences = _restore_keys_consequences(writes, removed, len(selected) - n)
-    plan_undo = _("Compare with revision {n} and restore the same keys.").format(n=comparison.to_revision)
+    plan_undo_text = _("Compare with revision {n} and restore the same keys.").format(n=comparison.to_revision)
     cancel_text = _("Keys that are already restored stay restored. Compare again to see what remains.")
     seconds = max(1.0, n / 2000)  # estimated duration
     return _keys_plan(
         cluster,
         steps,
         consequences,
-        undo_text=plan_undo,
+        undo_text=plan_undo_text,
         cancel_text=cancel_text,
         title=title,
         icon="undo-2",
         seconds=seconds,
-        confirmation_name=confirm,
+        confirmation_name=confirmation_name,
     )
 
 

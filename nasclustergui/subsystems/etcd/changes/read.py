@@ -29,7 +29,7 @@ def read_history(store: Store, key: str | bytes, job: Job, limit: int = DEFAULT_
     if not name:
         raise InvalidInput(_("An etcd key must not be empty."), field="key")
     current = client.get(name, job=job)
-    revision = client.count(name, job=job)[1]
+    _key_count, revision = client.count(name, job=job)
     if current is None:
         return _history_with_replay(
             client, key=name, stored_versions=[], created=0, revision=revision, limit=limit, job=job
@@ -85,7 +85,10 @@ def _history_with_replay(
     """Build the history, adding the events before revision `created` (0 if the key does not exist)."""
     replay = client.replay(key, until=created, newest=limit + 1, job=job)
     events = [event for event in replay.events if not created or event.kv.mod_revision < created]
-    versions = (*_versions(stored_versions), *_versions_from_events(events, 2 if stored_versions else 1))
+    versions = (
+        *_versions(stored_versions),
+        *_versions_from_events(events, first_generation=2 if stored_versions else 1),
+    )
     has_more = bool(replay.dropped) or len(versions) > limit
     compacted = replay.since if replay.since > 1 else 0
     return KeyHistory(

@@ -103,14 +103,19 @@ def _add_change_commands(commands: CommandGroup) -> None:
 
 def _add_member_commands(commands: CommandGroup) -> None:
     commands.add_command("members", _("list the members and the fault tolerance"), "members.cli:members")
-    group = _("add, remove or promote a member")
+    group_text = _("add, remove or promote a member")
     member = {"member": _("node, member name or member ID")}
-    new = commands.add_nested_command(
-        "member", "add", _("add a member to the member list"), "members.cli:member_add", change=True, group_text=group
+    add_parser = commands.add_nested_command(
+        "member",
+        "add",
+        _("add a member to the member list"),
+        "members.cli:member_add",
+        change=True,
+        group_text=group_text,
     )
-    new.add_argument("name", metavar="NAME", help=_("name of the new member"))
-    new.add_argument("url", metavar="PEER-URL", help=_("URL at which the other members reach it"))
-    new.add_argument("--voter", action="store_true", help=_("add a voting member instead of a learner"))
+    add_parser.add_argument("name", metavar="NAME", help=_("name of the new member"))
+    add_parser.add_argument("url", metavar="PEER-URL", help=_("URL at which the other members reach it"))
+    add_parser.add_argument("--voter", action="store_true", help=_("add a voting member instead of a learner"))
     for name, text in (
         ("remove", _("remove a member permanently")),
         ("promote", _("promote a learner to voting member")),
@@ -137,14 +142,14 @@ def _add_member_commands(commands: CommandGroup) -> None:
         "alarm", "disarm", _("disarm the NOSPACE alarm"), "members.cli:alarm_disarm", change=True
     )
     text = _("save the etcd database to a new local file")
-    group = _("save snapshots of the etcd database")
+    group_text = _("save snapshots of the etcd database")
     save = commands.add_nested_command(
-        "snapshot", "save", text, "members.cli:snapshot_save", change=True, group_text=group
+        "snapshot", "save", text, "members.cli:snapshot_save", change=True, group_text=group_text
     )
     save.add_argument("file", metavar="FILE", help=_("a new file on this workstation"))
     save.add_argument("--member", metavar="MEMBER", default="", help=_("the member to take the snapshot from"))
     text = _("free up space in a full database")
-    group = _("recover from a full database, a failed member or lost quorum")
+    group_text = _("recover from a full database, a failed member or lost quorum")
     _add_keep_option(
         commands.add_nested_command(
             "recover",
@@ -152,7 +157,7 @@ def _add_member_commands(commands: CommandGroup) -> None:
             text,
             "members.cli:recover_nospace",
             change=True,
-            group_text=group,
+            group_text=group_text,
             group_aliases=("rescue",),
         ),
         default=0,
@@ -241,12 +246,14 @@ def _add_access_commands(commands: CommandGroup) -> None:
     commands.add_nested_command(
         "user", "list", _("list users and their permissions"), "access.cli:user_list", group_text=_("manage etcd users")
     )
-    new = commands.add_nested_command(
+    add_parser = commands.add_nested_command(
         group="user", name="add", text=_("add a user"), handler="access.cli:user_add", positionals=user, change=True
     )
-    new.add_argument("--no-password", action="store_true", help=_("create a user who logs in by client certificate"))
-    new.add_argument("--role", action="append", default=[], metavar="ROLE", help=_("grant this role"))
-    _add_password_option(new, help_text="")
+    add_parser.add_argument(
+        "--no-password", action="store_true", help=_("create a user who logs in by client certificate")
+    )
+    add_parser.add_argument("--role", action="append", default=[], metavar="ROLE", help=_("grant this role"))
+    _add_password_option(add_parser, help_text="")
     _add_password_option(
         commands.add_nested_command(
             group="user",
@@ -307,9 +314,9 @@ def _add_access_commands(commands: CommandGroup) -> None:
             change=True,
         )
     )
-    group = _("manage etcd authentication")
+    group_text = _("manage etcd authentication")
     text = _("show whether authentication is enabled, and the current user")
-    commands.add_nested_command("auth", "status", text, "access.cli:auth_status", group_text=group)
+    commands.add_nested_command("auth", "status", text, "access.cli:auth_status", group_text=group_text)
     enable = commands.add_nested_command(
         "auth", "enable", _("enable authentication"), "access.cli:auth_enable", change=True
     )

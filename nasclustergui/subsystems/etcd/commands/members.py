@@ -19,7 +19,7 @@ REMOVE_BY_URL_SCRIPT = f"etcdctl member remove {_ID_BY_PEER_URL}"
 
 def parse_member_id(text: str) -> int:
     """Parse a member ID such as "8e9e05c52164694d". Raises InvalidInput."""
-    if value := parse_id(text, 64):
+    if value := parse_id(text, bits=64):
         return value
     raise InvalidInput(_("“{text}” is not a valid etcd member ID.").format(text=text))
 

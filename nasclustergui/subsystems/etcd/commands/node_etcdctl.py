@@ -28,7 +28,7 @@ etcdctl get --print-value-only "/cluster/nodes/$NODE_NAME/role"
 """
 
 # Prints the role that the node's heartbeat has registered, using the heartbeat's own login.
-REGISTERED_ROLE = shell(_REGISTERED_ROLE_SCRIPT, SETTINGS_PATH)
+READ_REGISTERED_ROLE = shell(_REGISTERED_ROLE_SCRIPT, SETTINGS_PATH)
 
 
 def etcdctl_script(script: str, *arguments: str, endpoints: Sequence[str], files: HeartbeatLogin) -> Command:

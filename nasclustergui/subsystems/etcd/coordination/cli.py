@@ -23,7 +23,7 @@ from nasclustergui.keyvalue.locks.cli import observe_leader
 from nasclustergui.keyvalue.locks.validation import validate_name
 from nasclustergui.remote.keyvalue.types import decoded, printable
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.etcd.cli.helpers import plan_handler, read_etcd
+from nasclustergui.subsystems.etcd.cli.helpers import read_etcd
 from nasclustergui.subsystems.etcd.coordination import plans
 from nasclustergui.subsystems.etcd.coordination.commands import parse_lease_id
 from nasclustergui.subsystems.etcd.coordination.model import (
@@ -54,7 +54,12 @@ def leases(session: Session, options: Namespace) -> Exit:
     rows = [(_("Lease"), _("Remaining"), _("TTL"), _("Keys"))]
     for lease in coordination.leases:
         data.append(
-            {"id": f"{lease.id:x}", **pick_fields(lease, "left granted"), "keys": [decoded(key) for key in lease.keys]}
+            {
+                "id": f"{lease.id:x}",
+                "left": lease.remaining_ttl,
+                "granted": lease.granted_ttl,
+                "keys": [decoded(key) for key in lease.keys],
+            }
         )
         keys = ", ".join(printable(key) for key in lease.keys)
         rows.append((f"{lease.id:x}", duration(lease.remaining_ttl), duration(lease.granted_ttl), keys or DASH))
@@ -64,7 +69,8 @@ def leases(session: Session, options: Namespace) -> Exit:
     return Exit.OK
 
 
-grant = plan_handler(lambda _session: None, lambda _none, cluster, ttl: plans.plan_grant_lease(cluster, ttl), "ttl")
+def grant(session: Session, options: Namespace) -> Exit:
+    return run_plan_command(session, plans.plan_grant_lease(session.profile.name, options.ttl), options)
 
 
 def revoke(session: Session, options: Namespace) -> Exit:
@@ -87,10 +93,12 @@ def locks(session: Session, options: Namespace) -> Exit:
     rows = [(_("Name"), _("Type"), _("Position"), _("Value"), _("Lease"), _("Remaining"))]
     for queue in queues:
         kind = _("election") if queue.is_election else _("lock")
-        for n, contender in enumerate(queue.contenders):
-            position = _position_text(queue, n)
-            left = duration(contender.remaining_ttl) if contender.remaining_ttl is not None else DASH
-            rows.append((queue.name, kind, position, printable(contender.value) or DASH, f"{contender.lease:x}", left))
+        for index, contender in enumerate(queue.contenders):
+            position = _position_text(queue, index)
+            remaining = duration(contender.remaining_ttl) if contender.remaining_ttl is not None else DASH
+            rows.append(
+                (queue.name, kind, position, printable(contender.value) or DASH, f"{contender.lease:x}", remaining)
+            )
     return print_result(options, [_queue_data(queue) for queue in queues], rows)
 
 
@@ -130,7 +138,7 @@ def services(session: Session, options: Namespace) -> Exit:
     rows = [(_("Service"), _("Replicas"), _("Version"), _("Other fields"))]
     for service in coordination.services:
         values = service.fields
-        others = ", ".join(f"{k}={v}" for k, v in values.items() if k not in ("replicas", "version"))
+        others = ", ".join(f"{name}={value}" for name, value in values.items() if name not in ("replicas", "version"))
         rows.append((service.name, values.get("replicas", DASH), values.get("version", DASH), others))
     data = [
         {"name": entry.name, "leased": entry.leased, "fields": dict(entry.fields)} for entry in coordination.services
@@ -160,14 +168,14 @@ def heartbeats(session: Session, options: Namespace) -> Exit:
     rows = [(_("Node"), _("Role"), _("Status"), _("Age"), _("Lease remaining"), _("Timestamp"))]
     for heartbeat, age in zip(coordination.heartbeats, ages, strict=True):
         age_text = DASH if age.estimate is None else duration(round(age.estimate, 1))
-        left = duration(heartbeat.remaining_ttl) if heartbeat.remaining_ttl is not None else _("no lease")
+        remaining = duration(heartbeat.remaining_ttl) if heartbeat.remaining_ttl is not None else _("no lease")
         rows.append(
             (
                 heartbeat.node,
                 heartbeat.role or DASH,
                 heartbeat.status or DASH,
                 age_text,
-                left,
+                remaining,
                 heartbeat.timestamp or DASH,
             )
         )

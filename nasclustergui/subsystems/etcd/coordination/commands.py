@@ -43,6 +43,6 @@ def validate_ttl(ttl: int) -> int:
 
 def parse_lease_id(text: str) -> int:
     """Parse a lease ID such as "694d8a1b2c3d4e5f". Raises InvalidInput."""
-    if value := parse_id(text, 63):
+    if value := parse_id(text, bits=63):
         return value
     raise InvalidInput(_("“{text}” is not a valid lease ID.").format(text=text), field="lease")

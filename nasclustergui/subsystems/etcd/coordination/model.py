@@ -111,17 +111,15 @@ def _parse_heartbeat(name: str, keys: Mapping[str, KeyValue], leases: Mapping[in
     texts = {entry: keys[entry].text for entry in ("ip", "role", "status") if entry in keys}
     heartbeat = keys.get("last_heartbeat", KeyValue(b"", b""))
     lease = next((kv.lease for kv in (heartbeat, *keys.values()) if kv.lease), 0)
-    left, granted = (
-        (lease_info.remaining_ttl, lease_info.granted_ttl) if (lease_info := leases.get(lease)) else (None, None)
-    )
+    lease_info = leases.get(lease)
     return NodeHeartbeat(
         name,
         **texts,
         timestamp=heartbeat.text,
         revision=heartbeat.mod_revision,
         lease=lease,
-        remaining_ttl=left,
-        granted_ttl=granted,
+        remaining_ttl=lease_info.remaining_ttl if lease_info else None,
+        granted_ttl=lease_info.granted_ttl if lease_info else None,
     )
 
 
@@ -172,22 +170,24 @@ class HeartbeatTracker:
             if before is not None and before.revision == heartbeat.revision:
                 observations[heartbeat.node] = before
                 continue
-            stamp = parse_timestamp(heartbeat.timestamp)
-            ahead = stamp - unix_time if before is not None and stamp is not None else None
-            observations[heartbeat.node] = _Observation(heartbeat.revision, monotonic, before is not None, ahead)
+            timestamp = parse_timestamp(heartbeat.timestamp)
+            clock_offset = timestamp - unix_time if before is not None and timestamp is not None else None
+            observations[heartbeat.node] = _Observation(
+                heartbeat.revision, seen_at=monotonic, change_seen=before is not None, clock_offset=clock_offset
+            )
         self._seen = observations
 
     def age(self, heartbeat: NodeHeartbeat, monotonic: float, unix_time: float) -> HeartbeatAge:
         seen = self._seen.get(heartbeat.node)
-        stamp = parse_timestamp(heartbeat.timestamp)
-        by_clock = unix_time - stamp if stamp is not None else None
+        timestamp = parse_timestamp(heartbeat.timestamp)
+        timestamp_age = unix_time - timestamp if timestamp is not None else None
         if seen is None:
-            return HeartbeatAge(timestamp_age=by_clock, limit=heartbeat.granted_ttl)
+            return HeartbeatAge(timestamp_age=timestamp_age, limit=heartbeat.granted_ttl)
         unchanged = monotonic - seen.seen_at
         return HeartbeatAge(
             seconds=unchanged if seen.change_seen else None,
             unchanged_for=unchanged,
-            timestamp_age=by_clock,
+            timestamp_age=timestamp_age,
             clock_offset=seen.clock_offset,
             limit=heartbeat.granted_ttl,
         )

@@ -60,14 +60,13 @@ def plan_revoke_lease(cluster: str, lease: LeaseInfo, *, ours: bool = False) -> 
         title=_("Revoke the lease"),
         command=commands.lease_revoke(lease.id),
         undo_text=_("Cannot be undone"),
-        undo=None,
         risk=risk,
         check="lease-keys",
         args=args,
     )
     title = _("Revoke lease {lease}").format(lease=lease_hex)
-    confirm = lease_hex if risk is Risk.DESTRUCTIVE else ""
-    plan_undo = _(
+    confirmation_name = lease_hex if risk is Risk.DESTRUCTIVE else ""
+    plan_undo_text = _(
         "This cannot be undone: the keys are deleted. Their values remain in the history until it is compacted."
     )
     consequences = _revoke_consequences(lease, ours)
@@ -75,10 +74,10 @@ def plan_revoke_lease(cluster: str, lease: LeaseInfo, *, ours: bool = False) -> 
         cluster,
         main_step,
         consequences,
-        plan_undo,
+        plan_undo_text,
         icon="trash-2",
         title=title,
-        confirmation_name=confirm,
+        confirmation_name=confirmation_name,
         takes_cluster_lock=not ours,
     )
 
@@ -126,18 +125,18 @@ def plan_release(cluster: str, queue: ContenderQueue, contender: Contender, *, o
     command = commands.lease_revoke(contender.lease) if ours else txn([unchanged], [Delete(contender.key)])
     main_step = etcd_step(_("Delete the queue entry"), command, undo_text, risk=risk)
     consequences = _release_consequences(queue, contender, ours)
-    plan_undo = _("This cannot be undone: the owner has to request it again.")
-    confirm = queue.name
+    plan_undo_text = _("This cannot be undone: the owner has to request it again.")
+    confirmation_name = queue.name
     if ours:
-        plan_undo = confirm = ""
+        plan_undo_text = confirmation_name = ""
     return etcd_plan(
         cluster,
         main_step,
         consequences,
-        plan_undo,
+        plan_undo_text,
         icon="lock-open",
         title=title,
-        confirmation_name=confirm,
+        confirmation_name=confirmation_name,
         takes_cluster_lock=not ours,
     )
 

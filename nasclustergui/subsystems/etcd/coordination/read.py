@@ -7,7 +7,7 @@ from collections.abc import Callable, Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from functools import partial
-from typing import TypeVar
+from typing import NamedTuple, TypeVar
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import NasError, StoreError
@@ -31,6 +31,12 @@ MAX_LEASES = 500
 _PARALLEL_REQUESTS = 8
 _READ_TIMEOUT = 4.0
 T = TypeVar("T")
+
+
+class _LeaseListing(NamedTuple):
+    keys_by_lease: Mapping[int, tuple[bytes, ...]]  # the keys that are known so far
+    error: NasError | None = None
+    is_partial: bool = False
 
 
 def read_coordination(store: Store, job: Job) -> CoordinationState:
@@ -58,26 +64,23 @@ def read_coordination(store: Store, job: Job) -> CoordinationState:
     )
 
 
-def _list_leases(store: Store, job: Job) -> tuple[Mapping[int, tuple[bytes, ...]], NasError | None, bool]:
-    """Return ({lease ID: keys known so far}, error, whether the list may be incomplete).
-
-    If listing leases is denied, they are derived from the readable keys.
-    """
+def _list_leases(store: Store, job: Job) -> _LeaseListing:
+    """List the leases. If that is denied, derive them from the readable keys."""
     try:
-        return dict.fromkeys(store.admin().leases(seconds=_READ_TIMEOUT, job=job), ()), None, False
+        return _LeaseListing(dict.fromkeys(store.admin().leases(seconds=_READ_TIMEOUT, job=job), ()))
     except StoreError as list_error:
         if not list_error.permission_denied:
-            return {}, list_error, False
+            return _LeaseListing({}, list_error)
         leased_keys, error = _try_read(partial(read_leased_keys, store, job), default=None)
-        return leased_keys or {}, list_error if error else None, True
+        return _LeaseListing(leased_keys or {}, list_error if error else None, is_partial=True)
     except NasError as error:
-        return {}, error, False
+        return _LeaseListing({}, error)
 
 
 def read_queue(store: Store, name: str, job: Job) -> ContenderQueue:
     """Read the lock or election with this name, which may have no contenders. Raises StoreError."""
     prefix = name.encode("utf-8", "surrogateescape") + b"/"
-    return _build_queue(prefix[:-1], store.client.get_prefix(prefix, seconds=_READ_TIMEOUT, job=job).items, {})
+    return _build_queue(prefix[:-1], store.client.get_prefix(prefix, seconds=_READ_TIMEOUT, job=job).items, leases={})
 
 
 def read_lease(store: Store, lease: int, job: Job) -> LeaseInfo:

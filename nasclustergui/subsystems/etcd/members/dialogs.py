@@ -44,22 +44,22 @@ class AddMemberDialog(PlanForm):
         self.learner = QCheckBox(_("Add as a learner (non-voting until it is promoted)"))
         self.learner.setChecked(True)
         member_nodes = {m.node for m in state.members}
-        non_member_nodes = [n for n in profile.nodes if n.name not in member_nodes]
-        nodes = [
-            button(n.name, small=True, icon="server", on_click=partial(self.fill_from_node, n.name, n.host))
-            for n in non_member_nodes
+        non_member_nodes = [node for node in profile.nodes if node.name not in member_nodes]
+        node_buttons = [
+            button(node.name, small=True, icon="server", on_click=partial(self.fill_from_node, node.name, node.host))
+            for node in non_member_nodes
         ]
         self.watch(self.learner)
-        self.build_form(row(*nodes, None, gap=6), name, url, self.learner)
+        self.build_form(row(*node_buttons, None, gap=6), name, url, self.learner)
         self.name.setFocus()
 
     def fill_from_node(self, node: str, host: str) -> None:
         """Fill in a node's name and peer URL, using the scheme and port of the other members."""
-        first = next((url for m in self._state.members for url in m.peer_urls), "")
+        existing_url = next((url for m in self._state.members for url in m.peer_urls), "")
         scheme = "https"
         port = _PEER_PORT
-        if first:
-            other = parse_endpoint(first)
+        if existing_url:
+            other = parse_endpoint(existing_url)
             scheme = "https" if other.tls else "http"
             port = other.port
         self.name.setText(node)

@@ -58,9 +58,9 @@ def run_add(store: Store, command: Command, job: Job) -> Result:
             "removed again."
         )
         raise StoreError(text, hint=_("Learners require etcd 3.4. Upgrade etcd, or add a voting member."))
-    cluster = initial_cluster(members, name, urls)
+    member_list = initial_cluster(members, name, urls)
     # etcdctl's output format
-    output = f'Member {format_id(added.id)} added\nETCD_NAME="{name}"\nETCD_INITIAL_CLUSTER="{cluster}"\n'
+    output = f'Member {format_id(added.id)} added\nETCD_NAME="{name}"\nETCD_INITIAL_CLUSTER="{member_list}"\n'
     output += f'ETCD_INITIAL_ADVERTISE_PEER_URLS="{",".join(urls)}"\nETCD_INITIAL_CLUSTER_STATE="existing"\n'
     return Result(0, output)
 
@@ -276,8 +276,8 @@ def run_defrag(store: Store, command: Command, job: Job) -> Result:
     )
     store.admin().defragment(endpoint, job=job)
     after = store.admin().status(endpoint, seconds=SLOW_STATUS_TIMEOUT, job=job)
-    output = "" if not (before.db_size and after.db_size) else f" ({size(before.db_size)} → {size(after.db_size)})"
-    return Result(0, f"Finished defragmenting etcd member[{endpoint}]{output}\n")
+    size_change = "" if not (before.db_size and after.db_size) else f" ({size(before.db_size)} → {size(after.db_size)})"
+    return Result(0, f"Finished defragmenting etcd member[{endpoint}]{size_change}\n")
 
 
 def run_alarm_disarm(store: Store, _command: Command, job: Job) -> Result:

@@ -60,17 +60,24 @@ def plan_add_member(
     start_hint = _(
         "Start etcd on the new member with ETCD_INITIAL_CLUSTER_STATE=existing and ETCD_INITIAL_CLUSTER={cluster}"
     )
-    others = initial_cluster(state.members, name, urls)
+    member_list = initial_cluster(state.members, name, urls)
     not_started = _("This plan does not start etcd on the new member")
     consequences = [
         quorum_consequence(assessment),
-        Consequence(Severity.INFO, not_started, start_hint.format(cluster=others)),
+        Consequence(Severity.INFO, not_started, start_hint.format(cluster=member_list)),
     ]
-    confirm = name if assessment.needs_confirmation else ""
-    plan_undo = _("Remove the member.")
+    confirmation_name = name if assessment.needs_confirmation else ""
+    plan_undo_text = _("Remove the member.")
     cancel_text = _("The member is removed again.")
     return _members_plan(
-        cluster, main_step, consequences, plan_undo, cancel_text, icon="plus", seconds=3.0, confirmation_name=confirm
+        cluster,
+        main_step,
+        consequences,
+        plan_undo_text,
+        cancel_text,
+        icon="plus",
+        seconds=3.0,
+        confirmation_name=confirmation_name,
     )
 
 
@@ -91,14 +98,16 @@ def plan_remove_member(state: EtcdState, cluster: str, member: Member) -> Plan:
         consequences.append(
             Consequence(Severity.INFO, _("etcd on {member} shuts down automatically").format(member=member.label), text)
         )
-    plan_undo = _("Add it again as a new member. With an empty data directory, it copies all data from the leader.")
+    plan_undo_text = _(
+        "Add it again as a new member. With an empty data directory, it copies all data from the leader."
+    )
     cancel_text = _("The member may already have been removed.")
     consequences = sort_by_severity(consequences)
     return _members_plan(
         cluster,
         main_step,
         consequences,
-        plan_undo,
+        plan_undo_text,
         cancel_text,
         icon="unplug",
         seconds=3.0,
@@ -120,12 +129,12 @@ def plan_promote_learner(state: EtcdState, cluster: str, member: Member) -> Plan
         quorum_consequence(assessment),
         Consequence(Severity.INFO, _("The learner must have caught up"), wait_text),
     ]
-    plan_undo = _("A voting member cannot become a learner again: remove it and add it again.")
+    plan_undo_text = _("A voting member cannot become a learner again: remove it and add it again.")
     return _members_plan(
         cluster,
         main_step,
         consequences,
-        plan_undo,
+        plan_undo_text,
         _("The learner may already have been promoted."),
         icon="check",
         seconds=3.0,
@@ -144,9 +153,9 @@ def plan_move_leader(state: EtcdState, cluster: str, member: Member) -> Plan:
     )
     text = _("Writes to etcd pause briefly. {member} remains a voting member.").format(member=leader.label)
     consequences = [Consequence(Severity.OK, _("Current leader: {member}").format(member=leader.label), text)]
-    plan_undo = _("Transfer the leadership back.")
+    plan_undo_text = _("Transfer the leadership back.")
     cancel_text = _("The leadership is transferred back.")
-    return _members_plan(cluster, main_step, consequences, plan_undo, cancel_text, icon="crown", seconds=2.0)
+    return _members_plan(cluster, main_step, consequences, plan_undo_text, cancel_text, icon="crown", seconds=2.0)
 
 
 def _membership_step(
@@ -293,14 +302,14 @@ def plan_compact(state: EtcdState, cluster: str, keep: int = DEFAULT_KEPT_REVISI
         Consequence(Severity.INFO, retention_title.format(n=count(keep)), loss_text),
         Consequence(Severity.OK, _("The database file does not shrink"), space_text),
     ]
-    plan_undo = _("Compaction cannot be undone. An earlier snapshot still contains the history.")
+    plan_undo_text = _("Compaction cannot be undone. An earlier snapshot still contains the history.")
     title = _("Compact the etcd history")
     cancel_text = _("etcd completes the compaction anyway.")
     return _members_plan(
         cluster,
         main_step,
         consequences,
-        undo_text=plan_undo,
+        undo_text=plan_undo_text,
         cancel_text=cancel_text,
         title=title,
         icon="combine",
@@ -355,13 +364,13 @@ def plan_defragment(state: EtcdState, cluster: str, selected: tuple[Member, ...]
             Consequence(Severity.INFO, _("Skipped: {members}").format(members=", ".join(skipped)), text)
         )
     title = _("Defragment {members}").format(members=", ".join(member_step.args["label"] for member_step in steps))
-    plan_undo = _("Nothing to undo: no keys are changed.")
+    plan_undo_text = _("Nothing to undo: no keys are changed.")
     cancel_text = _("The current member finishes defragmenting; the remaining ones are skipped.")
     return _members_plan(
         cluster,
         steps,
         consequences,
-        undo_text=plan_undo,
+        undo_text=plan_undo_text,
         cancel_text=cancel_text,
         title=title,
         icon="combine",
@@ -407,7 +416,6 @@ def _defragment_step(member: Member) -> Step:
         title,
         command,
         undo_text=_("Nothing to undo"),
-        undo=None,
         risk=Risk.CAUTION,
         check=check,
         args=args,
@@ -427,13 +435,13 @@ def plan_disarm(state: EtcdState, cluster: str) -> Plan:
         Consequence(Severity.OK, _("etcd accepts writes again")),
     ]
     title = _("Disarm the etcd alarm")
-    plan_undo = _("etcd raises the alarm again when its database is full.")
+    plan_undo_text = _("etcd raises the alarm again when its database is full.")
     cancel_text = _("The alarm may already be disarmed.")
     return _members_plan(
         cluster,
         disarm_step(state),
         consequences,
-        undo_text=plan_undo,
+        undo_text=plan_undo_text,
         cancel_text=cancel_text,
         title=title,
         icon="bell",
@@ -455,7 +463,6 @@ def disarm_step(state: EtcdState) -> Step:
         title,
         command=commands.alarm_disarm(),
         undo_text=undo_text,
-        undo=None,
         risk=Risk.CAUTION,
         check="members.alarms",
         args=args,
@@ -483,7 +490,7 @@ def plan_snapshot(state: EtcdState, cluster: str, member: Member, path: str) -> 
         consequences.insert(0, Consequence(Severity.WARN, _("There is no leader: the snapshot may be outdated"), text))
     steps = (save, etcd_step(_("Verify the snapshot"), commands.snapshot_status(path)))
     title = _("Save an etcd snapshot")
-    plan_undo = _("Delete the file.")
+    plan_undo_text = _("Delete the file.")
     cancel_text = _("No file is left behind.")
     touches = ("etcd/snapshot",)
     seconds = max(3.0, (member.db_size or 0) / 20e6)  # estimated duration, at 20 MB/s
@@ -491,7 +498,7 @@ def plan_snapshot(state: EtcdState, cluster: str, member: Member, path: str) -> 
         cluster,
         steps,
         consequences,
-        plan_undo,
+        plan_undo_text,
         cancel_text=cancel_text,
         title=title,
         icon="download",

@@ -58,7 +58,7 @@ def plan_free_space(state: EtcdState, cluster: str, quota: int | None = None, ke
         *_free_space_consequences(keep),
         Consequence(Severity.INFO, hint_title, text.format(file=ENVIRONMENT_FILE)),
     )
-    plan_undo = _("Compacted history cannot be recovered. The other steps need no undo.")
+    plan_undo_text = _("Compacted history cannot be recovered. The other steps need no undo.")
     cancel_text = _("Completed steps remain in effect, and the plan can be run again.")
     title = _("Free up space in the etcd database")
     seconds = 10.0 + 5.0 * len(state.members)
@@ -66,7 +66,7 @@ def plan_free_space(state: EtcdState, cluster: str, quota: int | None = None, ke
         cluster,
         steps,
         consequences,
-        plan_undo,
+        plan_undo_text,
         cancel_text=cancel_text,
         title=title,
         icon="database",
@@ -135,19 +135,19 @@ def plan_recover_member(
     consequences.append(Consequence(Severity.INFO, sync_title, sync_text))
     steps = _rejoin_steps(state, settings, member, others, timestamp=timestamp)
     touches = (plans.MEMBERS_RESOURCE,)
-    plan_undo = _("See the individual steps. A removed member can only rejoin as a new member.")
+    plan_undo_text = _("See the individual steps. A removed member can only rejoin as a new member.")
     cancel_text = _("Completed steps remain in effect. Run the plan again to continue.")
     title = _("Recover etcd member {node}").format(node=node)
-    confirm = node if member and member.healthy else ""
+    confirmation_name = node if member and member.healthy else ""
     return _recovery_plan(
         cluster,
         steps,
         consequences,
-        undo_text=plan_undo,
+        undo_text=plan_undo_text,
         cancel_text=cancel_text,
         title=title,
         touches=touches,
-        confirmation_name=confirm,
+        confirmation_name=confirmation_name,
     )
 
 
@@ -181,7 +181,6 @@ def _rejoin_steps(
             title=title.format(member=member.label),
             command=remove,
             undo_text=undo_text,
-            undo=None,
             risk=Risk.CAUTION,
             check=check,
             args=args,
@@ -255,14 +254,14 @@ def plan_force_new_cluster(
     ]
     newer = [m.label for m in candidates if _log_position(m) > _log_position(member)]
     consequences = _force_new_consequences(node, unreachable, newer)
-    plan_undo = _("Use the copy of the data directory: stop etcd, move the copy back into place, and start etcd.")
+    plan_undo_text = _("Use the copy of the data directory: stop etcd, move the copy back into place, and start etcd.")
     cancel_text = _("Completed steps remain in effect. Check {node} before doing anything else.").format(node=node)
     title = _("Force a new etcd cluster from {node}").format(node=node)
     return _recovery_plan(
         cluster,
         steps,
         consequences,
-        undo_text=plan_undo,
+        undo_text=plan_undo_text,
         cancel_text=cancel_text,
         title=title,
         touches=("etcd",),  # no other etcd plan may run at the same time
@@ -332,9 +331,9 @@ def read_quota(store: Store, state: EtcdState, job: Job) -> int | None:
     """Read the smallest quota configured on the members' nodes, in bytes. Return None if no node can be read."""
     return min(
         [
-            quota_of(s.variables)
+            quota_of(settings.variables)
             for member in state.members
-            if (s := _try_read_settings(store, member.node, job)) is not None
+            if (settings := _try_read_settings(store, member.node, job)) is not None
         ],
         default=None,
     )

@@ -180,7 +180,7 @@ class PromoteDialog(NodeRoleDialog):
         candidate = self.candidate
         assert candidate is not None
         self.form.setVisible(bool(candidate.key_pairs) or not candidate.settings)
-        self.undo_button.setVisible(candidate.stage in (PromotionStage.ANNOUNCED, PromotionStage.LEARNER))
+        self.undo_button.setVisible(candidate.stage in (PromotionStage.UNSTARTED, PromotionStage.LEARNER))
         if (assessment := candidate.assessment) is None:
             self.quorum_table.show_assessment(None, Severity.INFO, _("The node is already a voting member."))
         else:
@@ -190,7 +190,7 @@ class PromoteDialog(NodeRoleDialog):
             if finding.field in self.form.fields:
                 self.form.show_error(finding.field, finding.text)
         unfinished = {  # an earlier promotion was interrupted
-            PromotionStage.ANNOUNCED: _("A promotion is unfinished: {node} was added to etcd but never started."),
+            PromotionStage.UNSTARTED: _("A promotion is unfinished: {node} was added to etcd but never started."),
             PromotionStage.LEARNER: _("A promotion is unfinished: {node} is still a learner."),
         }.get(candidate.stage, "")
         details = _("Resume it with the plan, or undo it.")
@@ -326,8 +326,8 @@ class CertificateForm(QWidget):
         for name, widget in self.fields.items():
             widget.set_invalid(reason if name == field else "")
 
-    def _on_toggled(self, _button: object, on: bool) -> None:
-        if on:
+    def _on_toggled(self, _button: object, checked: bool) -> None:
+        if checked:
             self._update_visibility()
             self.changed.emit()
 
@@ -340,6 +340,7 @@ class CertificateForm(QWidget):
         self._issue_fields.setVisible(self.source() is CertificateSource.ISSUE)
 
 
+_QUORUM_ROW_COUNT = 4
 _RIGHT = Qt.AlignmentFlag.AlignRight | Qt.AlignmentFlag.AlignVCenter
 
 
@@ -352,10 +353,10 @@ class QuorumTable(Panel):
         for column, header in enumerate(self._headers, 1):
             grid.addWidget(header, 0, column)
         self._rows: list[tuple[Label, ...]] = []
-        for n in range(1, 5):
+        for row_number in range(1, _QUORUM_ROW_COUNT + 1):
             cells = label("", "body", "text2"), label("", "body", align=_RIGHT), label("", "strong", align=_RIGHT)
             for column, widget in enumerate(cells):
-                grid.addWidget(widget, n, column)
+                grid.addWidget(widget, row_number, column)
             self._rows.append(cells)
         self._icon = Icon("info", "text3")
         self._text = Label("", "caption", "text2", wrap=True)
@@ -373,7 +374,7 @@ class QuorumTable(Panel):
         self.setVisible(bool(rows or text))
         for header in self._headers:
             header.setVisible(bool(rows))
-        for cells, values in zip(self._rows, rows or [("", "", "")] * 4, strict=True):
+        for cells, values in zip(self._rows, rows or [("", "", "")] * _QUORUM_ROW_COUNT, strict=True):
             for widget, value in zip(cells, values, strict=True):
                 widget.set_text(str(value))
                 widget.setVisible(bool(rows))

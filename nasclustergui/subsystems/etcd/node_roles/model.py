@@ -19,8 +19,8 @@ from nasclustergui.subsystems.etcd.node_roles.settings import KeyPairPaths
 class PromotionStage(StrEnum):
     """How far a node's promotion from worker to manager has progressed."""
 
-    OUTSIDE = "outside"  # not a member
-    ANNOUNCED = "announced"  # a learner that has never started
+    NOT_MEMBER = "outside"
+    UNSTARTED = "announced"  # a learner that has never started
     LEARNER = "learner"  # a running learner
     VOTER = "voter"  # a voting member
 
@@ -122,7 +122,7 @@ class PromotionCandidate:
     node: str  # its name in the profile
     state: EtcdState
     member: Member | None = None  # None if it is not a member
-    stage: PromotionStage = PromotionStage.OUTSIDE
+    stage: PromotionStage = PromotionStage.NOT_MEMBER
     installation: EtcdInstallation | None = None  # None if it is unreachable
     host: str = ""  # the address that etcd will listen on, "" if unknown
     settings: Mapping[str, str] = field(default_factory=dict)  # its future settings, empty if they cannot be derived

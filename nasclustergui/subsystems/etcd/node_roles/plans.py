@@ -41,7 +41,7 @@ def plan_promote(candidate: PromotionCandidate, registered_role: str, profile: P
         raise AlreadyInEffect(_("{node} is already a manager.").format(node=candidate.node), field="node")
     title = (
         _("Promote {node} to manager")
-        if candidate.stage is PromotionStage.OUTSIDE
+        if candidate.stage is PromotionStage.NOT_MEMBER
         else _("Resume the promotion of {node}")
     )
     node = candidate.node
@@ -74,11 +74,11 @@ def plan_promote(candidate: PromotionCandidate, registered_role: str, profile: P
 def _promotion_steps(candidate: PromotionCandidate, registered_role: str, profile: Profile) -> Iterator[Step]:
     installation = candidate.installation
     assert installation is not None
-    if candidate.stage in (PromotionStage.OUTSIDE, PromotionStage.ANNOUNCED):
+    if candidate.stage in (PromotionStage.NOT_MEMBER, PromotionStage.UNSTARTED):
         yield from _preparation_steps(candidate)
-    if candidate.stage is PromotionStage.OUTSIDE:
+    if candidate.stage is PromotionStage.NOT_MEMBER:
         yield steps.add_learner(candidate)
-    if candidate.stage in (PromotionStage.OUTSIDE, PromotionStage.ANNOUNCED) or not installation.running:
+    if candidate.stage in (PromotionStage.NOT_MEMBER, PromotionStage.UNSTARTED) or not installation.running:
         yield steps.start_etcd(candidate.node, candidate.peer_url)
     if candidate.member is None or candidate.member.learner:
         yield steps.promote_learner(candidate)
@@ -138,10 +138,10 @@ def _promotion_consequences(candidate: PromotionCandidate) -> Iterator[Consequen
         for finding in candidate.findings
         if finding.severity > Severity.OK
     )
-    if candidate.stage is PromotionStage.OUTSIDE:
+    if candidate.stage is PromotionStage.NOT_MEMBER:
         text = _("It remains a learner until it has caught up with the leader, so writes never wait for it.")
         yield Consequence(Severity.INFO, _("The node joins as a learner"), text)
-    if candidate.stage in (PromotionStage.OUTSIDE, PromotionStage.ANNOUNCED):
+    if candidate.stage in (PromotionStage.NOT_MEMBER, PromotionStage.UNSTARTED):
         title = _("etcd will listen on {url}").format(url=candidate.client_url)
         text = _("Replaced files are kept with the suffix {suffix}.").format(suffix=steps.BACKUP_SUFFIX)
         yield Consequence(Severity.INFO, title, text)
@@ -227,6 +227,7 @@ def plan_demote(candidate: DemotionCandidate, profile: Profile) -> Plan:
         consequences=consequences,
         undo_text=undo_text,
         cancel_text=_("Completed steps remain in effect. Demote the node again to finish."),
+        seconds=10.0,
     )
 
 
@@ -249,6 +250,7 @@ def plan_clean_up(candidate: DemotionCandidate, profile: Profile) -> Plan:
         plan_steps=plan_steps,
         consequences=consequences,
         undo_text=undo_text,
+        seconds=5.0,
     )
 
 
@@ -259,11 +261,11 @@ def _demotion_plan(
     plan_steps: Sequence[Step],
     consequences: list[Consequence],
     undo_text: str,
+    seconds: float,
     cancel_text: str = "",
 ) -> Plan:
     node = candidate.node
     cluster = profile.name
-    seconds = 10.0 if cancel_text else 5.0  # estimated duration; only the shorter clean-up has no cancel text
     title = title.format(node=node)
     touches = (MEMBERS_RESOURCE, *system_paths(node, plan_steps))
     return etcd_plan(
@@ -289,14 +291,14 @@ def _demotion_steps(candidate: DemotionCandidate, member: Member, profile: Profi
     successor = max(voters, key=lambda m: m.raft_index or 0, default=None)
     if member.leader and successor is not None:
         yield steps.transfer_leadership(member, successor)
-    others = tuple(
+    remaining_urls = tuple(
         url
         for other_member in candidate.state.members
         if other_member is not member and not other_member.learner
         for url in other_member.client_urls
     )
     for node in candidate.dependent_nodes:
-        yield steps.set_heartbeat_endpoints(node, others)
+        yield steps.set_heartbeat_endpoints(node, remaining_urls)
     yield steps.remove_member(member, candidate.state, risk)
     yield from _node_cleanup_steps(candidate)
     yield from _worker_role_steps(candidate, profile)

@@ -67,7 +67,7 @@ def _check_cluster(candidate: PromotionCandidate) -> Iterator[PreflightFinding]:
             yield PreflightFinding(
                 Severity.CRITICAL, text, _("Finish or undo that first: one member is added at a time.")
             )
-        elif member.learner and candidate.stage in (PromotionStage.OUTSIDE, PromotionStage.ANNOUNCED):
+        elif member.learner and candidate.stage in (PromotionStage.NOT_MEMBER, PromotionStage.UNSTARTED):
             text = _("{member} is still a learner.").format(member=member.label)
             yield PreflightFinding(
                 Severity.CRITICAL, text, _("etcd allows only one learner at a time: promote or remove it first.")
@@ -85,9 +85,9 @@ def _check_cluster(candidate: PromotionCandidate) -> Iterator[PreflightFinding]:
 def _check_template(candidate: PromotionCandidate) -> Iterator[PreflightFinding]:
     if not candidate.template_node:
         reasons = [
-            f"{n}: {error}"
-            for n, error in candidate.installations.items()
-            if isinstance(error, str) and n != candidate.node
+            f"{node}: {error}"
+            for node, error in candidate.installations.items()
+            if isinstance(error, str) and node != candidate.node
         ]
         text = _("No member could be inspected, so there are no settings to copy.")
         yield PreflightFinding(
@@ -166,13 +166,13 @@ def _check_unit(candidate: PromotionCandidate, installation: EtcdInstallation) -
         yield PreflightFinding(
             Severity.CRITICAL, text, _("It is part of the Debian package: apt-get install etcd-server")
         )
-    if candidate.stage is PromotionStage.OUTSIDE and installation.running:
+    if candidate.stage is PromotionStage.NOT_MEMBER and installation.running:
         text = _("etcd is running on {node} but is not a member of this cluster.").format(node=candidate.node)
         yield PreflightFinding(Severity.WARN, text, _("The plan stops it and moves its data aside."))
 
 
 def _check_ports(candidate: PromotionCandidate, installation: EtcdInstallation) -> Iterator[PreflightFinding]:
-    if candidate.stage not in (PromotionStage.OUTSIDE, PromotionStage.ANNOUNCED):
+    if candidate.stage not in (PromotionStage.NOT_MEMBER, PromotionStage.UNSTARTED):
         return
     used_ports = {
         port: installation.listening_ports[port]
@@ -212,13 +212,13 @@ def _check_connectivity(candidate: PromotionCandidate) -> Iterator[PreflightFind
         return
     if any(source != candidate.node for source in candidate.reachability):
         yield PreflightFinding(Severity.OK, _("The ports are free and reachable in both directions"))
-    elif candidate.host and candidate.stage in (PromotionStage.OUTSIDE, PromotionStage.ANNOUNCED):
+    elif candidate.host and candidate.stage in (PromotionStage.NOT_MEMBER, PromotionStage.UNSTARTED):
         text = _("Connectivity from the members to {host} was not tested.").format(host=candidate.host)
         yield PreflightFinding(Severity.WARN, text, _("The test needs Perl on the nodes and free ports."))
 
 
 def _check_data_dir(candidate: PromotionCandidate, installation: EtcdInstallation) -> Iterator[PreflightFinding]:
-    if candidate.stage in (PromotionStage.OUTSIDE, PromotionStage.ANNOUNCED) and installation.data_entries:
+    if candidate.stage in (PromotionStage.NOT_MEMBER, PromotionStage.UNSTARTED) and installation.data_entries:
         text = _("{path} contains old etcd data.").format(path=installation.data_dir)
         yield PreflightFinding(Severity.WARN, text, _("The plan renames the directory; nothing is deleted."))
     elif candidate.stage is PromotionStage.LEARNER and not installation.data_entries and not installation.running:
@@ -249,15 +249,15 @@ def _check_free_space(candidate: PromotionCandidate, installation: EtcdInstallat
 
 def _check_clocks(candidate: PromotionCandidate, installation: EtcdInstallation) -> Iterator[PreflightFinding]:
     members = {member.node for member in candidate.state.members if member.node != candidate.node}
-    others = [
-        o.clock_skew
-        for n, o in candidate.installations.items()
-        if n in members and isinstance(o, EtcdInstallation) and o.clock_skew is not None
+    member_skews = [
+        other.clock_skew
+        for node, other in candidate.installations.items()
+        if node in members and isinstance(other, EtcdInstallation) and other.clock_skew is not None
     ]
-    if installation.clock_skew is None or not others:
+    if installation.clock_skew is None or not member_skews:
         yield PreflightFinding(Severity.WARN, _("The clock offset from the members is unknown."))
         return
-    offset = max(abs(installation.clock_skew - other) for other in others)
+    offset = max(abs(installation.clock_skew - skew) for skew in member_skews)
     if offset < SKEW_WARNING_SECONDS:
         yield PreflightFinding(Severity.OK, _("The clock is in sync with the members"))
         return

@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from functools import partial
+from typing import NamedTuple
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.command import Command, Result
@@ -42,6 +43,11 @@ from nasclustergui.subsystems.etcd.node_roles.settings import choose_listen_host
 from nasclustergui.subsystems.etcd.store import Store
 
 _PLACEHOLDER_PATH = "/nonexistent"  # passed to the script when there is no file to read
+
+
+class _Template(NamedTuple):
+    member: Member
+    installation: EtcdInstallation
 
 
 def read_candidate(
@@ -80,9 +86,9 @@ def member_of_node(state: EtcdState, node: str, peer_host: str = "") -> Member |
 
 def stage_of(member: Member | None) -> PromotionStage:
     if member is None:
-        return PromotionStage.OUTSIDE
+        return PromotionStage.NOT_MEMBER
     if not member.name:
-        return PromotionStage.ANNOUNCED  # added to the member list, but never started
+        return PromotionStage.UNSTARTED  # added to the member list, but never started
     return PromotionStage.LEARNER if member.learner else PromotionStage.VOTER
 
 
@@ -90,19 +96,19 @@ def _draft_candidate(
     store: Store, node: str, state: EtcdState, installations: Mapping[str, EtcdInstallation | str], host: str
 ) -> PromotionCandidate:
     """Build the candidate with its stage and, if they can be derived, its future settings."""
-    installation = installations[node]
+    installation_or_error = installations[node]
     member = member_of_node(state, node)
-    known = installation if isinstance(installation, EtcdInstallation) else None
+    installation = installation_or_error if isinstance(installation_or_error, EtcdInstallation) else None
     settings: dict[str, str] = {}
     template = _find_template(node, state, installations)
-    if known is not None and template is not None:
+    if installation is not None and template is not None:
         template_member, template_installation = template
-        reference = next(iter(hosts_of(",".join(template_member.peer_urls))), "")
+        template_host = next(iter(hosts_of(",".join(template_member.peer_urls))), "")
         host = host or choose_listen_host(
-            template_host=reference,
+            template_host=template_host,
             template_name=template_member.name,
             name=node,
-            addresses=known.addresses,
+            addresses=installation.addresses,
             profile_host=store.nodes[node].host,
         )
         member = member or (member_of_node(state, node, host) if host else None)
@@ -113,26 +119,27 @@ def _draft_candidate(
     peer_url = settings.get("ETCD_INITIAL_ADVERTISE_PEER_URLS", "").split(",")[0]
     client_url = settings.get("ETCD_ADVERTISE_CLIENT_URLS", "").split(",")[0]
     stage = stage_of(member)
-    template_node = template[0].node if template is not None else ""
-    candidate = PromotionCandidate(
+    template_node = template.member.node if template is not None else ""
+    return PromotionCandidate(
         node=node,
         state=state,
         member=member,
         stage=stage,
-        installation=known,
+        installation=installation,
         host=host,
         settings=settings,
         peer_url=peer_url,
         client_url=client_url,
         key_pairs=etcd_settings.key_pairs(settings),
+        installations=installations,
+        template_node=template_node,
     )
-    return replace(candidate, installations=installations, template_node=template_node)
 
 
 def _derive_settings(
     template: Mapping[str, str], node: str, host: str, state: EtcdState, member: Member | None
 ) -> dict[str, str]:
-    settings = derive_settings(template, node, host, ())
+    settings = derive_settings(template, node, host, initial_cluster=())
     urls = settings["ETCD_INITIAL_ADVERTISE_PEER_URLS"].split(",")
     others = [other_member for other_member in state.members if other_member is not member]
     try:
@@ -144,7 +151,7 @@ def _derive_settings(
 
 def _find_template(
     node: str, state: EtcdState, installations: Mapping[str, EtcdInstallation | str]
-) -> tuple[Member, EtcdInstallation] | None:
+) -> _Template | None:
     """Return a voting member whose settings are known, preferring the leader."""
     order = sorted(
         (member for member in state.members if not member.learner and member.node != node), key=lambda m: not m.leader
@@ -152,7 +159,7 @@ def _find_template(
     for member in order:
         installation = installations.get(member.node)
         if isinstance(installation, EtcdInstallation) and installation.settings:
-            return member, installation
+            return _Template(member, installation)
     return None
 
 
@@ -169,7 +176,7 @@ def _check_network_and_certificates(
         *etcd_settings.ca_files(template_installation.settings),
     )
     tasks["template_files"] = _command_task(
-        store, draft.template_node, probe.files_command(paths or (_PLACEHOLDER_PATH,), ())
+        store, draft.template_node, probe.files_command(paths or (_PLACEHOLDER_PATH,), keys=())
     )
     answers = gather(tasks, job)
     results = {name: answer for name, answer in answers.items() if not isinstance(answer, NasError)}
@@ -178,7 +185,11 @@ def _check_network_and_certificates(
     ports = dict.fromkeys(_ports(draft), "")
     if "listen" in results:
         ports |= probe.parse_listen(results["listen"])
-    reached = {n.removeprefix("from "): probe.parse_connect(r) for n, r in results.items() if n.startswith("from ")}
+    reached = {
+        task.removeprefix("from "): probe.parse_connect(result)
+        for task, result in results.items()
+        if task.startswith("from ")
+    }
     tried = {node: errors for node, errors in reached.items() if errors} if "listen" in results else {}
     missing = [path for path in etcd_settings.other_files(draft.settings) if path not in node_files.contents]
     candidate = _with_findings(replace(draft, port_errors=ports, reachability=tried, missing_files=missing))
@@ -222,7 +233,7 @@ def assess_promotion(state: EtcdState, node: str, member: Member | None) -> Quor
     if member is not None and not member.learner:
         return None
     others = tuple(other_member for other_member in state.members if other_member is not member)
-    new = replace(member, healthy=True) if member else Member(0, node, node, healthy=True, learner=True)
+    new = replace(member, healthy=True) if member else Member(id=0, name=node, node=node, healthy=True, learner=True)
     return assess_promote((*others, new), new)
 
 
@@ -233,9 +244,9 @@ def _by_severity(findings: Sequence[PreflightFinding]) -> tuple[PreflightFinding
 def _ports(draft: PromotionCandidate) -> tuple[int, int]:
     """Return the peer port and the client port."""
     settings = draft.settings
-    return etcd_settings.port_of(settings, "LISTEN_PEER_URLS", 2380), etcd_settings.port_of(
-        settings, "LISTEN_CLIENT_URLS", 2379
-    )
+    peer_port = etcd_settings.port_of(settings, "LISTEN_PEER_URLS", default=2380)
+    client_port = etcd_settings.port_of(settings, "LISTEN_CLIENT_URLS", default=2379)
+    return peer_port, client_port
 
 
 def _node_files_command(draft: PromotionCandidate) -> Command:
@@ -248,31 +259,34 @@ def _node_files_command(draft: PromotionCandidate) -> Command:
 def _port_tasks(store: Store, draft: PromotionCandidate) -> dict[str, Callable[[Job], Result]]:
     """Return the tasks that test connections from the members to the node's ports, and in the other direction."""
     ports = _ports(draft)
-    free = draft.installation is not None and not any(port in draft.installation.listening_ports for port in ports)
+    ports_are_free = draft.installation is not None and not any(
+        port in draft.installation.listening_ports for port in ports
+    )
     if (
-        draft.stage not in (PromotionStage.OUTSIDE, PromotionStage.ANNOUNCED)
+        draft.stage not in (PromotionStage.NOT_MEMBER, PromotionStage.UNSTARTED)
         or draft.installation is None
         or not draft.installation.has_perl
     ):
         return {}
     others = [member for member in draft.state.members if member is not draft.member and member.healthy]
     tasks: dict[str, Callable[[Job], Result]] = {}
-    testers = [
+    probing_nodes = [
         member.node
         for member in others
         if isinstance(installation := draft.installations.get(member.node), EtcdInstallation) and installation.has_perl
     ]
     # A leftover etcd either answers the members itself or, like the package's default, listens only on localhost.
-    if draft.host and (free or draft.installation.running):
-        tasks["listen"] = _command_task(store, draft.node, probe.listen_command(draft.host, ports, len(testers)))
+    if draft.host and (ports_are_free or draft.installation.running):
+        tasks["listen"] = _command_task(store, draft.node, probe.listen_command(draft.host, ports, len(probing_nodes)))
         node_targets = [Endpoint(draft.host, port, tls=False).target for port in ports]
         tasks |= {
-            f"from {tester}": _command_task(store, tester, probe.connect_command(node_targets)) for tester in testers
+            f"from {source}": _command_task(store, source, probe.connect_command(node_targets))
+            for source in probing_nodes
         }
     if targets := [
         parse_endpoint(url).target for member in others for url in (*member.peer_urls[:1], *member.client_urls[:1])
     ]:
-        tasks[f"from {draft.node}"] = _command_task(store, draft.node, probe.connect_command(targets, 1.0))
+        tasks[f"from {draft.node}"] = _command_task(store, draft.node, probe.connect_command(targets, seconds=1.0))
     return tasks
 
 

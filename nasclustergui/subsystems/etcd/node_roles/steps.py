@@ -63,7 +63,7 @@ def stop_etcd(node: str) -> Step:
     check = "roles.no_voter"
     args = {"node": node}
     stop_step = etcd_step(
-        title, command, undo_text=_("Reversible"), undo=None, risk=Risk.CAUTION, check=check, args=args, node=node
+        title, command, undo_text=_("Reversible"), risk=Risk.CAUTION, check=check, args=args, node=node
     )
     return stop_step.verified_by(
         command_succeeds(_("etcd is stopped and does not start at boot"), _shell(_IS_DISABLED_SCRIPT, ETCD_UNIT))
@@ -181,7 +181,6 @@ def remove_member(member: Member, state: EtcdState, risk: Risk) -> Step:
         title=title.format(node=member.label),
         command=command,
         undo_text=undo_text,
-        undo=None,
         risk=risk,
         check=check,
         args=args,

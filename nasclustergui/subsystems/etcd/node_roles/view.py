@@ -51,8 +51,10 @@ class NodeRolesFlow(Flow):
     def run_action(self, action: str) -> bool:
         """Handle "roles.promote:NODE" and "roles.demote:NODE". Return False for other actions."""
         verb, _colon, node = action.partition(":")
-        if verb in (PROMOTE_ACTION, DEMOTE_ACTION):
-            (self.promote if verb == PROMOTE_ACTION else self.demote)(node)
+        if verb == PROMOTE_ACTION:
+            self.promote(node)
+        elif verb == DEMOTE_ACTION:
+            self.demote(node)
         return verb in (PROMOTE_ACTION, DEMOTE_ACTION)
 
     def promote(self, node: str) -> PromoteDialog:

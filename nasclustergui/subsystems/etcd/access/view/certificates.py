@@ -26,7 +26,9 @@ REFRESH_INTERVAL = 300.0  # seconds; certificates rarely change
 class CertificatesPane(TablePane):
     def __init__(self, reader: EtcdReader) -> None:
         empty = ("shield", _("No certificates read yet"), _("The certificates are being read from the endpoints."))
-        super().__init__(reader, build_table(_("etcd certificates"), rows.certificate_columns(0.0), flat=True), empty)
+        super().__init__(
+            reader, build_table(_("etcd certificates"), rows.certificate_columns(now=0.0), flat=True), empty
+        )
         self.tls: TlsState | None = None
         self._tls_error: NasError | None = None
         self._tls_read_at = 0.0

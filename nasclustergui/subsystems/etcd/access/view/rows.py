@@ -63,7 +63,9 @@ def role_columns(access: AccessState) -> list[Column[RoleRow]]:
         return Cell(_("do everything, including etcd administration") if entry.role == ROOT else summary, role="text2")
 
     def users(entry: RoleRow) -> str | Cell | None:
-        return ", ".join(access.users_of(entry.role)) or None if entry.permission is None else Cell()
+        if entry.permission is not None:
+            return Cell()
+        return ", ".join(access.users_of(entry.role)) or None
 
     return [
         Column(_("Role"), name, width=STRETCH),
@@ -74,8 +76,8 @@ def role_columns(access: AccessState) -> list[Column[RoleRow]]:
 
 def role_rows(access: AccessState, *, stale: bool = False) -> list[Row]:
     def key(entry: RoleRow) -> str:
-        allowed = entry.permission
-        return entry.role if allowed is None else f"{entry.role}\0{allowed.key!r}\0{allowed.end!r}"
+        permission = entry.permission
+        return entry.role if permission is None else f"{entry.role}\0{permission.key!r}\0{permission.end!r}"
 
     roles = [RoleRow(role.name) for role in access.roles]
     return build_rows(
@@ -95,12 +97,18 @@ def _permission_rows(access: AccessState, entry: RoleRow) -> list[RoleRow]:
 # ---- Certificates
 
 
+class CertificateStatus(NamedTuple):
+    state: str
+    label: str
+    explanation: str = ""
+
+
 class CertificateRow(NamedTuple):
-    """A row for an endpoint or a file of the profile. `status` is (state, label, explanation)."""
+    """A row for an endpoint or a file of the profile."""
 
     key: str
     name_cell: Cell
-    status: tuple[str, str, str]
+    status: CertificateStatus
     certificate: Certificate | None
     client_certificate: str | None = None
 
@@ -129,7 +137,7 @@ def certificate_columns(now: float, *, stale: bool = False) -> list[Column[Certi
         Column(_("Location"), lambda entry: entry.name_cell, width=280),
         Column(
             _("Status"),
-            lambda entry: ("stale" if stale else entry.status[0], entry.status[1]),
+            lambda entry: (DisplayState.STALE if stale else entry.status.state, entry.status.label),
             ColumnKind.STATE,
             width=state_column_width(labels),
         ),
@@ -150,7 +158,7 @@ def certificate_columns(now: float, *, stale: bool = False) -> list[Column[Certi
         ),
         Column(_("Days left"), days, ColumnKind.COUNT, width=88, tip=tip),
         Column(_("Client certificate"), lambda entry: entry.client_certificate, width=132),
-        Column(_("Details"), lambda entry: entry.status[2], width=STRETCH),
+        Column(_("Details"), lambda entry: entry.status.explanation, width=STRETCH),
     ]
 
 
@@ -170,25 +178,29 @@ def node_file_rows(inventory: CertificateInventory, *, stale: bool = False) -> l
     for file in inventory.files:
         if not file.node:
             continue
-        status: tuple[str, str] = (DisplayState.CRITICAL, _("Not readable"))
+        status = CertificateStatus(DisplayState.CRITICAL, _("Not readable"), file.path)
         if file.certificate is not None:
-            status = _validity_status(file.certificate, now)[:2]
-        head = Cell(file.node, CellKind.NAME, "file-text", file.use.label, tip=file.path)
-        shown.append(CertificateRow(f"{file.node}:{file.path}", head, (*status, file.path), file.certificate))
+            status = _validity_status(file.certificate, now)._replace(explanation=file.path)
+        name_cell = Cell(file.node, CellKind.NAME, "file-text", file.use.label, tip=file.path)
+        shown.append(CertificateRow(f"{file.node}:{file.path}", name_cell, status, file.certificate))
     for node, error in inventory.errors.items():
-        head = Cell(node, CellKind.NAME, "file-text")
-        shown.append(CertificateRow(node, head, (DisplayState.UNKNOWN, _("Unknown"), error), None))
+        name_cell = Cell(node, CellKind.NAME, "file-text")
+        shown.append(
+            CertificateRow(
+                node, name_cell, CertificateStatus(DisplayState.UNKNOWN, _("Unknown"), error), certificate=None
+            )
+        )
     return build_rows(certificate_columns(now, stale=stale), shown, lambda entry: entry.key, stale)
 
 
 def _endpoint_row(endpoint: EndpointTls, names: Mapping[str, str], now: float) -> CertificateRow:
     node = names.get(parse_endpoint(endpoint.url).host, "")
-    head = Cell(node or endpoint.url, CellKind.NAME, "server", endpoint.url if node else "", strong=True)
+    name_cell = Cell(node or endpoint.url, CellKind.NAME, "server", endpoint.url if node else "", strong=True)
     requirement_texts = {True: _("required"), False: _("not required"), None: None}
     requirement = requirement_texts[False if endpoint.encrypted is False else endpoint.requires_client_cert]
     return CertificateRow(
         key=endpoint.url,
-        name_cell=head,
+        name_cell=name_cell,
         status=endpoint_status(endpoint, now),
         certificate=endpoint.certificate,
         client_certificate=requirement,
@@ -197,49 +209,50 @@ def _endpoint_row(endpoint: EndpointTls, names: Mapping[str, str], now: float) -
 
 def _file_row(file: ProfileCertificate, now: float) -> CertificateRow:
     title = _("The profile's CA file") if file.kind == "ca" else _("The profile's certificate")
-    state = "critical"
-    status_text = _("Not readable")
-    explanation = file.fault
+    status = CertificateStatus(DisplayState.CRITICAL, _("Not readable"), file.fault)
     if file.certificate is not None:
-        state, status_text, explanation = _validity_status(file.certificate, now)
-    head = Cell(title, CellKind.NAME, "file-text", tip=file.path)
-    return CertificateRow(file.path, head, (state, status_text, explanation or file.path), file.certificate)
+        status = _validity_status(file.certificate, now)
+    name_cell = Cell(title, CellKind.NAME, "file-text", tip=file.path)
+    return CertificateRow(
+        file.path, name_cell, status._replace(explanation=status.explanation or file.path), file.certificate
+    )
 
 
-def endpoint_status(endpoint: EndpointTls, now: float) -> tuple[str, str, str]:
-    """Return (state, label, explanation) for an endpoint."""
+def endpoint_status(endpoint: EndpointTls, now: float) -> CertificateStatus:
     if endpoint.encrypted is None:
-        return DisplayState.CRITICAL, _("Not responding"), endpoint.fault
+        return CertificateStatus(DisplayState.CRITICAL, _("Not responding"), endpoint.fault)
     if not endpoint.encrypted:
-        return (
+        return CertificateStatus(
             DisplayState.WARNING,
             _("Not encrypted"),
             _("Anyone who can sniff the network can read passwords and configuration."),
         )
     if endpoint.fault:
-        return DisplayState.CRITICAL, _("Not trusted"), endpoint.fault
+        return CertificateStatus(DisplayState.CRITICAL, _("Not trusted"), endpoint.fault)
     if endpoint.certificate is not None and expiry_severity(endpoint.certificate, now):
         return _validity_status(endpoint.certificate, now)
     if endpoint.requires_client_cert is False:
-        return (
+        return CertificateStatus(
             DisplayState.OK,
             _("Encrypted"),
             _("Clients need no certificate, so only user authentication protects etcd."),
         )
-    return DisplayState.OK, _("Encrypted"), ""
+    return CertificateStatus(DisplayState.OK, _("Encrypted"), "")
 
 
-def _validity_status(certificate: Certificate, now: float) -> tuple[str, str, str]:
+def _validity_status(certificate: Certificate, now: float) -> CertificateStatus:
     days = days_until_expiry(certificate, now)
     if days < 0:
-        return DisplayState.CRITICAL, _("Expired"), _("Clients that verify it can no longer connect.")
+        return CertificateStatus(
+            DisplayState.CRITICAL, _("Expired"), _("Clients that verify it can no longer connect.")
+        )
     if days <= EXPIRY_WARNING_DAYS:
         severity = expiry_severity(certificate, now)
-        return (
-            severity or "warn",
+        return CertificateStatus(
+            severity or DisplayState.WARNING,
             _("Expires soon"),
             _("Replace it before it expires, or clients can no longer connect."),
         )
     if certificate.not_before > now:
-        return DisplayState.CRITICAL, _("Not valid yet"), _("One of the clocks is wrong.")
-    return DisplayState.OK, _("Valid"), ""
+        return CertificateStatus(DisplayState.CRITICAL, _("Not valid yet"), _("One of the clocks is wrong."))
+    return CertificateStatus(DisplayState.OK, _("Valid"), "")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import partial
 
 from PySide6.QtCore import QSize
 from PySide6.QtWidgets import QLineEdit, QWidget
@@ -59,21 +60,21 @@ class AccessSection(EtcdSection):
         self.stack.show_loading(_("Waiting for etcd"))
 
     def _make_views(self) -> None:
-        no_access = AccessState(False)
+        empty_state = AccessState(auth_enabled=False)
         no_data_text = _("No data yet")
         self.add_button = tool_button(_("Add user…"), "user-plus", lambda: self._open_dialog(dialogs.AddUserDialog))
         self.grant_button = tool_button(
-            _("Grant role…"), "shield", lambda: self._open_for_user(dialogs.UserRoleDialog, True)
+            _("Grant role…"), "shield", lambda: self._open_for_user(partial(dialogs.UserRoleDialog, grant=True))
         )
         self.revoke_button = tool_button(
-            _("Revoke role…"), "shield-x", lambda: self._open_for_user(dialogs.UserRoleDialog, False)
+            _("Revoke role…"), "shield-x", lambda: self._open_for_user(partial(dialogs.UserRoleDialog, grant=False))
         )
         self.password_button = tool_button(
             _("Password…"), "key-round", lambda: self._open_for_user(dialogs.ChangePasswordDialog)
         )
         self.delete_button = tool_button(_("Delete…"), "trash-2", self.delete_user, "danger-quiet")
         self.user_buttons = (self.grant_button, self.revoke_button, self.password_button, self.delete_button)
-        tree = build_table(_("etcd users"), rows.user_columns(no_access), flat=True, severity_first=False)
+        tree = build_table(_("etcd users"), rows.user_columns(empty_state), flat=True, severity_first=False)
         self.users = TablePane(
             reader=self.reader,
             tree=tree,
@@ -85,7 +86,7 @@ class AccessSection(EtcdSection):
         )
         self.grant_permission_button = tool_button(_("Grant permission…"), "key", self.grant_permission)
         self.remove_button = tool_button(_("Revoke…"), "trash-2", self.remove_selected, "danger-quiet")
-        tree = build_table(_("etcd roles"), rows.role_columns(no_access), severity_first=False)
+        tree = build_table(_("etcd roles"), rows.role_columns(empty_state), severity_first=False)
         role_buttons = (self.grant_permission_button, self.remove_button)
         self.roles = TablePane(
             reader=self.reader,
@@ -233,15 +234,15 @@ class AccessSection(EtcdSection):
         if (selected := self.roles.selected_item(rows.RoleRow)) is not None and selected.permission is None:
             self._propose(plans.plan_delete_role, selected.role)
         elif selected is not None:
-            self._propose(plans.plan_revoke_permission, *selected)
+            self._propose(plans.plan_revoke_permission, selected.role, selected.permission)
 
     def delete_user(self) -> None:
         if (user := self.users.selected_item(EtcdUser)) is not None:
             self._propose(plans.plan_delete_user, user.name)
 
-    def _open_for_user(self, dialog_type: Callable[..., PlanProducingDialog], *args: object) -> None:
+    def _open_for_user(self, dialog_type: Callable[..., PlanProducingDialog]) -> None:
         if (user := self.users.selected_item(EtcdUser)) is not None:
-            self._open_dialog(dialog_type, user.name, *args)
+            self._open_dialog(dialog_type, user.name)
 
     def _open_dialog(
         self, dialog_type: Callable[..., PlanProducingDialog], *args: object, access: AccessState | None = None
@@ -327,18 +328,18 @@ class AccessHeader(QWidget):
         self.logout_button = button(_("Log out"), icon="log-out", small=True, on_click=section.log_out)
         self.toggle_button = button(_("Enable…"), icon="shield", small=True, on_click=section.toggle_auth)
         self.logout_button.hide()
-        top = row((self.login_label, 1), self.logout_button, self.login_button, gap=8)
-        bottom = row(self.badge, (self.auth_label, 1), self.toggle_button, gap=8)
-        self.setLayout(col(bottom, top, gap=8, margins=(16, 8, 12, 8)))
+        login_row = row((self.login_label, 1), self.logout_button, self.login_button, gap=8)
+        auth_row = row(self.badge, (self.auth_label, 1), self.toggle_button, gap=8)
+        self.setLayout(col(auth_row, login_row, gap=8, margins=(16, 8, 12, 8)))
 
     def show_access(self, access: AccessState, error: str = "") -> None:
         """Update the header. `error` is why the data could not be refreshed."""
         self.login_label.set_text(login_text(access))
-        state = "ok"
+        state = DisplayState.OK
         status_text = _("Authentication enabled")
         text = _("etcd requires a login and enforces role permissions.")
         if not access.auth_enabled:
-            state = "warn"
+            state = DisplayState.WARNING
             status_text = _("Authentication disabled")
             text = _("Anyone who can reach etcd can read and change every key.")
         self.badge.set_state(DisplayState.STALE if error else state, status_text)
@@ -358,15 +359,15 @@ def login_text(access: AccessState) -> str:
         return _("{admin} remains logged in, but etcd currently requires no login.").format(admin=access.admin_user)
     if not access.auth_enabled:
         return _("Not logged in: etcd requires no login.")
-    own = access.profile_user or _("nobody")
+    profile_user = access.profile_user or _("nobody")
     method = _("by certificate") if access.by_certificate else _("by password")
     if access.admin_user:
         text = _(
             "Logged in as {admin} for administration, until you log out or close the cluster. "
             "Keys are accessed as {user} ({method})."
         )
-        return text.format(admin=access.admin_user, user=own, method=method)
-    return _("The application logs in as {user} ({method}).").format(user=own, method=method)
+        return text.format(admin=access.admin_user, user=profile_user, method=method)
+    return _("The application logs in as {user} ({method}).").format(user=profile_user, method=method)
 
 
 def denied_text(access: AccessState) -> str:

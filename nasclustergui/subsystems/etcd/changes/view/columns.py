@@ -42,10 +42,10 @@ def version_columns(current: KeyVersion | None) -> list[Column[KeyVersion]]:
     def length(version: KeyVersion) -> Cell:
         return Cell(size(None if version.value is None else len(version.value)), CellKind.NUMBER, role="text2")
 
-    states = state_column_width([_("Created"), _("Changed"), _("Deleted")], _("now"))
+    kind_width = state_column_width([_("Created"), _("Changed"), _("Deleted")], _("now"))
     return [
         Column(_("Revision"), revision, width=88, sort_by=lambda version: version.revision),
-        Column(_("Change"), kind_cell, width=states),
+        Column(_("Change"), kind_cell, width=kind_width),
         Column(_("Value"), value, width=STRETCH),
         Column(_("Size"), length, ColumnKind.NUMBER, width=76),
     ]

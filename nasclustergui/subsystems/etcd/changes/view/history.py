@@ -47,7 +47,7 @@ class KeyHistoryView(EtcdSection):
         self.restore_button = tool_button(_("Restore this value…"), "undo-2", self.restore)
         columns = version_columns(None)
         self.tree = build_table(_("Key versions"), columns, flat=True, severity_first=False, multi_select=True)
-        self.tree.selectionModel().selectionChanged.connect(lambda *_both: self._show_detail())
+        self.tree.selectionModel().selectionChanged.connect(lambda *_selections: self._show_detail())
         self.diff = DiffView(with_title=True)
         show = tool_button(_("Show"), "history", self._on_key)
         leading = [self.key_edit, show, self.status_label, self.older_versions_button]
@@ -218,7 +218,7 @@ class CompareView(EtcdSection):
         self.history_button = tool_button(_("History…"), "history", self._on_history)
         columns = difference_columns()
         self.tree = build_table(_("Differences"), columns, flat=True, severity_first=False, multi_select=True)
-        self.tree.selectionModel().selectionChanged.connect(lambda *_both: self._show_detail())
+        self.tree.selectionModel().selectionChanged.connect(lambda *_selections: self._show_detail())
         self.tree.row_activated.connect(lambda _key: self._on_history())
         self.diff = DiffView(with_title=True)
         since = label(_("from revision"), "body", "text2")

@@ -56,7 +56,7 @@ class ChangeViews(QObject):
             self._show_tab("changes")
             self.live.watch_prefix(subject)
         elif verb == "compare":
-            self.show_comparison(to_bytes(subject), 0)
+            self.show_comparison(to_bytes(subject), revision=0)
         elif verb in _PREFIX_ACTIONS:
             self._show_tab("prefixes")
             self.prefixes.start_action(subject, verb)

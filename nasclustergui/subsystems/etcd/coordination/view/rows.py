@@ -38,16 +38,16 @@ class QueueEntry(NamedTuple):
 def queue_tree() -> Tree:
     """Create the lock table. Its rows are of three kinds, so it has no shared column definitions."""
     state = state_column_width((_("Held here"), _("Leader here"), _("Unknown"), _("Waiting")))
-    headers = [(_("Name"), -1), (_("Type"), 96), (_("Status"), state), (_("Waiting"), 80), (_("Value"), 200)]
+    headers = [(_("Name"), STRETCH), (_("Type"), 96), (_("Status"), state), (_("Waiting"), 80), (_("Value"), 200)]
     headers.append((_("Lease remaining"), 160))
     return Tree(headers, right_aligned=(3, 5), hide_below={1: 760, 4: 640}, name=_("Locks and elections"))
 
 
 def queue_rows(coordination: model.CoordinationState, holdings: Sequence[Holding]) -> list[Row]:
     """Return a row per lock and election, with its contenders as children. Lost holdings come first."""
-    ours = {holding.key for holding in holdings if holding.key}
+    held_keys = {holding.key for holding in holdings if holding.key}
     lost_rows = [_lost_row(holding) for holding in lost_holdings(coordination, holdings)]
-    return [*lost_rows, *(_queue_row(queue, ours) for queue in coordination.queues if queue.contenders)]
+    return [*lost_rows, *(_queue_row(queue, held_keys) for queue in coordination.queues if queue.contenders)]
 
 
 def lost_holdings(coordination: model.CoordinationState, holdings: Sequence[Holding]) -> list[Holding]:
@@ -82,41 +82,42 @@ def _lost_row(holding: Holding) -> Row:
     )
 
 
-def _queue_row(queue: model.ContenderQueue, ours: set[bytes]) -> Row:
+def _queue_row(queue: model.ContenderQueue, held_keys: set[bytes]) -> Row:
     owner = queue.contenders[0]
-    own = owner.key in ours
+    held_here = owner.key in held_keys
     name = Cell(queue.name, CellKind.NAME, "crown" if queue.is_election else "lock", strong=True)
     kind = Cell(_("Election") if queue.is_election else _("Lock"))
-    text = _("Held here") if own else _("Held")
+    text = _("Held here") if held_here else _("Held")
     if queue.is_election:
-        text = _("Leader here") if own else _("Has leader")
+        text = _("Leader here") if held_here else _("Has leader")
     detail_cells = (_dash_cell(CellKind.NUMBER), _dash_cell(), _dash_cell(CellKind.NUMBER))
     if not queue.error:
         waiting = Cell(count(len(queue.contenders) - 1), CellKind.NUMBER)
         detail_cells = (waiting, Cell(printable(owner.value) or DASH), _ttl_cell(owner))
     children = tuple(
-        _contender_row(queue, n, contender, contender.key in ours) for n, contender in enumerate(queue.contenders)
+        _contender_row(queue, position, contender, contender.key in held_keys)
+        for position, contender in enumerate(queue.contenders)
     )
-    queue_entry = None if queue.error else QueueEntry(queue, owner, own)
+    queue_entry = None if queue.error else QueueEntry(queue, owner, held_here)
     return Row(
         f"queue:{queue.name}", (name, kind, _queue_state_cell(queue, text), *detail_cells), children, data=queue_entry
     )
 
 
-def _queue_state_cell(queue: model.ContenderQueue, text: str, state: str = "ok") -> Cell:
+def _queue_state_cell(queue: model.ContenderQueue, text: str, state: str = DisplayState.OK) -> Cell:
     if queue.error:
         return Cell(_("Unknown"), CellKind.STATE, state=DisplayState.UNKNOWN, tip=queue.error)
     return Cell(text, CellKind.STATE, state=state)
 
 
-def _contender_row(queue: model.ContenderQueue, n: int, contender: model.Contender, own: bool) -> Row:
-    name = Cell(f"{contender.lease:x}", CellKind.NAME, "user", _("this window") if own else "")
+def _contender_row(queue: model.ContenderQueue, position: int, contender: model.Contender, held_here: bool) -> Row:
+    name = Cell(f"{contender.lease:x}", CellKind.NAME, "user", _("this window") if held_here else "")
     state = _queue_state_cell(queue, _("Leader") if queue.is_election else _("Holder"))
-    if n:
-        state = _queue_state_cell(queue, _("Waiting"), "wait")
+    if position:
+        state = _queue_state_cell(queue, _("Waiting"), DisplayState.WAITING)
     cells = (name, Cell(), state, Cell(), Cell(printable(contender.value)), _ttl_cell(contender))
-    queue_entry = None if queue.error else QueueEntry(queue, contender, own)
-    return Row(f"place:{printable(contender.key)}", cells, data=queue_entry, sort=(f"{n:06}",))
+    queue_entry = None if queue.error else QueueEntry(queue, contender, held_here)
+    return Row(f"place:{printable(contender.key)}", cells, data=queue_entry, sort=(f"{position:06}",))
 
 
 # ---- Leases
@@ -124,13 +125,15 @@ def _contender_row(queue: model.ContenderQueue, n: int, contender: model.Contend
 
 def lease_columns(holdings: Sequence[Holding] = ()) -> list[Column[LeaseInfo]]:
     """Return the lease columns, marking the leases that this window renews."""
-    ours = {holding.lease for holding in holdings if not holding.lost}
-    kept = Cell(_("By this window"), CellKind.STATE, state=DisplayState.OK)
-    others = Cell(_("By its owner"), role="text2")
+    held_leases = {holding.lease for holding in holdings if not holding.lost}
+    renewed_here = Cell(_("By this window"), CellKind.STATE, state=DisplayState.OK)
+    renewed_by_owner = Cell(_("By its owner"), role="text2")
     return [
         Column(_("Lease"), lambda lease: f"{lease.id:x}", ColumnKind.NAME, width=300, icon="hourglass", strong=_always),
         Column(
-            _("Renewed"), lambda lease: kept if lease.id in ours else others, width=state_column_width((kept.text,))
+            _("Renewed"),
+            lambda lease: renewed_here if lease.id in held_leases else renewed_by_owner,
+            width=state_column_width((renewed_here.text,)),
         ),
         Column(_("Remaining"), _ttl_cell, ColumnKind.NUMBER, width=160, sort_by=lambda lease: lease.remaining_ttl),
         Column(_("Keys"), lambda lease: len(lease.keys), ColumnKind.COUNT, width=72),
@@ -232,11 +235,11 @@ def heartbeat_rows(
 
 def _heartbeat_state_cell(entry: HeartbeatRow, heartbeats_in_use: bool, stale: bool) -> Cell:
     heartbeat, age = entry
-    state = "ok"
+    state = DisplayState.OK
     text = _("Alive")
     tip = ""
     if age is None:
-        state = "warn" if heartbeats_in_use else "unknown"
+        state = DisplayState.WARNING if heartbeats_in_use else DisplayState.UNKNOWN
         text = _("Not registered")
         tip = (
             _("Its lease has expired, or no heartbeat service is running on it.")
@@ -244,17 +247,17 @@ def _heartbeat_state_cell(entry: HeartbeatRow, heartbeats_in_use: bool, stale: b
             else _("No node of this cluster sends heartbeats.")
         )
     elif stale:
-        state = "stale"
+        state = DisplayState.STALE
         text = _("Not read")
     elif not heartbeat.lease:
-        state = "unknown"
+        state = DisplayState.UNKNOWN
         text = _("No lease")
         tip = _(
             "These keys were written without a lease. They remain when the node fails, so they do not show "
             "that it is online."
         )
     elif heartbeat.granted_ttl and age.unchanged_for > heartbeat.granted_ttl:
-        state = "warn"
+        state = DisplayState.WARNING
         text = _("Late")
         tip = _("Its lease is renewed, but its heartbeat has not changed for {time}.")
         tip = tip.format(time=duration(age.unchanged_for))
@@ -286,11 +289,10 @@ def clock_offset_text(clock_offset: float | None) -> str:
     """Format a node's clock offset: "in sync", "+12 s" or "−1 h 0 min"."""
     if clock_offset is None:
         return DASH
-    return (
-        _("in sync")
-        if abs(clock_offset) <= MAX_CLOCK_OFFSET
-        else f"{'+' if clock_offset > 0 else '−'}{duration(round(abs(clock_offset)))}"
-    )
+    if abs(clock_offset) <= MAX_CLOCK_OFFSET:
+        return _("in sync")
+    sign = "+" if clock_offset > 0 else "−"
+    return sign + duration(round(abs(clock_offset)))
 
 
 # ---- Services
@@ -299,7 +301,7 @@ def clock_offset_text(clock_offset: float | None) -> str:
 def service_columns() -> list[Column[model.ServiceRegistration]]:
     def other_fields(service: model.ServiceRegistration) -> str | None:
         shown = ("", "replicas", "version")
-        return ", ".join(f"{k} = {v}" for k, v in service.fields.items() if k not in shown) or None
+        return ", ".join(f"{name} = {value}" for name, value in service.fields.items() if name not in shown) or None
 
     while_up = Cell(_("While running"), role="text2")
     permanent = Cell(_("Permanently"), role="text2")

@@ -53,8 +53,8 @@ class CoordinationSection(EtcdSection):
         self._make_views()
         self._holdings_label = Label("", "caption", "text2", wrap=True)
         self._holdings_label.hide()
-        held = row((self._holdings_label, 1), margins=(16, 4, 16, 0))
-        self.stack = ContentStack(box(col((self._switcher, 1), held, gap=0)), _("Reading etcd…"))
+        holdings_row = row((self._holdings_label, 1), margins=(16, 4, 16, 0))
+        self.stack = ContentStack(box(col((self._switcher, 1), holdings_row, gap=0)), _("Reading etcd…"))
         self.setLayout(col(self.lock_status, Separator(), (self.stack, 1), gap=0))
         self.reading = self.add_query(read_with_holdings, self._show, self.stack, REFRESH_INTERVAL_MS)
         reader.lock_changed.connect(lambda: self.lock_status.set_view(reader.lock_status))
@@ -130,25 +130,27 @@ class CoordinationSection(EtcdSection):
     def _show(self) -> None:
         if self.reading.value is None:
             return
-        self.coordination, self.holdings = coordination, held = self.reading.value
+        coordination, holdings = self.reading.value
+        self.coordination = coordination
+        self.holdings = holdings
         if self.reading.error is not None:
             self._show_heartbeats(coordination, stale=True)
             return
         self._tracker.update(coordination.heartbeats, monotonic_time(), wall_time())
         self.stack.show_content()
-        self.queues.show_rows(rows.queue_rows(coordination, held), _error_text(coordination.leases_error))
+        self.queues.show_rows(rows.queue_rows(coordination, holdings), _error_text(coordination.leases_error))
         notes = [partial_leases_text()] if coordination.is_partial else []
         if unlisted := coordination.omitted_lease_count:
             text = ngettext("{n} more lease is not shown.", "{n} more leases are not shown.", unlisted)
             notes.append(text.format(n=unlisted))
         self.leases.show_rows(
-            rows.lease_rows(coordination, held), _error_text(coordination.leases_error) or " ".join(notes)
+            rows.lease_rows(coordination, holdings), _error_text(coordination.leases_error) or " ".join(notes)
         )
         self._show_heartbeats(coordination)
         services = build_rows(rows.service_columns(), coordination.services, lambda service: f"service:{service.name}")
         self.services.show_rows(services, _error_text(coordination.services_error))
-        lost = rows.lost_holdings(coordination, held)
-        text = rows.holdings_text([holding for holding in held if holding not in lost])
+        lost = rows.lost_holdings(coordination, holdings)
+        text = rows.holdings_text([holding for holding in holdings if holding not in lost])
         self._holdings_label.set_text(text)
         self._holdings_label.setVisible(bool(text))
         for holding in lost:
@@ -160,10 +162,10 @@ class CoordinationSection(EtcdSection):
 
     def _show_heartbeats(self, coordination: CoordinationState, *, stale: bool = False) -> None:
         now = monotonic_time()
-        unix = wall_time()
+        unix_time = wall_time()
         expected = [node.name for node in self.reader.profile.nodes]
         shown = rows.heartbeat_rows(
-            coordination, lambda beat: self._tracker.age(beat, now, unix), expected, stale=stale
+            coordination, lambda heartbeat: self._tracker.age(heartbeat, now, unix_time), expected, stale=stale
         )
         self.heartbeats.show_rows(shown, _error_text(coordination.heartbeats_error))
 
@@ -173,16 +175,13 @@ class CoordinationSection(EtcdSection):
         entry = self.queues.selected_item(rows.QueueEntry)
         lease = self.leases.selected_item(LeaseInfo)
         self.release_button.set_enabled(entry is not None, _("Select a lock or an election."))
-        if entry is not None:
-            ours, others = (
-                (_("Resign…"), _("Force resignation…"))
-                if entry.queue.is_election
-                else (_("Release…"), _("Force release…"))
-            )
-            self.release_button.set_text(ours if entry.held_here else others)
+        if entry is not None and entry.queue.is_election:
+            self.release_button.set_text(_("Resign…") if entry.held_here else _("Force resignation…"))
+        elif entry is not None:
+            self.release_button.set_text(_("Release…") if entry.held_here else _("Force release…"))
         blocker = "" if lease is not None else _("Select a lease.")
         self.revoke_button.set_enabled(not blocker, blocker)
-        if lease is not None and any(held.lease == lease.id for held in self.holdings):
+        if lease is not None and any(holding.lease == lease.id for holding in self.holdings):
             blocker = _("This window already keeps it alive.")
         self.keep_button.set_enabled(not blocker, blocker)
 
@@ -201,7 +200,7 @@ class CoordinationSection(EtcdSection):
 
     def _revoke(self) -> None:
         if (lease := self.leases.selected_item(LeaseInfo)) is not None:
-            ours = any(held.lease == lease.id and held.kind is not HoldingKind.LEASE for held in self.holdings)
+            ours = any(holding.lease == lease.id and holding.kind is not HoldingKind.LEASE for holding in self.holdings)
             self.propose(lambda: plans.plan_revoke_lease(self.reader.cluster, lease, ours=ours))
 
 

@@ -11,6 +11,7 @@ from nasclustergui.subsystems.etcd.members.plans import is_worth_defragmenting, 
 from nasclustergui.subsystems.etcd.model import EtcdState, Member, hidden_info_text, login_hint
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row, natural_sort_key
 from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind, build_rows
+from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.parts import state_column_width
 
 MAX_NORMAL_LAG = 1000  # Raft log entries; a small lag is normal during writes
@@ -30,12 +31,12 @@ def member_columns(state: EtcdState, *, stale: bool = False) -> list[Column[Memb
     labels = (_("Never started"), _("Not responding"), _("Inconsistent"), _("Follower"), _("Learner"), _("Lagging"))
 
     def name(member: Member) -> Cell:
-        own = member.name if member.name != member.label else ""
-        return Cell(member.label, CellKind.NAME, "crown" if member.leader else "server", own, strong=True)
+        member_name = member.name if member.name != member.label else ""
+        return Cell(member.label, CellKind.NAME, "crown" if member.leader else "server", member_name, strong=True)
 
     def status_cell(member: Member) -> tuple[str, str]:
         status = member_status(member, state)
-        return "stale" if stale else status.state, status.label
+        return DisplayState.STALE if stale else status.state, status.label
 
     def unused(member: Member) -> float | None:
         free = reclaimable_bytes(member)
@@ -74,37 +75,43 @@ def member_status(member: Member, state: EtcdState) -> MemberDisplayStatus:
     alarms = {alarm.kind for alarm in state.alarms if alarm.member == member.label}
     if not member.name:
         return MemberDisplayStatus(
-            "warn", _("Never started"), _("The member was added, but its etcd never started. Start it or remove it.")
+            DisplayState.WARNING,
+            _("Never started"),
+            _("The member was added, but its etcd never started. Start it or remove it."),
         )
     if not member.healthy:
         reason = (member.error[:1].upper() + member.error[1:]).rstrip(".")
-        return MemberDisplayStatus("critical", _("Not responding"), _("{reason}.").format(reason=reason))
+        return MemberDisplayStatus(DisplayState.CRITICAL, _("Not responding"), _("{reason}.").format(reason=reason))
     if "CORRUPT" in alarms:
         text = _("Its data differs from the other members. Recover it to copy the data from the leader.")
-        return MemberDisplayStatus("critical", _("Inconsistent"), text)
+        return MemberDisplayStatus(DisplayState.CRITICAL, _("Inconsistent"), text)
     if "NOSPACE" in alarms:
         return MemberDisplayStatus(
-            "critical", _("Full"), _("Its database has reached the quota, so etcd rejects writes.")
+            DisplayState.CRITICAL, _("Full"), _("Its database has reached the quota, so etcd rejects writes.")
         )
     if not state.has_leader:
         return MemberDisplayStatus(
-            "critical", _("No leader"), _("It is running, but cannot accept writes without quorum.")
+            DisplayState.CRITICAL, _("No leader"), _("It is running, but cannot accept writes without quorum.")
         )
     if member.hidden:
-        return MemberDisplayStatus("ok", _("Online"), _("Only root may see its status."))
+        return MemberDisplayStatus(DisplayState.OK, _("Online"), _("Only root may see its status."))
     lag = raft_lag(member, state.leader)
     if member.learner:
         text = _("It is catching up with the leader and does not vote yet.")
         if lag is not None and lag <= MAX_NORMAL_LAG:
             text = _("It has caught up and can be promoted.")
-        return MemberDisplayStatus("busy", _("Learner"), text)
+        return MemberDisplayStatus(DisplayState.BUSY, _("Learner"), text)
     if lag is not None and lag > MAX_NORMAL_LAG:
-        return MemberDisplayStatus("warn", _("Lagging"), _("{n} log entries behind the leader.").format(n=count(lag)))
+        return MemberDisplayStatus(
+            DisplayState.WARNING, _("Lagging"), _("{n} log entries behind the leader.").format(n=count(lag))
+        )
     if member.seconds is not None and member.seconds > SLOW_RESPONSE_SECONDS:
-        return MemberDisplayStatus("warn", _("Slow"), _("It responds slowly. Check its disk and network load."))
+        return MemberDisplayStatus(
+            DisplayState.WARNING, _("Slow"), _("It responds slowly. Check its disk and network load.")
+        )
     text = _("Defragmenting would free {size}.").format(size=size(reclaimable_bytes(member)))
     return MemberDisplayStatus(
-        "ok", _("Leader") if member.leader else _("Follower"), text if is_worth_defragmenting(member) else ""
+        DisplayState.OK, _("Leader") if member.leader else _("Follower"), text if is_worth_defragmenting(member) else ""
     )
 
 
@@ -140,28 +147,30 @@ class ProblemBanner(NamedTuple):
 
 def problem_banner(state: EtcdState, survivor: Member | None) -> ProblemBanner | None:
     """Return the banner for the most severe problem, or None. `survivor` is the member with the most recent data."""
-    kinds = {alarm.kind: alarm.member for alarm in state.alarms}
+    member_by_alarm = {alarm.kind: alarm.member for alarm in state.alarms}
     if not state.has_leader:
         return _no_leader_banner(state, survivor)
-    if "CORRUPT" in kinds:
+    if "CORRUPT" in member_by_alarm:
         text = _(
             "Nothing can be changed. Save a snapshot of another member, then recover {member}, which replaces its data."
         )
-        title = _("The data on {member} is inconsistent with the other members").format(member=kinds["CORRUPT"])
-        return ProblemBanner("critical", title, text.format(member=kinds["CORRUPT"]))
-    if "NOSPACE" in kinds:
+        title = _("The data on {member} is inconsistent with the other members").format(
+            member=member_by_alarm["CORRUPT"]
+        )
+        return ProblemBanner(DisplayState.CRITICAL, title, text.format(member=member_by_alarm["CORRUPT"]))
+    if "NOSPACE" in member_by_alarm:
         text = _(
             "The configuration cannot be changed and nodes cannot register. "
             "Freeing up space discards the history but no keys."
         )
-        return ProblemBanner("critical", _("The etcd database is full"), text, offer_free_space=True)
+        return ProblemBanner(DisplayState.CRITICAL, _("The etcd database is full"), text, offer_free_space=True)
     quorum = state.quorum
     offline = [m.label for m in state.members if not m.healthy and not m.learner]
     if offline and quorum.spare_voters < 1:
         text = _("Start {members}, or recover it if its data is lost.").format(members=", ".join(offline))
-        return ProblemBanner("warn", _("One more failure would block all writes to etcd"), text)
+        return ProblemBanner(DisplayState.WARNING, _("One more failure would block all writes to etcd"), text)
     hidden = hidden_info_text(state)
-    return ProblemBanner("info", hidden, login_hint(), offer_login=True) if hidden else None
+    return ProblemBanner(DisplayState.INFO, hidden, login_hint(), offer_login=True) if hidden else None
 
 
 def _no_leader_banner(state: EtcdState, survivor: Member | None) -> ProblemBanner:
@@ -174,10 +183,10 @@ def _no_leader_banner(state: EtcdState, survivor: Member | None) -> ProblemBanne
     offline = ", ".join(m.label for m in state.members if not m.healthy and not m.learner)
     if quorum.has_quorum:
         text = _("Enough members are running, but they cannot reach each other. Check port 2380 between them.")
-        return ProblemBanner("critical", title, text)
+        return ProblemBanner(DisplayState.CRITICAL, title, text)
     text = _("etcd rejects writes; files remain accessible. Start {members}.").format(members=offline)
     if survivor is not None:
         text += " " + _("Only if they are permanently lost, force a new cluster from {member}.").format(
             member=survivor.label
         )
-    return ProblemBanner("critical", title, text)
+    return ProblemBanner(DisplayState.CRITICAL, title, text)

@@ -184,7 +184,9 @@ class MembersSection(EtcdSection):
     def selected_member(self) -> Member | None:
         key = self.tree.current_key()
         state = self.view.state
-        return next((m for m in state.members if f"{m.id:x}" == key), None) if state is not None else None
+        return (
+            next((member for member in state.members if f"{member.id:x}" == key), None) if state is not None else None
+        )
 
     # ---- Actions
 
@@ -261,16 +263,18 @@ class MemberCard(DetailsPane):
             self.make_leader_button.set_enabled(False, _("Select an online follower."))
 
     def _update_buttons(self, member: Member, state: EtcdState, disabled_reason: str) -> None:
-        no_leader_now = not state.has_leader and bool(state.members)
-        is_critical = member_status(member, state).state == "critical"
-        is_out_of_space = member.healthy and any(a.kind == "NOSPACE" and a.member == member.label for a in state.alarms)
+        is_leaderless = not state.has_leader and bool(state.members)
+        is_critical = member_status(member, state).state == DisplayState.CRITICAL
+        is_out_of_space = member.healthy and any(
+            alarm.kind == "NOSPACE" and alarm.member == member.label for alarm in state.alarms
+        )
         applicable = {
-            self.make_leader_button: member.healthy and not member.leader and not member.learner and not no_leader_now,
+            self.make_leader_button: member.healthy and not member.leader and not member.learner and not is_leaderless,
             self.promote_button: member.learner and bool(member.name),
-            self.defragment_button: member.healthy and not no_leader_now,
-            self.recover_button: bool(member.node) and is_critical and not no_leader_now and not is_out_of_space,
-            self.force_button: no_leader_now and member.healthy and not member.learner,
-            self.remove_button: not no_leader_now,
+            self.defragment_button: member.healthy and not is_leaderless,
+            self.recover_button: bool(member.node) and is_critical and not is_leaderless and not is_out_of_space,
+            self.force_button: is_leaderless and member.healthy and not member.learner,
+            self.remove_button: not is_leaderless,
         }
         self.set_applicable(tuple(widget for widget, applies in applicable.items() if applies))
         reasons = {
