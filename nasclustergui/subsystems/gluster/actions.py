@@ -80,54 +80,57 @@ def disabled_reasons(volume: Volume, state: GlusterState, unreadable: str = "") 
     started = volume.status is VolumeStatus.STARTED
     task = volume.active_task
     unreplicated = volume.type is VolumeType.DISTRIBUTE
-    stopped = "" if started else _("The volume is stopped.")
-    busy = ""
+    stopped_reason = "" if started else _("The volume is stopped.")
+    task_reason = ""
     if task is not None:
         removal = task.kind is TaskKind.REMOVE_BRICK
-        busy = _("Bricks are being removed from the volume.") if removal else _("A rebalance is running on the volume.")
-    rebalance = stopped or (
-        _("The volume has only one set, so there is nothing to rebalance.") if len(volume.sets) < 2 else busy
+        task_reason = (
+            _("Bricks are being removed from the volume.") if removal else _("A rebalance is running on the volume.")
+        )
+    rebalance_reason = stopped_reason or (
+        _("The volume has only one set, so there is nothing to rebalance.") if len(volume.sets) < 2 else task_reason
     )
     rebalancing = task is not None and task.kind is not TaskKind.REMOVE_BRICK
-    heal = stopped or (_("A distributed volume has no replicas to heal from.") if unreplicated else "")
-    replace = _("The volume has no redundancy. Add a brick, then remove the old one.") if unreplicated else ""
+    heal_reason = stopped_reason or (_("A distributed volume has no replicas to heal from.") if unreplicated else "")
+    replace_reason = _("The volume has no redundancy. Add a brick, then remove the old one.") if unreplicated else ""
     none_offline = all(brick.online is not False for brick in volume.bricks)
-    finish, retry, stop = removal_action_blockers(volume)
+    finish_reason, retry_reason, stop_reason = removal_action_blockers(volume)
     # Pending heals count, because a disk replacement may be in its heal stage.
     healthy = not volume.heal_pending and all(brick.online for brick in volume.bricks)
     return {
         VolumeAction.START: _("The volume is already started.") if started else "",
-        VolumeAction.STOP: stopped,
+        VolumeAction.STOP: stopped_reason,
         VolumeAction.DELETE: _delete_blocker(state),
-        VolumeAction.REBALANCE: rebalance,
-        VolumeAction.FIX_LAYOUT: rebalance,
-        VolumeAction.REBALANCE_STOP: stopped or ("" if rebalancing else _("No rebalance is running on the volume.")),
-        VolumeAction.HEAL: heal or _heal_blocker(volume, state),
-        VolumeAction.HEAL_FULL: heal,
-        VolumeAction.ADD_BRICKS: busy,
-        VolumeAction.RESTART_BRICKS: stopped or (_("All bricks are online.") if none_offline else ""),
-        VolumeAction.FAILED_DISK: stopped
-        or busy
+        VolumeAction.REBALANCE: rebalance_reason,
+        VolumeAction.FIX_LAYOUT: rebalance_reason,
+        VolumeAction.REBALANCE_STOP: stopped_reason
+        or ("" if rebalancing else _("No rebalance is running on the volume.")),
+        VolumeAction.HEAL: heal_reason or _heal_blocker(volume, state),
+        VolumeAction.HEAL_FULL: heal_reason,
+        VolumeAction.ADD_BRICKS: task_reason,
+        VolumeAction.RESTART_BRICKS: stopped_reason or (_("All bricks are online.") if none_offline else ""),
+        VolumeAction.FAILED_DISK: stopped_reason
+        or task_reason
         or (_("All bricks are online and no heals are pending.") if healthy else ""),
-        VolumeAction.REPLACE_BRICK: stopped or busy or replace,
-        VolumeAction.RESET_BRICK: stopped or busy,
-        VolumeAction.INCREASE_REPLICAS: busy or increase_blocker(volume),
-        VolumeAction.REMOVE_BRICKS: removal_blocker(volume, busy),
-        VolumeAction.REMOVAL_FINISH: stopped or finish,
-        VolumeAction.REMOVAL_RETRY: stopped or retry,
-        VolumeAction.REMOVAL_STOP: stop,
+        VolumeAction.REPLACE_BRICK: stopped_reason or task_reason or replace_reason,
+        VolumeAction.RESET_BRICK: stopped_reason or task_reason,
+        VolumeAction.INCREASE_REPLICAS: task_reason or increase_blocker(volume),
+        VolumeAction.REMOVE_BRICKS: removal_blocker(volume, task_reason),
+        VolumeAction.REMOVAL_FINISH: stopped_reason or finish_reason,
+        VolumeAction.REMOVAL_RETRY: stopped_reason or retry_reason,
+        VolumeAction.REMOVAL_STOP: stop_reason,
     }
 
 
 def _delete_blocker(state: GlusterState) -> str:
-    disconnected = [peer.node or peer.hostnames[0] for peer in state.peers if peer.state is PeerState.DISCONNECTED]
+    disconnected = [peer.name for peer in state.peers if peer.state is PeerState.DISCONNECTED]
     text = _("GlusterFS can only delete a volume while all peers are connected. Disconnected: {node}.")
     return text.format(node=", ".join(disconnected)) if disconnected else ""
 
 
 def _heal_blocker(volume: Volume, state: GlusterState) -> str:
     disconnected = [
-        brick.node or brick.host
+        brick.node_or_host
         for brick in volume.bricks
         if brick.online is False and brick.host_uuid in state.disconnected_uuids
     ]
@@ -164,8 +167,8 @@ def removal_action_blockers(volume: Volume) -> tuple[str, str, str]:
     if task is None:
         no_removal = _("No bricks are being removed from the volume.")
         return no_removal, no_removal, no_removal
-    ended = task.state in (TaskState.COMPLETED, TaskState.STOPPED) and count_not_migrated(task)
-    stuck = ended or task.state in (TaskState.FAILED, TaskState.STALE)
+    left_files_behind = task.state in (TaskState.COMPLETED, TaskState.STOPPED) and count_not_migrated(task)
+    stuck = left_files_behind or task.state in (TaskState.FAILED, TaskState.STALE)
     in_progress = task.state in (TaskState.RUNNING, TaskState.NOT_STARTED)
     finish = _("Some files remain on the bricks. Retry the removal or stop it.") if stuck else ""
     return finish, _("The removal is in progress.") if in_progress else "", ""

@@ -12,12 +12,11 @@ from nasclustergui.subsystems.gluster.commands.status import SELF_HEAL, StatusRe
 from nasclustergui.subsystems.gluster.missing_changes import find_missing_changes
 from nasclustergui.subsystems.gluster.model import Brick, Peer, PeerState, Task, Volume, VolumeStatus
 
-DISCONNECTED_STATES = frozenset({PeerState.DISCONNECTED})
 BrickKey = tuple[str, str]  # volume name, brick name
 
 
 def resolve_peers(
-    peers: Sequence[Peer], queried_node: str, node_names: Mapping[str, str], known: Mapping[str, str]
+    peers: Sequence[Peer], queried_node: str, node_names: Mapping[str, str], nodes_by_uuid: Mapping[str, str]
 ) -> tuple[Peer, ...]:
     """Return the peers with their node names filled in.
 
@@ -25,16 +24,18 @@ def resolve_peers(
 
     Args:
         node_names: The node for each host name or address.
-        known: The node for each peer UUID that was identified earlier.
+        nodes_by_uuid: The node for each peer UUID that was identified earlier.
     """
-    return tuple(_resolve_peer(peer, queried_node, node_names, known) for peer in peers)
+    return tuple(_resolve_peer(peer, queried_node, node_names, nodes_by_uuid) for peer in peers)
 
 
-def _resolve_peer(peer: Peer, queried_node: str, node_names: Mapping[str, str], known: Mapping[str, str]) -> Peer:
+def _resolve_peer(
+    peer: Peer, queried_node: str, node_names: Mapping[str, str], nodes_by_uuid: Mapping[str, str]
+) -> Peer:
     if LOCALHOST in peer.hostnames:
         return replace(peer, node=queried_node)
     by_name = next((node_names[name] for name in peer.hostnames if name in node_names), "")
-    return replace(peer, node=known.get(peer.uuid) or by_name)
+    return replace(peer, node=nodes_by_uuid.get(peer.uuid) or by_name)
 
 
 def replace_localhost(peers: Sequence[Peer], names: Sequence[str]) -> tuple[Peer, ...]:
@@ -82,8 +83,8 @@ def merge_status(
     Args:
         refreshing: Whether a newer reading is in progress.
     """
-    disconnected_uuids = {peer.uuid for peer in peers if peer.state in DISCONNECTED_STATES}
-    disconnected_hosts = {host for peer in peers if peer.state in DISCONNECTED_STATES for host in peer.hostnames}
+    disconnected_uuids = {peer.uuid for peer in peers if peer.state is PeerState.DISCONNECTED}
+    disconnected_hosts = {host for peer in peers if peer.state is PeerState.DISCONNECTED for host in peer.hostnames}
     merged = (
         _merge_volume(
             volume=volume,
@@ -113,7 +114,7 @@ def with_split_brain(volumes: Sequence[Volume], counts: Mapping[BrickKey, int]) 
 
 def connected_peer_names(peers: Sequence[Peer]) -> dict[str, str]:
     """Return the node name, or else the host name, of each connected peer by its UUID."""
-    return {peer.uuid: peer.node or peer.hostnames[0] for peer in peers if peer.state is PeerState.CONNECTED}
+    return {peer.uuid: peer.name for peer in peers if peer.state is PeerState.CONNECTED}
 
 
 def lost_peer_connections(reading: StatusReading, peer_names: Mapping[str, str]) -> tuple[tuple[str, str], ...]:
@@ -131,8 +132,8 @@ def reuse_unchanged(old: tuple[Volume, ...], new: tuple[Volume, ...]) -> tuple[V
     """Return the new volumes, reusing the old object for each unchanged one so that later comparisons are cheap."""
     if new == old:
         return old
-    before = {volume.uuid: volume for volume in old}
-    return tuple(before[v.uuid] if before.get(v.uuid) == v else v for v in new)
+    old_by_uuid = {volume.uuid: volume for volume in old}
+    return tuple(old_by_uuid[v.uuid] if old_by_uuid.get(v.uuid) == v else v for v in new)
 
 
 def _mark_lost_nodes_unknown(volume: Volume, unreachable_nodes: Collection[str], refreshing: bool) -> Volume:
@@ -179,12 +180,16 @@ def _merge_volume(
                 indices[brick.name] = index
             merged = replace(merged, heal_pending=None if index is None else index.entries)
         bricks.append(merged)
-    before = {
+    previous_indices = {
         name: index
         for (volume_name, name), index in reading.previous_backlog.items()
         if volume_name == volume.name and index
     }
-    missing = find_missing_changes(volume, indices, before) if any(index.marks for index in indices.values()) else {}
+    missing = (
+        find_missing_changes(volume, indices, previous_indices)
+        if any(index.marks for index in indices.values())
+        else {}
+    )
     return replace(
         volume,
         bricks=tuple(
@@ -228,7 +233,7 @@ def _merge_tasks(report: StatusReport, progress: Task | None) -> tuple[Task, ...
 
 
 def _self_heal_daemons(report: StatusReport, peers: Sequence[Peer]) -> dict[str, bool]:
-    nodes = {peer.uuid: peer.node or peer.hostnames[0] for peer in peers}
+    nodes = {peer.uuid: peer.name for peer in peers}
     return {
         nodes.get(daemon.host_uuid, daemon.host): daemon.online
         for daemon in report.daemons

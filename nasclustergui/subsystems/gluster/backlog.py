@@ -42,16 +42,15 @@ def read_backlog(
             else:
                 by_node.setdefault(brick.node, []).append((volume.name, brick))
     errors: dict[str, str] = {}
-    remaining = by_node.pop("", [])
-    for node, answer in gather(
-        {n: partial(_read_node_indices, client, n, bricks, job) for n, bricks in by_node.items()}
-    ).items():
+    remaining = by_node.pop("", [])  # the bricks on nodes that are not in the profile
+    queries = {node: partial(_read_node_indices, client, node, bricks, job) for node, bricks in by_node.items()}
+    for node, answer in gather(queries).items():
         if isinstance(answer, NasError):
-            errors.update({name: str(answer) for name, __ in by_node[node]})
+            errors.update({name: str(answer) for name, _brick in by_node[node]})
             remaining.extend(by_node[node])
         else:
             counts.update(answer)
-    names = {name for name, __ in remaining}
+    names = {name for name, _brick in remaining}
     for volume in started_volumes:
         if volume.name in names:
             _count_through_glusterd(client, volume, counts, errors, job=job)
@@ -59,8 +58,8 @@ def read_backlog(
 
 
 def _read_node_indices(client: GlusterClient, node: str, bricks: Sequence[VolumeBrick], job: Job) -> HealIndices:
-    paths = [brick.path for __, brick in bricks]
-    indices = client.query_node(node, commands.heal_indices(paths), lambda a: parse_indices(a, len(paths)), job)
+    paths = [brick.path for _volume, brick in bricks]
+    indices = client.query_node(node, commands.heal_indices(paths), partial(parse_indices, count=len(paths)), job)
     return {(name, brick.name): index for (name, brick), index in zip(bricks, indices, strict=True)}
 
 
@@ -73,7 +72,7 @@ def _count_through_glusterd(
         )
         return
     try:
-        heal_counts, __ = client.query(commands.volume_heal_count(volume.name), parse_heal_count, job)
+        heal_counts, _node = client.query(commands.volume_heal_count(volume.name), parse_heal_count, job)
     except NasError as error:
         errors[volume.name] = str(error)
         return

@@ -68,7 +68,7 @@ def brick_problems(volume: Volume, state: GlusterState) -> list[Problem]:
     peers = len(state.peers)
     if has_server_quorum_enabled(volume) and peers and connected < peers_needed(peers, volume.options):
         # glusterd stopped the bricks itself
-        absent = [peer.node or peer.hostnames[0] for peer in _disconnected_peers(state)]
+        absent = [peer.name for peer in _disconnected_peers(state)]
         return [_with_causes(_quorum_problem(volume, state), absent)]
     access = volume_access(volume)
     if len(access) > 1 and all(set_state is Access.NONE for set_state in access):
@@ -85,7 +85,7 @@ def brick_problems(volume: Volume, state: GlusterState) -> list[Problem]:
 
 
 def _hosts(bricks: Iterable[Brick]) -> list[str]:
-    return [brick.node or brick.host for brick in bricks]
+    return [brick.node_or_host for brick in bricks]
 
 
 def _with_causes(problem: Problem, nodes: Iterable[str]) -> Problem:
@@ -102,7 +102,7 @@ def _disconnected_peers(state: GlusterState) -> list[Peer]:
 def _quorum_problem(volume: Volume, state: GlusterState) -> Problem:
     disconnected = _disconnected_peers(state)
     peers = len(state.peers)
-    nodes = ", ".join(peer.node or peer.hostnames[0] for peer in disconnected)
+    nodes = ", ".join(peer.name for peer in disconnected)
     needed = peers_needed(peers, volume.options)
     title = _("Volume {volume}: server quorum lost, clients have no access")
     text = _(
@@ -129,13 +129,15 @@ def _quorum_problem(volume: Volume, state: GlusterState) -> Problem:
 def _no_access_problem(volume: Volume, offline_bricks: list[Brick], state: GlusterState) -> Problem:
     text = _("No set has enough bricks online. Offline: {bricks}.").format(bricks=_brick_names(offline_bricks))
     title = _("Volume {volume}: clients have no access")
+    todo, action = _recovery_advice(volume, offline_bricks, state)
     return volume_problem(
         volume,
-        "down",
-        Severity.CRITICAL,
-        title,
-        text,
-        *_recovery_advice(volume, offline_bricks, state),
+        key="down",
+        severity=Severity.CRITICAL,
+        title=title,
+        text=text,
+        todo=todo,
+        action=action,
         urgency=Urgency.SERVICE_OUTAGE,
     )
 
@@ -149,9 +151,7 @@ def _recovery_advice(
 ) -> tuple[tuple[str, ...], Action]:
     """Return the advice and the action for offline bricks. Only their own node's glusterd can start them."""
     peers_by_uuid = {peer.uuid: peer for peer in _disconnected_peers(state)}
-    disconnected = dict.fromkeys(
-        brick.node or brick.host for brick in offline_bricks if brick.host_uuid in peers_by_uuid
-    )
+    disconnected = dict.fromkeys(brick.node_or_host for brick in offline_bricks if brick.host_uuid in peers_by_uuid)
     bring_online = _(
         "Bring {nodes} back online, or start glusterd there (systemctl enable --now glusterd). "
         "The bricks start with glusterd."
@@ -185,7 +185,7 @@ def _recovery_advice(
     if any_on_connected_peer:
         return tuple(todo), Action("gluster.start-force", volume.name, _("Start offline bricks…"))
     peer = peers_by_uuid[offline_bricks[0].host_uuid]
-    return tuple(todo), Action("gluster.peers", peer.node or peer.hostnames[0], _("Show peer"))
+    return tuple(todo), Action("gluster.peers", peer.name, _("Show peer"))
 
 
 def _set_problem(
@@ -218,16 +218,11 @@ def _set_problem(
         if tolerates_another_failure
         else _("One more node failure may interrupt access.")
     )
-    text = (
-        _("Clients are unaffected.")
-        + " "
-        + tolerance
-        + " "
-        + _("Offline: {bricks}.").format(bricks=_brick_names(offline_bricks))
-    )
+    offline_text = _("Offline: {bricks}.").format(bricks=_brick_names(offline_bricks))
+    text = " ".join((_("Clients are unaffected."), tolerance, offline_text))
     severity = Severity.WARN if tolerates_another_failure else Severity.CRITICAL
-    (online, total) = online_replicas(volume, brick_set)
-    title = _degraded_title(volume, online == total)
+    online, total = online_replicas(volume, brick_set)
+    title = _degraded_title(volume, all_replicas_online=online == total)
     problem = volume_problem(
         volume,
         key,
@@ -315,7 +310,7 @@ def unknown_brick_problems(volume: Volume, state: GlusterState) -> list[Problem]
     advice = _unknown_status_advice(unknown)
     action = Action("gluster.read", subject="", label=_("Refresh"))
     if rejected := rejected_peers_with_unknown_bricks(volume, state):
-        node = rejected[0].node or rejected[0].hostnames[0]
+        node = rejected[0].name
         advice = _("Repair the rejected peer {node}.").format(node=node)
         action = Action("gluster.peers", node, _("Repair peer…"))
     problem = volume_problem(

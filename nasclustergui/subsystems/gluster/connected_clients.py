@@ -45,8 +45,9 @@ def client_consequences(volume: str, connected: ConnectedClients | None) -> tupl
         text = _("This does not include machines that are powered off now and will mount it later.")
         return (Consequence(Severity.OK, _("No client is connected to {volume}").format(volume=volume), text),)
     shown = ", ".join(connected.hosts[:MAX_LISTED_HOSTS])
-    if unlisted := len(connected.hosts) - MAX_LISTED_HOSTS:
-        shown += " " + _("and {n} more").format(n=count(unlisted)) if unlisted > 0 else ""
+    unlisted = len(connected.hosts) - MAX_LISTED_HOSTS
+    if unlisted > 0:
+        shown += " " + _("and {n} more").format(n=count(unlisted))
     title = ngettext("{n} client is connected: {hosts}", "{n} clients are connected: {hosts}", connected.client_count)
     text = _("Programs on these hosts will get errors for every open file. Unmount the volume there first.")
     return (Consequence(Severity.CRITICAL, title.format(n=count(connected.client_count), hosts=shown), text),)

@@ -94,5 +94,5 @@ def heal_daemon_problems(state: GlusterState) -> Iterator[Problem]:
 
 
 def _lacks_heal_daemon(volume: Volume, node: str) -> bool:
-    has_online_brick = any(brick.online and (brick.node or brick.host) == node for brick in volume.bricks)
+    has_online_brick = any(brick.online and brick.node_or_host == node for brick in volume.bricks)
     return has_online_brick and volume.shd_online.get(node) is False and not is_daemon_disabled(volume)

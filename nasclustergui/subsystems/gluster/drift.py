@@ -43,7 +43,7 @@ def checksum_drifts(state: GlusterState, diagnosis: PeerDiagnosis) -> Iterator[D
         desired = _("same as on {node}")
         for node in volume.nodes:
             lines = ((line.key, value, nodes) for line in volume.settings for value, nodes in line.values.items())
-            differences = summarize_names((f"{key} {value}" for key, value, nodes in lines if node in nodes), 2)
+            differences = summarize_names((f"{key} {value}" for key, value, nodes in lines if node in nodes), limit=2)
             actual = _("missing") if node in volume.missing else differences
             key = f"gluster/{volume.volume}/{node}"
             enforce = partial(plan_repair_peer, node, diagnosis, state)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 from collections import deque
 from dataclasses import dataclass
+from typing import NamedTuple
 
 MAX_SAMPLES = 60
 WARM_UP_FRACTION = 0.05  # the time until this fraction of the work so far was done counts as preparation
@@ -49,6 +50,11 @@ class BacklogMeter:
         return self.estimate
 
 
+class _Sample(NamedTuple):
+    at: float  # seconds on any clock
+    done: float
+
+
 class RateEstimator:
     """Estimates the rate of an increasing counter, with a range derived from its variation.
 
@@ -56,16 +62,16 @@ class RateEstimator:
     """
 
     def __init__(self) -> None:
-        self._samples: deque[tuple[float, float]] = deque(maxlen=MAX_SAMPLES)
+        self._samples: deque[_Sample] = deque(maxlen=MAX_SAMPLES)
 
     @property
     def empty(self) -> bool:
         return not self._samples
 
     def add(self, at: float, done: float) -> None:
-        if self._samples and done < self._samples[-1][1]:
+        if self._samples and done < self._samples[-1].done:
             self._samples.clear()
-        self._samples.append((at, done))
+        self._samples.append(_Sample(at, done))
 
     @property
     def rate(self) -> float | None:
@@ -76,7 +82,9 @@ class RateEstimator:
         """Return the seconds needed for the remaining work as (low, likely, high), or None if too little is done."""
         samples = self._relevant_samples()
         rate = _average_rate(samples, MIN_MEASURING_TIME)
-        if not rate or samples[-1][1] - samples[0][1] < min(MIN_DONE, MIN_DONE_FRACTION * (remaining + samples[-1][1])):
+        if not rate or samples[-1].done - samples[0].done < min(
+            MIN_DONE, MIN_DONE_FRACTION * (remaining + samples[-1].done)
+        ):
             return None
         likely = remaining / rate
         half = len(samples) // 2
@@ -86,22 +94,22 @@ class RateEstimator:
         spread = 1.0 + 1.0 / math.sqrt(len(samples))
         return min(likely, remaining / max(rates)) / spread, likely, max(likely, remaining / min(rates)) * spread
 
-    def _relevant_samples(self) -> list[tuple[float, float]]:
+    def _relevant_samples(self) -> list[_Sample]:
         """Return the samples, starting with the last one taken during preparation."""
         samples = list(self._samples)
         if not samples:
             return []
-        warm_up_end = samples[0][1] + WARM_UP_FRACTION * (samples[-1][1] - samples[0][1])
+        warm_up_end = samples[0].done + WARM_UP_FRACTION * (samples[-1].done - samples[0].done)
         first = max(index for index, (_at, done) in enumerate(samples) if done <= warm_up_end)
         return samples[first:]
 
 
-def _average_rate(samples: list[tuple[float, float]], min_seconds: float = 0.0) -> float | None:
+def _average_rate(samples: list[_Sample], min_seconds: float = 0.0) -> float | None:
     """Return the average rate per second, or None if nothing changed or the samples span less than `min_seconds`."""
     if len(samples) < 2:
         return None
-    (first_time, start) = samples[0]
-    (last_time, end) = samples[-1]
+    first_time, start = samples[0]
+    last_time, end = samples[-1]
     if last_time - first_time < min_seconds or last_time <= first_time or end <= start:
         return None
     return (end - start) / (last_time - first_time)

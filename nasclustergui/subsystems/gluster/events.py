@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from typing import NamedTuple
 
 from nasclustergui.core.events import Event, Severity
 from nasclustergui.core.i18n import _, ngettext
@@ -27,7 +28,7 @@ def _peer_events(old: GlusterState, new: GlusterState) -> Iterator[Event]:
     before = {peer.uuid: peer for peer in old.peers}
     after = {peer.uuid: peer for peer in new.peers}
     for uuid, peer in after.items():
-        name = peer.node or peer.hostnames[0]
+        name = peer.name
         previous = before.get(uuid)
         if previous is None:
             yield _event(new, Severity.OK, _("{node} joined the pool").format(node=name), name)
@@ -36,7 +37,7 @@ def _peer_events(old: GlusterState, new: GlusterState) -> Iterator[Event]:
             yield _event(new, severity, text.format(node=name), name)
     for uuid, peer in before.items():
         if uuid not in after:
-            name = peer.node or peer.hostnames[0]
+            name = peer.name
             yield _event(new, Severity.INFO, _("{node} left the pool").format(node=name), name)
 
 
@@ -102,31 +103,36 @@ def _task_events(previous: Volume, volume: Volume, new: GlusterState) -> Iterato
     for task in volume.tasks:
         old = before.pop(task.id, None)
         if old is None or old.state is not task.state:
-            yield from _task_state_events(volume, task, old, new)
+            yield from _task_state_events(volume, task, new)
     for task in before.values():
         if task.state is TaskState.RUNNING and volume.status is VolumeStatus.STARTED:
             # GlusterFS drops stopped tasks from its status
-            _started, _finished, stopped, _failed = _task_titles()[task.kind]
-            text = stopped.format(volume=volume.name)
+            text = _task_titles()[task.kind].stopped.format(volume=volume.name)
             yield _event(new, Severity.INFO, text, volume.name)
 
 
-def _task_titles() -> dict[TaskKind, tuple[str, str, str, str]]:
-    """Return the event titles of each task kind: started, finished, stopped, failed."""
+class _TaskTitles(NamedTuple):
+    started: str
+    finished: str
+    stopped: str
+    failed: str
+
+
+def _task_titles() -> dict[TaskKind, _TaskTitles]:
     return {
-        TaskKind.REBALANCE: (
+        TaskKind.REBALANCE: _TaskTitles(
             _("Rebalance of {volume} started"),
             _("Rebalance of {volume} finished"),
             _("Rebalance of {volume} was stopped"),
             _("Rebalance of {volume} failed"),
         ),
-        TaskKind.FIX_LAYOUT: (
+        TaskKind.FIX_LAYOUT: _TaskTitles(
             _("Fix-layout of {volume} started"),
             _("Fix-layout of {volume} finished"),
             _("Fix-layout of {volume} was stopped"),
             _("Fix-layout of {volume} failed"),
         ),
-        TaskKind.REMOVE_BRICK: (
+        TaskKind.REMOVE_BRICK: _TaskTitles(
             _("Removal of bricks from {volume} started"),
             _("The bricks being removed from {volume} are now empty"),
             _("Removal of bricks from {volume} was stopped"),
@@ -135,7 +141,7 @@ def _task_titles() -> dict[TaskKind, tuple[str, str, str, str]]:
     }
 
 
-def _task_state_events(volume: Volume, task: Task, old: Task | None, new: GlusterState) -> Iterator[Event]:
+def _task_state_events(volume: Volume, task: Task, new: GlusterState) -> Iterator[Event]:
     started, finished, stopped, failed = _task_titles()[task.kind]
     titles = {
         TaskState.RUNNING: (Severity.BUSY, started),

@@ -49,35 +49,35 @@ class ProgressFollower:
     def wait_for_rebalance(self, volume: str, job: Job) -> None:
         """Wait for the rebalance to finish. Raises NasError if it failed, was stopped or could not move some files."""
         meter: RebalanceMeter | None = None
-        queries = QueryErrorLog(job)
+        error_log = QueryErrorLog(job)
         stall_detector = StallDetector()
-        missing = 0
+        polls_without_task = 0
         while True:
-            task = queries.attempt(lambda: self._rebalance_task(volume, job))
+            task = error_log.attempt(lambda: self._rebalance_task(volume, job))
             if isinstance(task, Task):
-                missing = 0
+                polls_without_task = 0
                 meter = meter or self._create_meter(volume, task, job)
                 _report_rebalance(volume, task, meter.add(self._clock(), task), job)
                 if _check_finished(volume, task):
                     return
                 _raise_if_rebalance_stalled(volume, task, stall_detector.add(self._clock(), task))
-            elif queries.succeeded:
-                missing += 1
-                if missing >= MAX_MISSING_POLLS:
+            elif error_log.succeeded:
+                polls_without_task += 1
+                if polls_without_task >= MAX_MISSING_POLLS:
                     raise _rebalance_vanished_error(volume)
             job.sleep(_poll_interval(task))
 
     def wait_for_heal(self, volume: str, full: bool, job: Job) -> None:
         """Wait until no heals are pending. Raises NasError if only split-brain entries remain or the heal stalls."""
         meter = BacklogMeter()
-        queries = QueryErrorLog(job)
+        error_log = QueryErrorLog(job)
         started_at = wall_time()
         changed_at = self._clock()
         last_pending: int | None = None
         clean_readings = 0
         seen_at = 0.0
         while True:
-            state = queries.attempt(lambda: self._read(job))
+            state = error_log.attempt(lambda: self._read(job))
             current = state.volume(volume) if state else None
             if state and current is None:
                 raise NasError(_("Volume {volume} no longer exists.").format(volume=volume))
@@ -99,11 +99,11 @@ class ProgressFollower:
 
     def wait_for_bricks(self, volume: str, job: Job) -> None:
         """Wait until all bricks of connected peers are online. Raises NasError naming those that do not start."""
-        queries = QueryErrorLog(job)
+        error_log = QueryErrorLog(job)
         deadline = self._clock() + BRICK_START_TIMEOUT
         down: list[str] | None = None
         while self._clock() < deadline:
-            offline = queries.attempt(lambda: self._offline_bricks(volume, job))
+            offline = error_log.attempt(lambda: self._offline_bricks(volume, job))
             if offline is not None:
                 down = offline
                 if not down:
@@ -114,7 +114,9 @@ class ProgressFollower:
 
     def _rebalance_task(self, volume: str, job: Job) -> Task | None:
         command = commands.volume_rebalance(volume, "status")
-        task, __ = self._client.query(command, lambda a: None if reports_no_task(a) else parse_rebalance(a), job)
+        task, _node = self._client.query(
+            command, lambda response: None if reports_no_task(response) else parse_rebalance(response), job
+        )
         return task
 
     def _create_meter(self, volume: str, task: Task, job: Job) -> RebalanceMeter:
@@ -127,7 +129,7 @@ class ProgressFollower:
 
     def _offline_bricks(self, volume: str, job: Job) -> list[str]:
         """Return the names of the bricks that glusterd reports as offline. It omits those of disconnected peers."""
-        reports, __ = self._client.query(commands.volume_status(volume), parse_status, job)
+        reports, _node = self._client.query(commands.volume_status(volume), parse_status, job)
         return [brick.name for report in reports for brick in report.bricks if not brick.online]
 
     def _is_crawling(self, volume: Volume, job: Job) -> bool:
@@ -135,7 +137,7 @@ class ProgressFollower:
         if volume.type is VolumeType.DISPERSE:
             return False
         try:
-            crawls, __ = self._client.query(commands.volume_heal_statistics(volume.name), parse_crawls, job)
+            crawls, _node = self._client.query(commands.volume_heal_statistics(volume.name), parse_crawls, job)
         except NasError:
             return True
         return any(crawl.kind == "FULL" and crawl.running for crawl in crawls)

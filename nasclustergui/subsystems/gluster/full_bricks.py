@@ -29,6 +29,10 @@ def is_full(volume: Volume, brick: Brick) -> bool:
     return brick.free <= (reserve if reserve > 100 else brick.size * reserve / 100)
 
 
+def _is_writable(volume: Volume, brick_set: tuple[Brick, ...], online: list[Brick], full: list[Brick]) -> bool:
+    return set_access(volume, [brick in online and brick not in full for brick in brick_set]) is Access.FULL
+
+
 def full_brick_effects(volume: Volume, scenario: FailureScenario) -> Iterator[Effect]:
     """Yield an effect if a writable set would keep its quorum only by counting a full brick."""
     blocking: list[str] = []
@@ -38,12 +42,11 @@ def full_brick_effects(volume: Volume, scenario: FailureScenario) -> Iterator[Ef
         remaining = [
             brick
             for brick in running
-            if (brick.node or brick.host) not in scenario.nodes and (brick.node, brick.device) not in scenario.disks
+            if brick.node_or_host not in scenario.nodes and (brick.node, brick.device) not in scenario.disks
         ]
-        writable_now, writable_afterwards, writable_if_none_full = (
-            set_access(volume, [brick in up and brick not in refusing for brick in brick_set]) is Access.FULL
-            for up, refusing in ((running, full), (remaining, full), (remaining, []))
-        )
+        writable_now = _is_writable(volume, brick_set, online=running, full=full)
+        writable_afterwards = _is_writable(volume, brick_set, online=remaining, full=full)
+        writable_if_none_full = _is_writable(volume, brick_set, online=remaining, full=[])
         if writable_now and writable_if_none_full and not writable_afterwards:
             blocking += [brick.name for brick in full if brick in remaining]
     if blocking:

@@ -38,7 +38,7 @@ from nasclustergui.subsystems.gluster.versions import format_versions, group_by_
 
 def find_problems(state: GlusterState) -> tuple[Problem, ...]:
     """Return all problems, most severe first. A volume that was stopped on purpose is not a problem."""
-    detected: list[Problem] = [p for peer in state.peers if (p := _peer_problem(peer, state)) is not None]
+    detected: list[Problem] = [problem for peer in state.peers if (problem := _peer_problem(peer, state)) is not None]
     for volume in state.volumes:
         if volume.status is VolumeStatus.STARTED:
             detected += _oversized_set_problems(volume)
@@ -62,7 +62,7 @@ def find_problems(state: GlusterState) -> tuple[Problem, ...]:
 
 
 def _peer_problem(peer: Peer, state: GlusterState) -> Problem | None:
-    name = peer.node or peer.hostnames[0]
+    name = peer.name
     todo: tuple[str, ...] = ()
     severity = Severity.WARN
     label = _("Show peer")
@@ -181,7 +181,8 @@ def _version_problems(state: GlusterState) -> list[Problem]:
         "Mixed versions are only meant for the duration of an upgrade. "
         "Nodes may reject each other, and new features remain unavailable."
     )
-    action = Action("gluster.peers", next(iter(nodes_by_version.values()))[0], _("Show peers"))
+    oldest_nodes = next(iter(nodes_by_version.values()))
+    action = Action("gluster.peers", oldest_nodes[0], _("Show peers"))
     return [
         Problem(
             key="gluster/versions",
@@ -197,7 +198,11 @@ def _version_problems(state: GlusterState) -> list[Problem]:
 
 def _disconnected_text(peer: Peer, state: GlusterState) -> str:
     bricks = [
-        b for v in state.volumes if v.status is VolumeStatus.STARTED for b in v.bricks if b.host_uuid == peer.uuid
+        brick
+        for volume in state.volumes
+        if volume.status is VolumeStatus.STARTED
+        for brick in volume.bricks
+        if brick.host_uuid == peer.uuid
     ]
     if bricks and all(brick.online for brick in bricks):
         text = _(
@@ -283,7 +288,7 @@ def task_problem(volume: Volume, task: Task) -> Problem | None:
         ),
         TaskKind.REMOVE_BRICK: (
             _("Volume {volume}: migrating files off the bricks being removed"),
-            "",
+            "",  # a removal that has failed or stalled was handled above
             "",
         ),
     }[task.kind]

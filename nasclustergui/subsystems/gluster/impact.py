@@ -32,11 +32,12 @@ from nasclustergui.subsystems.gluster.self_heal import heal_daemon_advice
 def failure_effects(state: GlusterState, scenario: FailureScenario) -> Iterator[Effect]:
     """Yield the effects on the volumes that the scenario touches. Other volumes are ignored."""
     started = (volume for volume in state.volumes if volume.status is VolumeStatus.STARTED)
-    loses_peer = any(peer.connected and (peer.node or peer.hostnames[0]) in scenario.nodes for peer in state.peers)
+    loses_peer = any(peer.connected and peer.name in scenario.nodes for peer in state.peers)
     affected = [
-        v
-        for v in started
-        if any(_goes_offline(b, scenario) for b in v.bricks) or (loses_peer and has_server_quorum_enabled(v))
+        volume
+        for volume in started
+        if any(_goes_offline(brick, scenario) for brick in volume.bricks)
+        or (loses_peer and has_server_quorum_enabled(volume))
     ]
     if not affected:
         return
@@ -58,9 +59,8 @@ def failure_effects(state: GlusterState, scenario: FailureScenario) -> Iterator[
         yield from effects
         if not any(effect.harm >= Harm.UNKNOWN for effect in effects):
             available.append(volume.name)
-            without_redundancy |= (
-                {volume.name: needed} if (needed := _indispensable_nodes(volume, state, scenario)) else {}
-            )
+            if needed := _indispensable_nodes(volume, state, scenario):
+                without_redundancy[volume.name] = needed
     if available:
         title = ngettext(
             "{volumes} would remain readable and writable",
@@ -79,28 +79,27 @@ def failure_effects(state: GlusterState, scenario: FailureScenario) -> Iterator[
         yield Effect(harm, title.format(volumes=summarize_names(available)), text, related_nodes=needed)
 
 
-def _node_name(brick: Brick) -> str:
-    return brick.node or brick.host
-
-
 def _is_lost(brick: Brick, scenario: FailureScenario) -> bool:
-    return _node_name(brick) in scenario.nodes or _is_on_lost_disk(brick, scenario)
+    return brick.node_or_host in scenario.nodes or _is_on_lost_disk(brick, scenario)
 
 
 def _goes_offline(brick: Brick, scenario: FailureScenario) -> bool:
     """Return whether the scenario takes the brick offline. Rebooting a node does not affect already offline bricks."""
-    return _is_on_lost_disk(brick, scenario) or (brick.online is not False and _node_name(brick) in scenario.nodes)
+    return _is_on_lost_disk(brick, scenario) or (brick.online is not False and brick.node_or_host in scenario.nodes)
 
 
 def _is_on_lost_disk(brick: Brick, scenario: FailureScenario) -> bool:
-    return bool(scenario.disks) and (_node_name(brick), brick.device) in scenario.disks
+    return bool(scenario.disks) and (brick.node_or_host, brick.device) in scenario.disks
 
 
 def _without_disks(volume: Volume, scenario: FailureScenario) -> Volume:
     if not scenario.disks:
         return volume
     return replace(
-        volume, bricks=tuple(replace(b, online=b.online and not _is_on_lost_disk(b, scenario)) for b in volume.bricks)
+        volume,
+        bricks=tuple(
+            replace(brick, online=brick.online and not _is_on_lost_disk(brick, scenario)) for brick in volume.bricks
+        ),
     )
 
 
@@ -119,7 +118,12 @@ def _unknown_state_effects(volume: Volume, state: GlusterState, scenario: Failur
     Bricks that fail in the scenario count too. Otherwise, adding a failure could hide an unknown and so improve the
     result.
     """
-    touched = [brick for group in volume.sets if any(_goes_offline(b, scenario) for b in group) for brick in group]
+    touched = [
+        brick
+        for brick_set in volume.sets
+        if any(_goes_offline(brick, scenario) for brick in brick_set)
+        for brick in brick_set
+    ]
     if unknown := [brick for brick in touched if brick.online is None]:
         title = ngettext(
             "The status of brick {bricks} is unknown", "The status of bricks {bricks} is unknown", len(unknown)
@@ -144,7 +148,7 @@ def _unknown_state_effects(volume: Volume, state: GlusterState, scenario: Failur
 
 def _lone_peer_effects(state: GlusterState, scenario: FailureScenario) -> Iterator[Effect]:
     """Warn if no other peer is connected, because a node that boots alone does not start its bricks."""
-    others = [peer for peer in state.peers if (peer.node or peer.hostnames[0]) not in scenario.nodes]
+    others = [peer for peer in state.peers if peer.name not in scenario.nodes]
     if others and not any(peer.connected and peer.node not in scenario.unreachable for peer in others):
         title = _("No other peer is connected")
         todo = _("Bring another node back online first.")
@@ -157,13 +161,13 @@ def _access_effects(
 ) -> Iterator[Effect]:
     """Yield the effect for files that become inaccessible or lose their only up-to-date replicas."""
     sets = [
-        (set_impact, group)
-        for set_impact, group in zip(volume_impact.sets, volume.sets, strict=True)
-        if volume_impact.server_quorum_lost or any(_goes_offline(brick, scenario) for brick in group)
+        (set_impact, brick_set)
+        for set_impact, brick_set in zip(volume_impact.sets, volume.sets, strict=True)
+        if volume_impact.server_quorum_lost or any(_goes_offline(brick, scenario) for brick in brick_set)
     ]
-    unavailable = [(set_impact, group) for set_impact, group in sets if set_impact.access is not Access.FULL]
+    unavailable = [(set_impact, brick_set) for set_impact, brick_set in sets if set_impact.access is not Access.FULL]
     last_good_bricks = tuple(
-        brick.name for _set_impact, group in sets for brick in _last_good_bricks(volume, group, scenario)
+        brick.name for _set_impact, brick_set in sets for brick in _last_good_bricks(volume, brick_set, scenario)
     )
     harm = Harm.DATA_LOSS if last_good_bricks and scenario.disks else Harm.OUTAGE
     if unavailable:
@@ -177,7 +181,7 @@ def _access_effects(
             if volume_impact.server_quorum_lost
             else _explain_set_loss(volume, *unavailable[0], scenario)
         )
-        related_nodes = _other_nodes((group for _set_impact, group in unavailable), scenario)
+        related_nodes = _other_nodes((brick_set for _set_impact, brick_set in unavailable), scenario)
         yield Effect(
             harm,
             titles[volume_impact.availability].format(volume=volume.name),
@@ -187,9 +191,11 @@ def _access_effects(
             related_nodes=related_nodes,
         )
         return
-    unhealed = [(set_impact, group) for set_impact, group in sets if set_impact.unhealed_access < set_impact.access]
+    unhealed = [
+        (set_impact, brick_set) for set_impact, brick_set in sets if set_impact.unhealed_access < set_impact.access
+    ]
     if unhealed:
-        related_nodes = _other_nodes((group for _set_impact, group in unhealed), scenario)
+        related_nodes = _other_nodes((brick_set for _set_impact, brick_set in unhealed), scenario)
         yield replace(
             _pending_heal_effect(volume, unhealed),
             harm=harm,
@@ -200,9 +206,8 @@ def _access_effects(
 
 def _pending_heal_effect(volume: Volume, sets: Collection[tuple[SetImpact, tuple[Brick, ...]]]) -> Effect:
     """Describe files pending heal that would be left with no good replica, or too few for quorum."""
-    bricks = [brick for _set_impact, group in sets for brick in group]
+    bricks = [brick for _set_impact, brick_set in sets for brick in brick_set]
     pending = sum(set_impact.pending or 0 for set_impact, _group in sets)
-    todo = ""
     if down := [brick.name for brick in bricks if brick.online is False]:
         todo = _("Bring {nodes} back online first.").format(nodes=summarize_names(down))
     elif any(brick.split_brain for brick in bricks):
@@ -222,18 +227,20 @@ def _pending_heal_effect(volume: Volume, sets: Collection[tuple[SetImpact, tuple
     )
 
 
-def _last_good_bricks(volume: Volume, group: tuple[Brick, ...], scenario: FailureScenario) -> list[Brick]:
+def _last_good_bricks(volume: Volume, brick_set: tuple[Brick, ...], scenario: FailureScenario) -> list[Brick]:
     """Return the good bricks that fail in the scenario, if too few good ones would remain in their set."""
-    clean = up_to_date_bricks(volume, group)
-    has_good_data = [good and not brick.arbiter for good, brick in zip(clean, group, strict=True)]
-    remaining = sum(good and not _is_lost(brick, scenario) for good, brick in zip(has_good_data, group, strict=True))
+    up_to_date = up_to_date_bricks(volume, brick_set)
+    has_good_data = [good and not brick.arbiter for good, brick in zip(up_to_date, brick_set, strict=True)]
+    remaining = sum(
+        good and not _is_lost(brick, scenario) for good, brick in zip(has_good_data, brick_set, strict=True)
+    )
     if remaining >= volume.data_brick_count:
         return []
-    return [brick for good, brick in zip(has_good_data, group, strict=True) if good and _is_lost(brick, scenario)]
+    return [brick for good, brick in zip(has_good_data, brick_set, strict=True) if good and _is_lost(brick, scenario)]
 
 
 def _explain_server_quorum_loss(volume: Volume, state: GlusterState, scenario: FailureScenario) -> tuple[str, str]:
-    names = [peer.node or peer.hostnames[0] for peer in state.peers]
+    names = [peer.name for peer in state.peers]
     offline = [
         name
         for name, peer in zip(names, state.peers, strict=True)
@@ -250,7 +257,7 @@ def _explain_server_quorum_loss(volume: Volume, state: GlusterState, scenario: F
 
 
 def _explain_set_loss(
-    volume: Volume, set_impact: SetImpact, group: tuple[Brick, ...], scenario: FailureScenario
+    volume: Volume, set_impact: SetImpact, brick_set: tuple[Brick, ...], scenario: FailureScenario
 ) -> tuple[str, str]:
     """Return why a set would become unavailable, and what would prevent it."""
     if volume.type is VolumeType.DISTRIBUTE:
@@ -266,15 +273,15 @@ def _explain_set_loss(
         reason = _("The thin arbiter is not responding.")
         todo = _("Check whether glusterfsd is running on {nodes}.")
         return join_sentences(text, reason), todo.format(nodes=host)
-    if hung := [brick.name for brick in group if brick.hung and not _is_lost(brick, scenario)]:
+    if hung := [brick.name for brick in brick_set if brick.hung and not _is_lost(brick, scenario)]:
         reason = ngettext("{bricks} is not responding.", "{bricks} are not responding.", len(hung)).format(
             bricks=summarize_names(hung)
         )
         return join_sentences(text, reason), _("First restart the hung bricks by starting the volume's offline bricks.")
     if down := [
-        b.name
-        for b in group
-        if not _is_lost(b, scenario) and (b.online is False or _node_name(b) in scenario.unreachable)
+        brick.name
+        for brick in brick_set
+        if not _is_lost(brick, scenario) and (brick.online is False or brick.node_or_host in scenario.unreachable)
     ]:
         return text, _("Bring {nodes} back online first.").format(nodes=summarize_names(down))
     return text, _("Place each brick of a set on a different node, or increase the replica count.")
@@ -282,27 +289,38 @@ def _explain_set_loss(
 
 def _task_effects(volume: Volume, scenario: FailureScenario) -> Iterator[Effect]:
     """Yield an effect for each running data migration that the scenario would interrupt."""
-    for task in volume.tasks if any(_is_lost(brick, scenario) for brick in volume.bricks) else ():
+    if not any(_is_lost(brick, scenario) for brick in volume.bricks):
+        return
+    for task in volume.tasks:
         if task.state is TaskState.RUNNING and (problem := task_problem(volume, task)) is not None:
             text = _("It would be interrupted.")
-            seconds_left = meter_for(volume, task).add(0.0, task).seconds_left
+            seconds_left = meter_for(volume, task).add(timestamp=0.0, task=task).seconds_left
             yield Effect(Harm.DEGRADED, problem.title, text, temporary=True, seconds_left=seconds_left)
 
 
 def _other_nodes(groups: Iterable[Collection[Brick]], scenario: FailureScenario) -> frozenset[str]:
     """Return the other nodes that have online bricks in these sets."""
     online = (
-        brick for group in groups for brick in group if brick.online is not False and not _is_lost(brick, scenario)
+        brick
+        for brick_set in groups
+        for brick in brick_set
+        if brick.online is not False and not _is_lost(brick, scenario)
     )
-    return frozenset(_node_name(brick) for brick in online) - scenario.unreachable
+    return frozenset(brick.node_or_host for brick in online) - scenario.unreachable
 
 
 def _indispensable_nodes(volume: Volume, state: GlusterState, scenario: FailureScenario) -> frozenset[str]:
     """Return the nodes that must not fail in addition to those in the scenario."""
-    bricks = tuple(replace(b, online=b.online and not _is_lost(b, scenario)) for b in volume.bricks)
-    peers = [replace(p, connected=p.connected and p.node not in scenario.offline_nodes) for p in state.peers]
+    bricks = tuple(replace(brick, online=brick.online and not _is_lost(brick, scenario)) for brick in volume.bricks)
+    peers = [
+        replace(peer, connected=peer.connected and peer.node not in scenario.offline_nodes) for peer in state.peers
+    ]
     degraded = replace(volume, bricks=bricks)
-    sets = [index for index, group in enumerate(volume.sets) if any(_goes_offline(brick, scenario) for brick in group)]
+    sets = [
+        index
+        for index, brick_set in enumerate(volume.sets)
+        if any(_goes_offline(brick, scenario) for brick in brick_set)
+    ]
     return _other_nodes(
         (volume.sets[index] for index in sets if not tolerated_failures(degraded, index, peers)), scenario
     )

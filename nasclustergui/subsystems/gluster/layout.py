@@ -10,7 +10,15 @@ from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import size
-from nasclustergui.subsystems.gluster.model import Brick, GlusterState, PeerState, Volume, VolumeStatus, VolumeType
+from nasclustergui.subsystems.gluster.model import (
+    REPLICATED_TYPES,
+    Brick,
+    GlusterState,
+    PeerState,
+    Volume,
+    VolumeStatus,
+    VolumeType,
+)
 from nasclustergui.subsystems.gluster.names import (
     check_brick_path,
     check_host,
@@ -85,7 +93,7 @@ class VolumeSpec:
     @property
     def replica(self) -> int:
         """The number of bricks per replica set; 1 if not replicated."""
-        return self.set_size if self.type in (VolumeType.REPLICATE, VolumeType.ARBITER) else 1
+        return self.set_size if self.type in REPLICATED_TYPES else 1
 
     @property
     def arbiter(self) -> int:
@@ -252,7 +260,7 @@ def _type_signature(volume: Volume) -> tuple[object, ...]:
 
 def _brick_locations(volume: Volume) -> list[tuple[str, str]]:
     """Return the node and path of each brick. The order matters, because it defines the sets."""
-    return [(brick.node or brick.host, brick.path) for brick in volume.bricks]
+    return [(brick.node_or_host, brick.path) for brick in volume.bricks]
 
 
 def layout_findings(spec: VolumeSpec) -> tuple[LayoutFinding, ...]:
@@ -268,18 +276,18 @@ def layout_findings(spec: VolumeSpec) -> tuple[LayoutFinding, ...]:
     return tuple(sorted(findings, key=lambda f: -f.severity))
 
 
-def _set_findings(spec: VolumeSpec, number: int, group: Sequence[BrickSpec]) -> list[LayoutFinding]:
+def _set_findings(spec: VolumeSpec, number: int, brick_set: Sequence[BrickSpec]) -> list[LayoutFinding]:
     if spec.type is VolumeType.DISTRIBUTE:
         return []
     findings = []
-    nodes = [brick.node_or_host for brick in group]
+    nodes = [brick.node_or_host for brick in brick_set]
     for node in dict.fromkeys(nodes):
         if nodes.count(node) > 1:
             text = _("Set {set} has {n} bricks on {node}. If that node fails, they all go offline.")
             findings.append(
                 LayoutFinding(Severity.WARN, text.format(set=number, n=nodes.count(node), node=node), needs_force=True)
             )
-    data = [brick for i, brick in enumerate(group) if not (spec.arbiter and i == spec.set_size - 1)]
+    data = [brick for i, brick in enumerate(brick_set) if not (spec.arbiter and i == spec.set_size - 1)]
     sizes = [brick.free for brick in data if brick.free]
     if sizes and max(sizes) > MAX_FREE_SPACE_RATIO * min(sizes):
         text = _("The disks of set {set} differ in free space, so only {size} of each can be used.")

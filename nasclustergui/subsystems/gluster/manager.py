@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import re
 import time
-from collections.abc import Callable, Collection, Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import replace
 from functools import cache, partial
 from typing import TypeVar
@@ -171,9 +171,9 @@ class GlusterManager(Manager[GlusterState]):
 
     def read_once(self, job: Job) -> GlusterState:
         """Read the state for a one-off query. As no later poll follows, wait for the slow parts."""
-        return self._with_split_brain(self._read_patiently(job), job)
+        return self._with_split_brain(self._read_awaiting_status(job), job)
 
-    def _read_patiently(self, job: Job) -> GlusterState:
+    def _read_awaiting_status(self, job: Job) -> GlusterState:
         """Read the state, waiting until the brick status has either arrived or counts as overdue."""
         return self._read_with_liveness(job, status_timeout=LATE_AFTER + 0.5)
 
@@ -208,7 +208,7 @@ class GlusterManager(Manager[GlusterState]):
         self._definitions.expire()
         for _attempt in range(2):  # the first reading may have started before this call
             self._status_cache.mark_due()
-            state = self._read_patiently(job)
+            state = self._read_awaiting_status(job)
             if state.status_error or state.status_at >= started_at:
                 break
         return state
@@ -263,21 +263,21 @@ class GlusterManager(Manager[GlusterState]):
             error.hint = join_sentences(blocked.message if blocked else "", error.hint)
             raise
         finally:
-            self._expire_after(command.argv)
+            self._expire_after_change(is_volume_change="volume" in command.argv)
 
     def describe_result(self, command: Command, result: Result) -> tuple[str, ...]:
         return summarize_output(command, result)
 
     def follow(self, step: Step, job: Job) -> None:
         """Wait for the work named in `step.follow` to end. Raises NasError if it failed."""
-        follower = ProgressFollower(self._client, lambda j: self.read(j, status_timeout=STATUS_TIMEOUT))
+        follower = ProgressFollower(self._client, partial(self.read, status_timeout=STATUS_TIMEOUT))
         volume = step.args.get("volume", "")
         try:
             match step.follow:
                 case "rebalance":
                     follower.wait_for_rebalance(volume, job)
                 case "heal":
-                    follower.wait_for_heal(volume, bool(step.args.get("full")), job)
+                    follower.wait_for_heal(volume, full=bool(step.args.get("full")), job=job)
                 case "bricks_up":
                     follower.wait_for_bricks(volume, job)
                 case other if other in follows():
@@ -285,7 +285,7 @@ class GlusterManager(Manager[GlusterState]):
                 case other:
                     raise InvalidInput(_("Cannot follow the progress of “{work}”.").format(work=other))
         finally:
-            self._expire_after(step.args)  # a step on a volume has "volume" among these keys
+            self._expire_after_change(is_volume_change="volume" in step.args)
 
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
         """Return "" if the step had the expected effect, and otherwise what was observed."""
@@ -305,14 +305,14 @@ class GlusterManager(Manager[GlusterState]):
         self._peer_resolver.expire()
         self._liveness.expire()
 
-    def _expire_after(self, argv: Collection[str]) -> None:
+    def _expire_after_change(self, *, is_volume_change: bool) -> None:
         """Expire the cached status after a command.
 
         The cached peer names expire too, except after a `volume` command, which cannot rename peers.
         """
         self._definitions.expire()
         self._status_cache.expire()
-        if "volume" not in argv:
+        if not is_volume_change:
             self._peer_resolver.expire()
 
     def close(self) -> None:
@@ -325,7 +325,7 @@ class GlusterManager(Manager[GlusterState]):
         """Return the volumes, with freshly read tasks for the named one."""
         if not any(volume.name == name and volume.status is VolumeStatus.STARTED for volume in volumes):
             return volumes
-        reports, __ = self._client.query(commands.volume_status(name, "tasks"), parse_status, job)
+        reports, _node = self._client.query(commands.volume_status(name, "tasks"), parse_status, job)
         tasks = tuple(task for report in reports for task in report.tasks)
         return tuple(replace(volume, tasks=tasks) if volume.name == name else volume for volume in volumes)
 
@@ -352,12 +352,12 @@ class GlusterManager(Manager[GlusterState]):
         is_alone = len(peers) < 2 and len(self._profile_nodes) > 1
         if is_alone and time.monotonic() - self._pool_searched_at >= IDENTIFY_INTERVAL:
             peers, queried_node = self._find_largest_pool(peers, queried_node, job)
-        volumes, other = query(commands.volume_info(), _parse_volumes_or_none, queried_node)
+        volumes, volume_source = query(commands.volume_info(), _parse_volumes_or_none, queried_node)
         if volumes is None:  # a single path that is not UTF-8 empties the XML output for all volumes
-            volumes, other = query(commands.volume_info(xml=False), parse_volumes_plain, queried_node)
+            volumes, volume_source = query(commands.volume_info(xml=False), parse_volumes_plain, queried_node)
         assert volumes is not None
-        if other != queried_node:  # the first node failed between the two queries
-            peers, queried_node = query(commands.pool_list(), parse_peers, other)
+        if volume_source != queried_node:  # the first node failed between the two queries
+            peers, queried_node = query(commands.pool_list(), parse_peers, volume_source)
         return FullReading((volumes, peers, queried_node), queried_node, results, reusable=not is_alone)
 
     def _find_largest_pool(self, peers: tuple[Peer, ...], queried_node: str, job: Job) -> tuple[tuple[Peer, ...], str]:
@@ -365,9 +365,11 @@ class GlusterManager(Manager[GlusterState]):
         others = [
             name for name in self._client.candidates() if name != queried_node and name not in self._client.faults
         ]
-        pool = commands.pool_list()
-        answers = gather({n: partial(self._client.query_node, n, pool, parse_peers, job) for n in others})
-        pools = {queried_node: peers} | {n: a for n, a in answers.items() if not isinstance(a, NasError)}
+        command = commands.pool_list()
+        answers = gather({node: partial(self._client.query_node, node, command, parse_peers, job) for node in others})
+        pools = {queried_node: peers} | {
+            node: answer for node, answer in answers.items() if not isinstance(answer, NasError)
+        }
         largest = max(pools, key=lambda name: len(pools[name]))
         self._pool_searched_at = time.monotonic() if len(pools[largest]) < 2 else -IDENTIFY_INTERVAL
         self._standalone = tuple(name for name in self._profile_nodes if name in pools)

@@ -26,6 +26,9 @@ class VolumeType(StrEnum):
     DISPERSE = "disperse"
 
 
+REPLICATED_TYPES = frozenset({VolumeType.REPLICATE, VolumeType.ARBITER})
+
+
 class VolumeStatus(StrEnum):
     """The `statusStr` field of `volume info`."""
 
@@ -104,6 +107,11 @@ class Peer:
     connected: bool
     state: PeerState
 
+    @property
+    def name(self) -> str:
+        """The node name, or the first host name if the node is not in the profile."""
+        return self.node or self.hostnames[0]
+
 
 @stored_as(orphaned="lost", status_pending="awaited", missing_changes="lacks")
 @dataclass(frozen=True)
@@ -151,6 +159,16 @@ class Brick:
     def name(self) -> str:
         """The name in the gluster CLI's notation, such as "node1:/bricks/d1/data"."""
         return f"{self.host}:{self.path}"
+
+    @property
+    def node_or_host(self) -> str:
+        """The node name, or the host name if the node is not in the profile."""
+        return self.node or self.host
+
+    @property
+    def inodes_used(self) -> int | None:
+        """The inodes in use on its file system, or None if unknown."""
+        return None if self.inodes is None or self.inodes_free is None else self.inodes - self.inodes_free
 
     @property
     def used(self) -> int | None:
@@ -292,7 +310,7 @@ class Volume:
 
     def set_of(self, brick: str) -> tuple[Brick, ...]:
         """Return the set that contains the named brick, or () if there is none."""
-        return next((brick_set for brick_set in self.sets if any(b.name == brick for b in brick_set)), ())
+        return next((brick_set for brick_set in self.sets if any(member.name == brick for member in brick_set)), ())
 
     @property
     def active_task(self) -> Task | None:
@@ -360,9 +378,9 @@ class Volume:
         """Sum an attribute over all sets. Bricks that share a file system split it evenly, as in GlusterFS itself."""
         total = 0
         any_known = False
-        for group in self.sets:
+        for brick_set in self.sets:
             known = []
-            for brick in group:
+            for brick in brick_set:
                 value = getattr(brick, attribute)
                 if brick.arbiter or value is None:
                     continue

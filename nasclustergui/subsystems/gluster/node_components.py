@@ -18,17 +18,12 @@ HostedBrick = tuple[Volume, Brick]
 READING_GRACE_PERIOD = 5.0  # a status query that started before the node failed may finish this many seconds later
 
 
-def brick_node(brick: Brick) -> str:
-    """Return the brick's node name, or its host name if the node is not in the profile."""
-    return brick.node or brick.host
-
-
 def bricks_by_node(state: GlusterState) -> dict[str, list[HostedBrick]]:
     """Return the bricks of each node, paired with their volumes."""
     by_node: dict[str, list[HostedBrick]] = {}
     for volume in state.volumes:
         for brick in volume.bricks:
-            by_node.setdefault(brick_node(brick), []).append((volume, brick))
+            by_node.setdefault(brick.node_or_host, []).append((volume, brick))
     return by_node
 
 
@@ -82,10 +77,10 @@ def _dependent_volumes(started: Sequence[HostedBrick], node: str) -> tuple[str, 
     )
 
 
-def _set_depends_on(volume: Volume, group: Collection[Brick], node: str) -> bool:
+def _set_depends_on(volume: Volume, brick_set: Collection[Brick], node: str) -> bool:
     """Return whether the set is degraded, has an online brick on the node, and lacks full access without that node."""
-    up = [brick.online is True for brick in group]
-    online_without_node = [online and brick_node(brick) != node for online, brick in zip(up, group, strict=True)]
+    up = [brick.online is True for brick in brick_set]
+    online_without_node = [online and brick.node_or_host != node for online, brick in zip(up, brick_set, strict=True)]
     if online_without_node == up or all(up) or volume.type is VolumeType.DISTRIBUTE:
         return False
     return set_access(volume, online_without_node) is not Access.FULL
@@ -177,7 +172,7 @@ def is_still_serving(state: GlusterState, node: NodeState) -> bool:
 
 def _started_bricks_on(state: GlusterState, node: str) -> list[tuple[Volume, Brick]]:
     started = (volume for volume in state.volumes if volume.status is VolumeStatus.STARTED)
-    return [(volume, brick) for volume in started for brick in volume.bricks if brick_node(brick) == node]
+    return [(volume, brick) for volume in started for brick in volume.bricks if brick.node_or_host == node]
 
 
 def _describe_access_without(

@@ -76,7 +76,7 @@ class PeerResolver:
         local_peer = next((peer for peer in resolved if LOCALHOST in peer.hostnames), None)
         if local_peer is not None:
             resolved = assemble.replace_localhost(resolved, self._names_of(local_peer, resolved, job))
-        self._update_outside_nodes(resolved)
+        self._update_non_pool_nodes(resolved)
         return resolved
 
     def expire(self) -> None:
@@ -88,8 +88,8 @@ class PeerResolver:
         return assemble.resolve_peers(peers, queried_node, self._node_by_host, self._nodes_by_uuid)
 
     def _identify_by_uuid(self, nodes: set[str], job: Job) -> None:
-        for node, view in self._query_peer_lists(nodes, job).items():
-            self._nodes_by_uuid.update({peer.uuid: node for peer in view if LOCALHOST in peer.hostnames})
+        for node, peer_list in self._query_peer_lists(nodes, job).items():
+            self._nodes_by_uuid.update({peer.uuid: node for peer in peer_list if LOCALHOST in peer.hostnames})
 
     def _identify_by_address(self, peers: Sequence[Peer], queried_node: str, job: Job) -> None:
         """Identify nodes that cannot be queried by comparing addresses, as resolved on the queried node."""
@@ -112,8 +112,8 @@ class PeerResolver:
                 self._nodes_by_uuid[peer.uuid] = matches[0]
 
     def _query_peer_lists(self, nodes: set[str], job: Job) -> dict[str, tuple[Peer, ...]]:
-        pool = commands.pool_list()
-        answers = gather({node: partial(self._client.query_node, node, pool, parse_peers, job) for node in nodes})
+        command = commands.pool_list()
+        answers = gather({node: partial(self._client.query_node, node, command, parse_peers, job) for node in nodes})
         return {node: answer for node, answer in answers.items() if not isinstance(answer, NasError)}
 
     def _names_of(self, local_peer: Peer, peers: Sequence[Peer], job: Job) -> tuple[str, ...]:
@@ -136,14 +136,15 @@ class PeerResolver:
             for peer in peers
             if peer is not local_peer and peer.node and peer.state is not PeerState.DISCONNECTED
         ]
-        sources = {
-            node
-            for node in [node for node in available if node not in faults][:MAX_NAME_SOURCES]
-            if node != local_peer.node
-        }
+        without_faults = [node for node in available if node not in faults]
+        sources = set(without_faults[:MAX_NAME_SOURCES]) - {local_peer.node}
         peer_lists = self._query_peer_lists(sources, job).values()
         names = (
-            name for view in peer_lists for peer in view if peer.uuid == local_peer.uuid for name in peer.hostnames
+            name
+            for peer_list in peer_lists
+            for peer in peer_list
+            if peer.uuid == local_peer.uuid
+            for name in peer.hostnames
         )
         return tuple(dict.fromkeys(name for name in names if name != LOCALHOST))
 
@@ -156,14 +157,15 @@ class PeerResolver:
         names = [line.removeprefix("@name ") for line in output.splitlines() if line.startswith("@name ")]
         return tuple(dict.fromkeys(names)) or (host,)
 
-    def _update_outside_nodes(self, peers: tuple[Peer, ...]) -> None:
+    def _update_non_pool_nodes(self, peers: tuple[Peer, ...]) -> None:
         """Tell the client which nodes are outside the pool.
 
         A node whose UUID is unknown may still be an unidentified peer, so it only counts if all peers are identified.
         """
         inside = {peer.node for peer in peers}
         identified = set(self._nodes_by_uuid.values())
-        outside = [name for name in self._nodes if name not in inside and ("" not in inside or name in identified)]
+        all_peers_identified = all(peer.node for peer in peers)
+        outside = [name for name in self._nodes if name not in inside and (all_peers_identified or name in identified)]
         self._client.non_pool_nodes = frozenset(outside if len(peers) > 1 else ())
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections import Counter
 from collections.abc import Sequence
 
 from nasclustergui.core.disks import Disk
@@ -54,35 +55,38 @@ def arrange_disks(disks: Sequence[Disk], set_size: int, sets: int = 0) -> tuple[
     Each set is spread over racks first, then over nodes, and then matched by size. Only usable disks without bricks are
     used. Fewer sets are returned if there are not enough nodes.
     """
-    free = sorted(
-        (disk for disk in disks if disk.usable and disk.mount and not disk.used_by), key=lambda d: (-d.free, d.key)
+    unassigned = sorted(
+        (disk for disk in disks if disk.usable and disk.mount and not disk.used_by),
+        key=lambda disk: (-disk.free, disk.key),
     )
     arranged: list[tuple[Disk, ...]] = []
     while not sets or len(arranged) < sets:
-        disks_per_node: dict[str, int] = {}
-        for group in arranged:
-            for disk in group:
-                disks_per_node[disk.node] = disks_per_node.get(disk.node, 0) + 1
-        chosen = _choose_set(free, set_size, disks_per_node)
+        disks_per_node = Counter(disk.node for disk_set in arranged for disk in disk_set)
+        chosen = _choose_set(unassigned, set_size, disks_per_node)
         if len(chosen) < set_size:
             break
         arranged.append(tuple(chosen))
-        free = [disk for disk in free if disk not in chosen]
+        unassigned = [disk for disk in unassigned if disk not in chosen]
     return tuple(arranged)
 
 
-def _choose_set(free: Sequence[Disk], set_size: int, disks_per_node: dict[str, int]) -> list[Disk]:
+def _choose_set(unassigned: Sequence[Disk], set_size: int, disks_per_node: dict[str, int]) -> list[Disk]:
     chosen: list[Disk] = []
     while len(chosen) < set_size:
         nodes = {disk.node for disk in chosen}
         racks = {disk.rack for disk in chosen}
-        candidates = [disk for disk in free if disk.node not in nodes]
+        candidates = [disk for disk in unassigned if disk.node not in nodes]
         if not candidates:
             break
         chosen.append(
             min(
                 candidates,
-                key=lambda d: (bool(d.rack) and d.rack in racks, disks_per_node.get(d.node, 0), -d.free, d.key),
+                key=lambda disk: (
+                    bool(disk.rack) and disk.rack in racks,
+                    disks_per_node.get(disk.node, 0),
+                    -disk.free,
+                    disk.key,
+                ),
             )
         )
     return chosen

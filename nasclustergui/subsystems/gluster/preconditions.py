@@ -88,7 +88,7 @@ def _check_bricks_unused(args: CheckArgs, state: GlusterState) -> str:
 
 
 def _check_peers_connected(args: CheckArgs, state: GlusterState) -> str:
-    disconnected = [peer.node or peer.hostnames[0] for peer in state.peers if peer.state is PeerState.DISCONNECTED]
+    disconnected = [peer.name for peer in state.peers if peer.state is PeerState.DISCONNECTED]
     text = _("GlusterFS would reject this while peers are disconnected: {nodes}.")
     return text.format(nodes=_escape_braces(", ".join(disconnected))) if disconnected else ""
 

@@ -41,8 +41,8 @@ def set_access(volume: Volume, up: Sequence[bool]) -> Access:
             return Access.FULL if online >= max(needed, _disperse_quorum_count(volume)) else Access.READ
         case VolumeType.DISTRIBUTE:
             return Access.FULL if online == len(up) else Access.NONE
-    data_up = sum(is_up for i, is_up in enumerate(up) if not (volume.arbiter and i == len(up) - 1))
-    return Access.FULL if data_up and online >= _required_replicas(volume, up) else Access.NONE
+    has_data_brick = any(up[:-1] if volume.arbiter else up)  # the arbiter comes last
+    return Access.FULL if has_data_brick and online >= _required_replicas(volume, up) else Access.NONE
 
 
 def _required_replicas(volume: Volume, up: Sequence[bool]) -> int:
@@ -57,10 +57,11 @@ def _required_replicas(volume: Volume, up: Sequence[bool]) -> int:
     quorum_type = volume.options.get("cluster.quorum-type", "auto" if volume.replica > 2 else "none")
     if quorum_type == "fixed":
         # measured: one brick suffices if no count is set
-        return _parse_int(volume.options.get("cluster.quorum-count"), 1)
+        return _parse_int(volume.options.get("cluster.quorum-count"), default=1)
     if quorum_type == "none":
         return 1
-    return size // 2 if size % 2 == 0 and up[0] else size // 2 + 1
+    first_brick_breaks_tie = size % 2 == 0 and up[0]
+    return size // 2 if first_brick_breaks_tie else size // 2 + 1
 
 
 def has_server_quorum_enabled(volume: Volume) -> bool:
@@ -78,11 +79,11 @@ def peers_needed(peers: int, options: Mapping[str, str]) -> int:
 
 
 def _disperse_quorum_count(volume: Volume) -> int:
-    return int(_parse_int(volume.options.get("disperse.quorum-count"), 0))
+    return _parse_int(volume.options.get("disperse.quorum-count"), default=0)
 
 
-def _parse_int(text: str | None, default: float) -> int:
+def _parse_int(text: str | None, default: int) -> int:
     try:
         return int(float(text or ""))
     except ValueError:
-        return int(default)
+        return default

@@ -88,9 +88,7 @@ def node_loss_impact(state: GlusterState, failed_nodes: Collection[str]) -> Pool
     Nodes are given by peer UUID, node name or, if not in the profile, host name. Bricks with unknown status count as
     online.
     """
-    failed_peers = [
-        peer for peer in state.peers if peer.uuid in failed_nodes or (peer.node or peer.hostnames[0]) in failed_nodes
-    ]
+    failed_peers = [peer for peer in state.peers if peer.uuid in failed_nodes or peer.name in failed_nodes]
     failed_ids = frozenset(failed_nodes) | {
         name for peer in failed_peers for name in (peer.uuid, peer.node, *peer.hostnames) if name
     }
@@ -146,10 +144,10 @@ def breaking_combinations(state: GlusterState, losses: int) -> Iterator[frozense
 
     This feeds the cluster-wide failure diagrams. A set depends only on its own nodes, so no others are tried.
     """
-    connected = [peer.node or peer.hostnames[0] for peer in state.peers if peer.connected]
+    connected = [peer.name for peer in state.peers if peer.connected]
     for volume in (volume for volume in state.volumes if volume.status is VolumeStatus.STARTED):
         for number, brick_set in enumerate(volume.sets, 1):
-            brick_nodes = {brick.node or brick.host for brick in brick_set if brick.online is not False}
+            brick_nodes = {brick.node_or_host for brick in brick_set if brick.online is not False}
             brick_nodes |= {volume.thin_arbiter_node} - {""}
             minimal: list[frozenset[str]] = []
             for failed in (
@@ -157,7 +155,8 @@ def breaking_combinations(state: GlusterState, losses: int) -> Iterator[frozense
             ):
                 if not any(subset <= failed for subset in minimal):
                     set_impact = _set_impact(volume, number, brick_set, failed, lost_quorum=False)
-                    minimal += [failed] if min(set_impact.access, set_impact.unhealed_access) is not Access.FULL else []
+                    if min(set_impact.access, set_impact.unhealed_access) is not Access.FULL:
+                        minimal.append(failed)
             yield from minimal
         if has_server_quorum_enabled(volume):
             yield from quorum_breaking_sets(
@@ -172,7 +171,7 @@ def critical_combinations(volume: Volume) -> tuple[frozenset[str], ...]:
     """
     bricks = tuple(replace(brick, online=None, heal_pending=None, missing_changes=None) for brick in volume.bricks)
     return minimal_sets(
-        breaking_combinations(GlusterState((replace(volume, status=VolumeStatus.STARTED, bricks=bricks),)), 2)
+        breaking_combinations(GlusterState((replace(volume, status=VolumeStatus.STARTED, bricks=bricks),)), losses=2)
     )
 
 
@@ -183,7 +182,7 @@ def node_ids(bricks: Sequence[Brick]) -> tuple[str, ...]:
     """
     ids = {name: brick.host_uuid for brick in bricks if brick.host_uuid for name in (brick.host, brick.node) if name}
     return tuple(
-        brick.host_uuid or ids.get(brick.node) or ids.get(brick.host) or brick.node or brick.host for brick in bricks
+        brick.host_uuid or ids.get(brick.node) or ids.get(brick.host) or brick.node_or_host for brick in bricks
     )
 
 
@@ -250,7 +249,7 @@ def _unhealed_access(volume: Volume, brick_set: Sequence[Brick], up: Sequence[bo
     if (
         bricks_missing_entries
         and bricks_missing_entries >= sum(online_and_current)
-        and not _names_have_majority(volume, online_and_current)
+        and not _has_auto_quorum(volume, online_and_current)
     ):
         return Access.NONE
     if (
@@ -266,9 +265,9 @@ def _unhealed_access(volume: Volume, brick_set: Sequence[Brick], up: Sequence[bo
     return set_access(volume, up) if has_changelog and has_good_data else access
 
 
-def _names_have_majority(volume: Volume, clean: Sequence[bool]) -> bool:
-    """Return whether the online, up-to-date (`clean`) bricks have quorum under the "auto" quorum type."""
-    return set_access(replace(volume, options={"cluster.quorum-type": "auto"}), clean) is not Access.NONE
+def _has_auto_quorum(volume: Volume, online_and_current: Sequence[bool]) -> bool:
+    """Return whether the online, up-to-date bricks have quorum under the "auto" quorum type."""
+    return set_access(replace(volume, options={"cluster.quorum-type": "auto"}), online_and_current) is not Access.NONE
 
 
 def up_to_date_bricks(volume: Volume, brick_set: Sequence[Brick]) -> list[bool]:
@@ -287,4 +286,4 @@ def up_to_date_bricks(volume: Volume, brick_set: Sequence[Brick]) -> list[bool]:
 
 
 def _is_on_failed_node(brick: Brick, failed_ids: frozenset[str]) -> bool:
-    return brick.host_uuid in failed_ids or (brick.node or brick.host) in failed_ids
+    return brick.host_uuid in failed_ids or brick.node_or_host in failed_ids

@@ -99,7 +99,15 @@ def _load_options(state: GlusterState, pool: Pool, job: Job) -> Iterator[SearchI
     category = _("Option")
 
     def option_item(name: str, command: str, subject: str) -> SearchItem:
-        return SearchItem(name, command, SearchKind.SETTING, "sliders-horizontal", subject, category, "option")
+        return SearchItem(
+            name,
+            command,
+            SearchKind.SETTING,
+            icon="sliders-horizontal",
+            subject=subject,
+            category=category,
+            keywords="option",
+        )
 
     for volume in state.volumes:
         for name in volume.options:

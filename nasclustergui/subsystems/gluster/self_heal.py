@@ -26,7 +26,7 @@ def heal_daemon_advice(volume: Volume, bricks: Iterable[Brick]) -> str:
     """
     if is_daemon_disabled(volume):
         return _("Enable the self-heal daemon: gluster volume heal {volume} enable.").format(volume=volume.name)
-    nodes = list(dict.fromkeys(brick.node or brick.host for brick in bricks if brick.heal_pending))
+    nodes = list(dict.fromkeys(brick.node_or_host for brick in bricks if brick.heal_pending))
     if nodes and all(volume.shd_online.get(node) is False for node in nodes):
         text = _("Start the self-heal daemon on {nodes}: gluster volume start {volume} force.")
         return text.format(nodes=summarize_names(nodes), volume=volume.name)

@@ -17,7 +17,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.unchanged import reuse_last_result
 from nasclustergui.subsystems.gluster import commands
-from nasclustergui.subsystems.gluster.assemble import StatusReading, brick_keys
+from nasclustergui.subsystems.gluster.assemble import BrickKey, StatusReading, brick_keys
 from nasclustergui.subsystems.gluster.backlog import read_backlog
 from nasclustergui.subsystems.gluster.brick_details import read_brick_details
 from nasclustergui.subsystems.gluster.client import GlusterClient, is_glusterd_timeout
@@ -36,8 +36,8 @@ DETAIL_INTERVAL = 15.0  # seconds between readings of brick sizes
 PROBE_COMMAND = commands.gluster("pool", "list", timeout=3)  # checks that glusterd responds
 RETRY_INTERVAL = 10.0  # seconds before a failed node is retried
 MAX_STATUS_AGE = 600.0  # seconds after which the status is read under the lock even if nothing appears to have changed
-LOST_BRICK_DELAY = 15.0  # seconds that glusterd may need to register a brick process it has started
 MAX_STATUS_AGE_WITH_FAULT = 60.0  # the same while glusterd has lost track of a brick or a self-heal daemon is offline
+LOST_BRICK_DELAY = 15.0  # seconds that glusterd may need to register a brick process it has started
 PROGRESS_RUN_TIME_FRACTION = 0.05  # poll a task's progress after this fraction of its run time
 PROGRESS_INTERVAL_RANGE = (3.0, 15.0)  # lower and upper bound of that interval, in seconds
 
@@ -86,7 +86,7 @@ class StatusReader:
         self._sample_parsers = {name: reuse_last_result(parse_node_sample) for name in names}
         self._mismatched_bricks = reuse_last_result(_mismatched_bricks)
         self._with_current_sizes = reuse_last_result(_with_current_sizes)
-        self._running_since: dict[tuple[str, str], float] = {}  # bricks running although reported offline
+        self._running_since: dict[BrickKey, float] = {}  # bricks running although reported offline
 
     def read(
         self, volumes: Sequence[Volume], disconnected: Sequence[str], before: StatusReading, job: Job
@@ -148,7 +148,7 @@ class StatusReader:
         if samples:
             details = self._with_current_sizes(reading.details, started, samples)
             mismatched = self._mismatched_bricks(reading.reports, started, samples)
-            untracked = self._track_lost_bricks(_reported_offline(mismatched, reading.reports))
+            untracked = self._find_untracked_bricks(_reported_offline(mismatched, reading.reports))
             reading = replace(reading, details=details, untracked_bricks=untracked)
         if not before.read_at:
             self.on_partial(reading)  # counting the heal backlog on every node takes longer
@@ -189,13 +189,15 @@ class StatusReader:
         """Return whether the last reading taken under the lock is still valid."""
         if fingerprint is None or fingerprint != self._fingerprint or before.error or not before.details_read_at:
             return False
-        missing = any(daemon.online is False for report in before.reports.values() for daemon in report.daemons)
-        if missing and wall_time() - self._changed_at < SETTLE_TIME:
+        has_offline_daemon = any(
+            daemon.online is False for report in before.reports.values() for daemon in report.daemons
+        )
+        if has_offline_daemon and wall_time() - self._changed_at < SETTLE_TIME:
             return False
         has_fault = before.untracked_bricks or before.stopped_heal_daemons
         return wall_time() - self._locked_at < (MAX_STATUS_AGE_WITH_FAULT if has_fault else MAX_STATUS_AGE)
 
-    def _track_lost_bricks(self, running: Set[tuple[str, str]]) -> frozenset[tuple[str, str]]:
+    def _find_untracked_bricks(self, running: Set[BrickKey]) -> frozenset[BrickKey]:
         """Return the bricks that glusterd has lost track of.
 
         `running` holds the (volume, brick) pairs that run although they are reported as offline. They count as lost
@@ -266,7 +268,7 @@ class StatusReader:
     def _read_status(self, started: Sequence[Volume], section: str, job: Job) -> dict[str, StatusReport]:
         if not started:
             return {}
-        result, __ = self._client.query(commands.volume_status("all", section), _parse_status_or_none, job)
+        result, _node = self._client.query(commands.volume_status("all", section), _parse_status_or_none, job)
         reports = {report.volume: report for report in result or ()}
         # `all` silently omits volumes that another client has locked (10.3), and prints nothing if any path is not
         # UTF-8. Querying a locked volume by name fails instead, so it is retried until the lock is free.
@@ -278,7 +280,7 @@ class StatusReader:
     def _read_volume_status(self, volume: str, section: str, job: Job) -> dict[str, StatusReport]:
         """Return one volume's report, or {} if it has just been stopped or deleted or has a path that is not UTF-8."""
         try:
-            result, __ = self._client.query(commands.volume_status(volume, section), _parse_status_or_none, job)
+            result, _node = self._client.query(commands.volume_status(volume, section), _parse_status_or_none, job)
         except LockBusy:
             raise
         except CommandFailed:
@@ -348,7 +350,9 @@ class StatusReader:
             command = commands.volume_rebalance(volume, "status")
             parse = parse_rebalance
         try:
-            result, __ = self._client.query(command, lambda a: None if reports_no_task(a) else parse(a), job)
+            result, _node = self._client.query(
+                command, lambda response: None if reports_no_task(response) else parse(response), job
+            )
         except NasError:
             return task  # its state is known; only the counters are missing
         if result is None:
@@ -370,7 +374,7 @@ def _status_fingerprint(volumes: Sequence[Volume], samples: Mapping[str, BrickNo
 
 def _mismatched_bricks(
     reports: Mapping[str, StatusReport], started: Sequence[Volume], samples: Mapping[str, BrickNodeSample]
-) -> set[tuple[str, str]]:
+) -> set[BrickKey]:
     """Return the bricks that were reported as online but have no process, or vice versa.
 
     A process exists before glusterd registers it, and a status read in between must not be cached.
@@ -389,7 +393,7 @@ def _mismatched_bricks(
     return mismatched
 
 
-def _reported_offline(bricks: Set[tuple[str, str]], reports: Mapping[str, StatusReport]) -> set[tuple[str, str]]:
+def _reported_offline(bricks: Set[BrickKey], reports: Mapping[str, StatusReport]) -> set[BrickKey]:
     """Return those of the bricks that are reported as offline."""
     down = {(name, brick.name) for name, report in reports.items() for brick in report.bricks if brick.online is False}
     return down.intersection(bricks)

@@ -73,9 +73,7 @@ def volume_data(volume: Volume) -> dict[str, Any]:
         "name": volume.name,
         "type": volume_type(volume),
         "status": volume.status.value,
-        "bricks": [
-            {"node": brick.node or brick.host, "path": brick.path, "online": brick.online} for brick in volume.bricks
-        ],
+        "bricks": [{"node": brick.node_or_host, "path": brick.path, "online": brick.online} for brick in volume.bricks],
         "heal_pending": volume.heal_pending,
         "replica": volume.replica,
         "arbiter": volume.arbiter,

@@ -160,7 +160,7 @@ class GlusterSubsystem(Subsystem[GlusterState, "GlusterManager"]):
         volumes = OverviewTile("layers", _("Volumes"), DASH)
         if state is None:
             return tuple(tile._replace(footer=_("no data yet"), state="unknown") for tile in (storage, volumes))
-        started = [v for v in state.volumes if v.status is VolumeStatus.STARTED]
+        started = [volume for volume in state.volumes if volume.status is VolumeStatus.STARTED]
         read_failed = error is not None
         return _storage_tile(storage, state, started, read_failed), _volumes_tile(volumes, state, started, read_failed)
 
@@ -249,7 +249,7 @@ def _storage_tile(tile: OverviewTile, state: GlusterState, started: list[Volume]
         return tile._replace(footer=_("sizes unavailable"), state="unknown")
     total, free = space
     used, capacity = size_parts(total - free, total)
-    missing = sum(v.usable is None or v.available is None for v in started)
+    missing = sum(volume.usable is None or volume.available is None for volume in started)
     footer = (
         ngettext("size of {n} volume unknown", "size of {n} volumes unknown", missing).format(n=missing)
         if missing
@@ -278,9 +278,11 @@ def _volumes_tile(tile: OverviewTile, state: GlusterState, started: list[Volume]
         return tile._replace(footer=footer or _("brick status unknown"), state="stale")
     if inaccessible := ", ".join(_cached_inaccessible_volumes(state)):
         return tile._replace(footer=_("files inaccessible: {volumes}").format(volumes=inaccessible), state="critical")
-    if degraded := ", ".join(v.name for v in started if any(b.online is False for b in v.bricks)):
+    if degraded := ", ".join(
+        volume.name for volume in started if any(brick.online is False for brick in volume.bricks)
+    ):
         return tile._replace(footer=_("bricks offline: {volumes}").format(volumes=degraded), state="warn")
-    if any(b.online is None for v in started for b in v.bricks):
+    if any(brick.online is None for volume in started for brick in volume.bricks):
         return tile._replace(footer=_("brick status unknown"), state="unknown")
     return tile._replace(footer=_("all bricks online") if started else "", state="ok")
 

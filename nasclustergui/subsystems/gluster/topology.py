@@ -15,7 +15,6 @@ from nasclustergui.core.topology import Layer, TopologyMember, TopologyRow, onli
 from nasclustergui.core.units import percent
 from nasclustergui.subsystem import Capacity
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume, VolumeStatus, VolumeType
-from nasclustergui.subsystems.gluster.node_components import brick_node
 from nasclustergui.subsystems.gluster.quorum_rules import Access
 from nasclustergui.subsystems.gluster.safety import Availability, SetImpact, VolumeImpact, node_loss_impact
 from nasclustergui.subsystems.gluster.space import NEARLY_FULL_FRACTION, fullest_set, health_inputs
@@ -39,7 +38,7 @@ topology_rows = cached_while_unchanged(_topology_rows, key=health_inputs)
 
 
 def _is_on_failed_disk(brick: Brick, scenario: FailureScenario) -> bool:
-    return bool(scenario.disks) and (brick_node(brick), brick.device) in scenario.disks
+    return bool(scenario.disks) and (brick.node_or_host, brick.device) in scenario.disks
 
 
 def _without_failed_disks(volume: Volume, scenario: FailureScenario) -> Volume:
@@ -113,7 +112,7 @@ def _set_status(volume: Volume, bricks: Sequence[Brick], impact: SetImpact | Non
 def _brick_member(volume: Volume, brick: Brick, scenario: FailureScenario) -> TopologyMember:
     state, label = _brick_status(volume, brick, scenario)
     return TopologyMember(
-        brick_node(brick),
+        brick.node_or_host,
         state,
         label,
         detail=f"{brick.path} ({_('arbiter')})" if brick.arbiter and state != "ok" else brick.path,

@@ -56,12 +56,12 @@ class TrafficMonitor:
             except (NasError, Cancelled):
                 continue
             sampled_at = time.monotonic()
-            before = self._previous.get(volume.name)
             counters[volume.name] = sampled_at, bricks
-            if (
-                before is not None
-                and (rate := traffic_between(volume, before[1], bricks, sampled_at - before[0])) is not None
-            ):
+            if volume.name not in self._previous:
+                continue
+            previous_at, previous_bricks = self._previous[volume.name]
+            rate = traffic_between(volume, previous_bricks, bricks, seconds=sampled_at - previous_at)
+            if rate is not None:
                 rates[volume.name] = rate
         self._previous = counters
         self.rates = rates

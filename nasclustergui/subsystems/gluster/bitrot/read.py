@@ -136,7 +136,7 @@ def _with_profile_names(
     peer = next((peer for peer in state.peers if status.node in peer.hostnames), None)
     peer_node = peer.node if peer is not None else ""
     node = queried_node if status.node == "localhost" else peer_node
-    bricks = {brick.path: brick.name for brick in volume.bricks if (brick.node or brick.host) == (node or status.node)}
+    bricks = {brick.path: brick.name for brick in volume.bricks if brick.node_or_host == (node or status.node)}
     corrupted = tuple(
         replace(file, brick=bricks.get(file.brick, f"{status.node}:{file.brick}")) for file in status.corrupted
     )

@@ -20,11 +20,8 @@ def mounted_at_boot(pool: Pool, args: Arguments, step: Step, job: Job) -> str:
     """
     path = args["path"]
     obstacles = read_obstacles(pool, step.node, [path], job)[path]
-    return " ".join(
-        explain_obstacle(obstacle)[0]
-        for obstacle in obstacles
-        if obstacle.mount.target == path and has_remedy(obstacle)
-    )
+    fixable = [obstacle for obstacle in obstacles if obstacle.mount.target == path and has_remedy(obstacle)]
+    return " ".join(cause for cause, _remedy in map(explain_obstacle, fixable))
 
 
 # The names of the functions in these tables are stored in plans and must not change.

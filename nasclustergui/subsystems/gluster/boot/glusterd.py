@@ -121,7 +121,7 @@ def store_faults(node: str, stores: Mapping[str, GlusterdStore], state: GlusterS
             yield text.format(path=store.directory, uuid=peer.uuid), restore
     missing_peers = [peer for peer in state.peers if peer.node != node and peer.uuid not in store.peer_uuids]
     if missing_peers:
-        names = summarize_names([peer.node or peer.hostnames[0] for peer in missing_peers])
+        names = summarize_names([peer.name for peer in missing_peers])
         yield _("{path}/peers has no usable file for {peers}.").format(path=store.directory, peers=names), restore
     absent = [
         f"{store.directory}/vols/{volume.name}/info" for volume in state.volumes if volume.name not in store.volumes

@@ -34,7 +34,8 @@ def check_mounts(pool: Pool, state: GlusterState, nodes: frozenset[str], cluster
         pairs = [(obstacle, brick) for brick in bricks[node] for obstacle in by_path[brick.path]]
         by_explanation = group_by_key((explain_obstacle(obstacle), (obstacle, brick)) for obstacle, brick in pairs)
         for group in by_explanation.values():
-            yield _effect(group[0][0], [brick for _obstacle, brick in group], node, cluster)
+            obstacle, _brick = group[0]
+            yield _effect(obstacle, [brick for _obstacle, brick in group], node, cluster)
 
 
 def _effect(obstacle: BootObstacle, bricks: Sequence[Brick], node: str, cluster: str) -> Effect:

@@ -230,18 +230,18 @@ class RemovalFollower:
     def run(self) -> None:
         meter = self._create_meter()
         error_log = QueryErrorLog(self._job)
-        missing = 0
+        polls_without_task = 0
         while True:
             task = error_log.attempt(lambda: read_removal(self._pool, self._volume, self._bricks, self._job))
             if isinstance(task, Task):
-                missing = 0
+                polls_without_task = 0
                 self._log_changes(task)
                 self._report_progress(task, meter.add(self._clock(), task))
                 if self._has_completed(task):
                     return
             elif error_log.succeeded:
-                missing += 1
-                if missing >= MAX_MISSING_POLLS:
+                polls_without_task += 1
+                if polls_without_task >= MAX_MISSING_POLLS:
                     raise self._vanished_error()
             self._job.sleep(POLL_INTERVAL)
 

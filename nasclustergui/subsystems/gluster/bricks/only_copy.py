@@ -135,11 +135,11 @@ def only_good_copies(volume: Volume, leaving: Sequence[str], pending: Mapping[st
     """
     known = pending if isinstance(pending, PendingHeals) else PendingHeals(dict(pending))
     findings: list[OnlyCopy | None] = []
-    for number, group in enumerate(volume.sets, 1):
+    for number, brick_set in enumerate(volume.sets, 1):
         set_check = _SetCheck(
-            volume=volume, set_number=number, brick_set=group, leaving=frozenset(leaving), pending=known
+            volume=volume, set_number=number, brick_set=brick_set, leaving=frozenset(leaving), pending=known
         )
-        findings += [set_check.check(brick) for brick in group if brick.name in leaving and not brick.arbiter]
+        findings += [set_check.check(brick) for brick in brick_set if brick.name in leaving and not brick.arbiter]
     return tuple(finding for finding in findings if finding is not None)
 
 

@@ -68,10 +68,10 @@ CHECKS = {
 @replannable
 def plan_remove_sets(volume: Volume, bricks: Sequence[str], state: GlusterState, cluster: str) -> Plan:
     """Plan migrating the files of whole sets to the other sets, then removing those sets. Raises InvalidInput."""
-    set_numbers = _validate_removal(volume, bricks, state)
+    set_indices = _validate_removal(volume, bricks, state)
     bricks = _in_volume_order(volume, bricks)
     node = command_node(state)
-    consequences = _removal_consequences(volume, set_numbers, bricks, state)
+    consequences = _removal_consequences(volume, set_indices, bricks, state)
     steps = [removal_step(volume, bricks, node, action) for action in (RemovalAction.START, RemovalAction.COMMIT)]
     return _removal_plan(
         volume, cluster, title=_("Remove bricks from {volume}"), steps=steps, consequences=consequences
@@ -124,8 +124,8 @@ def plan_retry_removal(volume: Volume, state: GlusterState, cluster: str) -> Pla
             _("The removal is still in progress, so it cannot be retried."), hint=_("Monitor its progress instead.")
         )
     bricks = _in_volume_order(volume, task.bricks)
-    set_numbers = _validate_removal(volume, bricks, state, is_retry=True)
-    consequences = (_status_consequence(task), *_removal_consequences(volume, set_numbers, bricks, state))
+    set_indices = _validate_removal(volume, bricks, state, is_retry=True)
+    consequences = (_status_consequence(task), *_removal_consequences(volume, set_indices, bricks, state))
     steps = [
         removal_step(volume, bricks, node, action)
         for action in (RemovalAction.STOP, RemovalAction.START, RemovalAction.COMMIT)
@@ -165,7 +165,7 @@ def plan_stop_removal(volume: Volume, state: GlusterState, cluster: str) -> Plan
 @replannable
 def plan_force_removal(volume: Volume, bricks: Sequence[str], state: GlusterState, cluster: str) -> Plan:
     """Plan removing whole sets without migration, so that clients lose their files. Ends a removal of these bricks."""
-    removal.validated_set_numbers(volume, bricks)
+    removal.validated_set_indices(volume, bricks)
     current_task = removal.find_removal(volume.tasks)
     if current_task is None or sorted(current_task.bricks) != sorted(bricks):
         require_no_task(volume)
@@ -265,24 +265,24 @@ def _require_enough_space(volume: Volume, space: removal.SpaceCheck) -> None:
 def _validate_removal(
     volume: Volume, bricks: Sequence[str], state: GlusterState, is_retry: bool = False
 ) -> tuple[int, ...]:
-    """Validate a removal and return its set numbers. `is_retry` allows for a removal that will be stopped first."""
+    """Validate a removal and return its set indices. `is_retry` allows for a removal that will be stopped first."""
     require_started(volume)
-    set_numbers = removal.validated_set_numbers(volume, bricks)
+    set_indices = removal.validated_set_indices(volume, bricks)
     if not is_retry:
         require_no_task(volume)
-    _require_bricks_online(volume, set_numbers, state)
-    return set_numbers
+    _require_bricks_online(volume, set_indices, state)
+    return set_indices
 
 
-def _require_bricks_online(volume: Volume, set_numbers: Collection[int], state: GlusterState) -> None:
+def _require_bricks_online(volume: Volume, set_indices: Collection[int], state: GlusterState) -> None:
     """Raise InvalidInput if a leaving brick is offline or a remaining set is inaccessible. GlusterFS fails on both."""
-    for number, brick_set in enumerate(volume.sets):
+    for index, brick_set in enumerate(volume.sets):
         down = [brick for brick in brick_set if brick.online is False]
         reachable = set_access(volume, [brick.online is not False for brick in brick_set]) is Access.FULL
-        if not down or (number not in set_numbers and reachable):
+        if not down or (index not in set_indices and reachable):
             continue
         text = _("Offline: {bricks}. Files cannot be migrated to that set now.")
-        if number in set_numbers:
+        if index in set_indices:
             text = _("Offline: {bricks}. Files cannot be migrated from that set now.")
         node_is_offline = any(brick.host_uuid in state.disconnected_uuids for brick in down)
         hint = _("Bring the node back online first.") if node_is_offline else _("Start the offline bricks first.")
@@ -321,16 +321,16 @@ def _status_consequence(task: Task) -> Consequence:
 
 
 def _removal_consequences(
-    volume: Volume, set_numbers: Collection[int], bricks: Sequence[str], state: GlusterState
+    volume: Volume, set_indices: Collection[int], bricks: Sequence[str], state: GlusterState
 ) -> tuple[Consequence, ...]:
     """Return the consequences of a removal with migration. Raises InvalidInput if the files don't fit."""
-    space = removal.check_space(volume, set_numbers, state)
+    space = removal.check_space(volume, set_indices, state)
     files = removal.estimate_files_on(volume, bricks)
     _require_enough_space(volume, space)
     consequences = [
         *_unknown_status_consequences(volume),
         *_space_consequences(space),
-        *_pending_heal_consequences(volume, set_numbers),
+        *_pending_heal_consequences(volume, set_indices),
     ]
     text = _("The files remain readable and writable. Brick and network load is higher until the migration ends.")
     if files is not None and space.needed is not None:
@@ -362,8 +362,8 @@ def _space_consequences(space: removal.SpaceCheck) -> list[Consequence]:
     return [] if space.fits else [Consequence(Severity.WARN, _("The files may not fit on the other sets"), text)]
 
 
-def _pending_heal_consequences(volume: Volume, set_numbers: Collection[int]) -> list[Consequence]:
-    n = sum(max((brick.heal_pending or 0 for brick in volume.sets[number]), default=0) for number in set_numbers)
+def _pending_heal_consequences(volume: Volume, set_indices: Collection[int]) -> list[Consequence]:
+    n = sum(max((brick.heal_pending or 0 for brick in volume.sets[index]), default=0) for index in set_indices)
     title = ngettext("{n} entry is pending heal on these bricks", "{n} entries are pending heal on these bricks", n)
     text = _("Files in split-brain cannot be migrated and would prevent the commit. Healing first is recommended.")
     return [Consequence(Severity.WARN, title.format(n=count(n)), text)] if n else []

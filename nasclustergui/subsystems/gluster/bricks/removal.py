@@ -42,8 +42,8 @@ def find_removal(tasks: Sequence[Task]) -> Task | None:
     return next((task for task in tasks if task.kind is TaskKind.REMOVE_BRICK), None)
 
 
-def validated_set_numbers(volume: Volume, bricks: Sequence[str]) -> tuple[int, ...]:
-    """Return the zero-based numbers of the sets that consist of these bricks.
+def validated_set_indices(volume: Volume, bricks: Sequence[str]) -> tuple[int, ...]:
+    """Return the indices of the sets that consist of these bricks.
 
     Raises InvalidInput unless the bricks form whole sets and at least one set remains.
     """
@@ -53,8 +53,10 @@ def validated_set_numbers(volume: Volume, bricks: Sequence[str]) -> tuple[int, .
         raise InvalidInput(text, field="bricks", hint=_("Its bricks are: {bricks}").format(bricks=", ".join(names)))
     if not bricks or len(set(bricks)) < len(bricks):
         raise InvalidInput(_("Specify each brick to remove exactly once."), field="bricks")
-    numbers = tuple(n for n, brick_set in enumerate(volume.sets) if any(brick.name in bricks for brick in brick_set))
-    for number in numbers:
+    set_indices = tuple(
+        n for n, brick_set in enumerate(volume.sets) if any(brick.name in bricks for brick in brick_set)
+    )
+    for number in set_indices:
         if omitted := [brick.name for brick in volume.sets[number] if brick.name not in bricks]:
             text = ngettext(
                 "Set {set} can only be removed as a whole, including {bricks}.",
@@ -63,19 +65,19 @@ def validated_set_numbers(volume: Volume, bricks: Sequence[str]) -> tuple[int, .
             )
             hint = _("Specify all bricks of the set, or reduce the replica count instead.")
             raise InvalidInput(text.format(set=number + 1, bricks=", ".join(omitted)), field="bricks", hint=hint)
-    if len(numbers) == len(volume.sets):
+    if len(set_indices) == len(volume.sets):
         text = _("The last set of {volume} cannot be removed: there is no other set to migrate its files to.")
         hint = _("Keep one set, add other sets first, or delete the volume.")
         raise InvalidInput(text.format(volume=volume.name), field="bricks", hint=hint)
-    return numbers
+    return set_indices
 
 
-def without_sets(volume: Volume, numbers: Collection[int]) -> Volume:
-    remaining = tuple(brick for n, brick_set in enumerate(volume.sets) if n not in numbers for brick in brick_set)
+def without_sets(volume: Volume, set_indices: Collection[int]) -> Volume:
+    remaining = tuple(brick for n, brick_set in enumerate(volume.sets) if n not in set_indices for brick in brick_set)
     return replace(volume, bricks=remaining, tasks=())
 
 
-def check_space(volume: Volume, numbers: Collection[int], state: GlusterState | None = None) -> SpaceCheck:
+def check_space(volume: Volume, set_indices: Collection[int], state: GlusterState | None = None) -> SpaceCheck:
     """Compare the space used by these sets with the free space on the others. `state` reveals shared disks."""
     min_free = _min_free(volume)
     leaving: list[Brick] = []
@@ -87,7 +89,7 @@ def check_space(volume: Volume, numbers: Collection[int], state: GlusterState | 
             for brick in brick_set
             if brick.size is not None and brick.free is not None and not brick.arbiter
         ]
-        if number in numbers:  # use the fullest brick, since one that was offline may lack files
+        if number in set_indices:  # use the fullest brick, since one that was offline may lack files
             leaving += brick_set
             needed.append(max((size - brick_free for size, brick_free in known), default=None))
         else:
@@ -96,13 +98,25 @@ def check_space(volume: Volume, numbers: Collection[int], state: GlusterState | 
             )
             free.append(min(available, default=None))
     others = {
-        brick.file_system_id for v in (state.volumes if state else ()) if v.name != volume.name for brick in v.bricks
+        brick.file_system_id
+        for other in (state.volumes if state else ())
+        if other.name != volume.name
+        for brick in other.bricks
     }
     shared = any(brick.file_system_id is not None and brick.file_system_id in others for brick in leaving)
-    total_needed, total_free = (
-        None if None in part else sum(n or 0 for n in part) * volume.data_brick_count for part in (needed, free)
+    return SpaceCheck(
+        needed=_volume_total(volume, needed),
+        free=_volume_total(volume, free),
+        usable_afterwards=without_sets(volume, set_indices).usable,
+        disks_shared=shared,
     )
-    return SpaceCheck(total_needed, total_free, without_sets(volume, numbers).usable, shared)
+
+
+def _volume_total(volume: Volume, bytes_per_set: Sequence[int | None]) -> int | None:
+    """Add up the bytes of one brick of each set, scaled to the whole sets. Return None if any are unknown."""
+    if None in bytes_per_set:
+        return None
+    return sum(amount or 0 for amount in bytes_per_set) * volume.data_brick_count
 
 
 def _min_free(volume: Volume) -> float:
@@ -123,11 +137,7 @@ def estimate_files_on(volume: Volume, bricks: Collection[str]) -> float | None:
     total = 0.0
     for brick_set in volume.sets:
         leaving = [brick for brick in brick_set if brick.name in bricks]
-        used = [
-            brick.inodes - brick.inodes_free
-            for brick in leaving
-            if brick.inodes is not None and brick.inodes_free is not None
-        ]
+        used = [brick.inodes_used for brick in leaving if brick.inodes_used is not None]
         if leaving and not used:
             return None
         total += files_for_inodes(max(used)) if used else 0.0
@@ -162,7 +172,7 @@ class RemovalMeter:
         done = float(sum(node.files for node in task.nodes))
         self._rates.add(timestamp, done)
         if not self._files_left:
-            return ProgressEstimate(None, seconds_left=None, rate=self._rates.rate)
+            return ProgressEstimate(rate=self._rates.rate)
         self._total = max(self._total, done) if self._total else self._files_left + done
         self._progress = max(self._progress, min(MAX_ESTIMATED_PROGRESS, done / self._total)) if self._total else 0.0
         return ProgressEstimate(self._progress, self._rates.time_for(max(0.0, self._total - done)), self._rates.rate)
@@ -174,9 +184,9 @@ def count_not_migrated(task: Task) -> int:
 
 def migration_summary(*nodes: NodeProgress, format_count: Callable[[int], str] = str) -> str:
     """Return a summary such as "242 files migrated, 3 failed, 1 skipped". Zero failures and skips are omitted."""
-    files, failed, skipped = (
-        sum(getattr(node, counter) for node in nodes) for counter in ("files", "failures", "skipped")
-    )
+    files = sum(node.files for node in nodes)
+    failed = sum(node.failures for node in nodes)
+    skipped = sum(node.skipped for node in nodes)
     parts = [ngettext("{n} file migrated", "{n} files migrated", files).format(n=format_count(files))]
     if failed:
         parts.append(_("{n} failed").format(n=format_count(failed)))

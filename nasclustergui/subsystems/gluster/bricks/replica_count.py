@@ -9,9 +9,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import size
 from nasclustergui.subsystems.gluster.layout import BrickSpec
-from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeType
-
-REPLICATED_TYPES = (VolumeType.REPLICATE, VolumeType.ARBITER)
+from nasclustergui.subsystems.gluster.model import REPLICATED_TYPES, Brick, Volume, VolumeType
 
 
 @dataclass(frozen=True)
@@ -87,19 +85,18 @@ def suggest_bricks_to_remove(volume: Volume) -> tuple[str, ...]:
     if volume.type not in REPLICATED_TYPES:
         return ()
 
-    def rank(candidate: tuple[int, Brick]) -> tuple[bool, bool, int, int]:
+    def rank(brick: Brick) -> tuple[bool, bool, int]:
         """Return the sort key. A brick that lists no pending heals while others do is the outdated one."""
-        number, brick = candidate
-        return not brick.arbiter, brick.online is True, brick.heal_pending or 0, -number
+        return not brick.arbiter, brick.online is True, brick.heal_pending or 0
 
-    return tuple(min(enumerate(brick_set), key=rank)[1].name for brick_set in volume.sets)
+    return tuple(min(reversed(brick_set), key=rank).name for brick_set in volume.sets)
 
 
 def validate_increase(volume: Volume, target: ReplicaSpec, brick_count: int) -> None:
     """Raise InvalidInput if GlusterFS doesn't support the change or the number of bricks doesn't match."""
     if reason := increase_blocker(volume):
         raise InvalidInput(reason, field="type")
-    if target.arbiter and (target.arbiter, target.replica, volume.replica) != (1, 3, 2):
+    if target.arbiter and (target != ReplicaSpec(replica=3, arbiter=1) or volume.replica != 2):
         text = _("An arbiter can only be added to a volume with 2 replicas.")
         hint = _("Specify “replica 3 arbiter 1” and one brick for every set.")
         raise InvalidInput(text, field="type", hint=hint)
@@ -120,7 +117,7 @@ def validate_increase(volume: Volume, target: ReplicaSpec, brick_count: int) -> 
 
 def requires_force(volume: Volume, bricks: Sequence[BrickSpec]) -> bool:
     """Return whether a new brick is on a node that has any brick of the volume. GlusterFS 10 ignores the sets here."""
-    nodes = {brick.node or brick.host for brick in volume.bricks}
+    nodes = {brick.node_or_host for brick in volume.bricks}
     return any(brick.node_or_host in nodes for brick in bricks)
 
 
@@ -139,7 +136,7 @@ def validate_placement(volume: Volume, target: ReplicaSpec, bricks: Sequence[Bri
         raise InvalidInput(text, field="bricks", hint=hint)
     for number, brick_set in enumerate(volume.sets):
         new = bricks[number * per_set : (number + 1) * per_set]
-        nodes = [brick.node or brick.host for brick in brick_set] + [brick.node_or_host for brick in new]
+        nodes = [brick.node_or_host for brick in brick_set] + [brick.node_or_host for brick in new]
         colocated = next((brick for brick in new if nodes.count(brick.node_or_host) > 1), None)
         if colocated is not None and not force:
             text = _("Set {set} would have two bricks on {node}, and would lose both if that node fails.")

@@ -134,5 +134,6 @@ def parse_node_sample(response: GlusterResponse) -> BrickNodeSample:
 
 
 def _add_space(match: re.Match[str], spaces: dict[str, BrickSpace]) -> None:
-    block, blocks, free, inodes, inodes_free = (int(match[n]) for n in range(1, 6))
-    spaces[match[6]] = BrickSpace(block * blocks, block * free, inodes, inodes_free)
+    *numbers, path = match.groups()
+    block_size, blocks, free_blocks, inodes, inodes_free = map(int, numbers)
+    spaces[path] = BrickSpace(block_size * blocks, block_size * free_blocks, inodes, inodes_free)

@@ -435,16 +435,17 @@ def explain(reason: str, errno: int = 0) -> GlusterRefusal:
             return GlusterRefusal(
                 CommandFailed, _(message).format(*groups), _(hint).format(*groups) if hint else "", node
             )
-    if empty := PHASE_WITHOUT_REASON.match(first_line):
+    if failed_phase := PHASE_WITHOUT_REASON.match(first_line):
         hint = _(
             "See /var/log/glusterfs/glusterd.log on that node for the reason. "
             "Check the current state before trying again."
         )
         text = _("the operation failed on the node that ran it")
-        if empty.group(2) != "localhost":
-            text = _("the operation failed on {node}").format(node=empty.group(2))
+        if failed_phase.group(2) != "localhost":
+            text = _("the operation failed on {node}").format(node=failed_phase.group(2))
         return GlusterRefusal(CommandFailed, text, hint)
     text = text.removesuffix(".")
+    # The message continues a sentence, so it starts in lower case unless its first word is a name or an acronym.
     if text[1:2].islower() and not text.startswith("GlusterFS"):
         text = text[:1].lower() + text[1:]
     return GlusterRefusal(CommandFailed, text, node=node)

@@ -19,6 +19,7 @@ from nasclustergui.subsystems.gluster.commands import refusals
 from nasclustergui.subsystems.gluster.commands.document import Element, MalformedDocument, parse_document
 
 MAX_DETAILS_LENGTH = 4000  # characters of output kept in an error's details
+COMMAND_NOT_FOUND = 127  # the exit status of the shell
 TIMED_OUT = re.compile(r"^\s*Error\s*:\s*Request timed out", re.MULTILINE | re.IGNORECASE)
 DAEMON_DOWN = re.compile(
     r"Connection failed\.\s*Please check if gluster(d| daemon) is (operational|running)", re.IGNORECASE
@@ -116,7 +117,7 @@ def ensure_daemon(response: GlusterResponse) -> None:
             )
         if TIMED_OUT.search(text):
             raise _timeout_error(response)
-    if result.status == 127 or (result.status and NO_SUCH_PROGRAM.search(result.stderr)):
+    if result.status == COMMAND_NOT_FOUND or (result.status and NO_SUCH_PROGRAM.search(result.stderr)):
         text = _with_node_prefix(response, _("GlusterFS is not installed"))
         raise ServiceDown(
             text, hint=_("Install the glusterfs-server package on the node."), details=error_details(response)

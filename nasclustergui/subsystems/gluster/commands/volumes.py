@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
+from typing import NamedTuple
 
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.gluster.commands.document import Element
@@ -31,7 +32,9 @@ STATUS_CODES = {0: VolumeStatus.CREATED, 1: VolumeStatus.STARTED, 2: VolumeStatu
 TRANSPORT_CODES = {"0": "tcp", "1": "rdma", "2": "tcp,rdma"}
 NO_VOLUMES = re.compile(r"^No volumes present\s*$", re.MULTILINE)
 # Matches "2 x 3 = 6", "4" and "1 x (2 + 1) = 3" (replicas + arbiter, or data + redundancy).
-BRICK_COUNTS = re.compile(r"(?:(\d{1,5}) x (?:\((\d{1,5}) \+ (\d{1,5})\)|(\d{1,5})) = )?(\d{1,5})")
+BRICK_COUNTS = re.compile(
+    r"(?:\d{1,5} x (?:\((?P<data>\d{1,5}) \+ (?P<extra>\d{1,5})\)|(?P<set_size>\d{1,5})) = )?(?P<total>\d{1,5})"
+)
 
 
 def parse_volumes(response: GlusterResponse) -> tuple[Volume, ...]:
@@ -95,7 +98,10 @@ def _parse_volume(element: Element) -> Volume:
         disperse=disperse,
         redundancy=redundancy,
         transport=TRANSPORT_CODES.get(optional_text(element, "transport", "0"), "tcp"),
-        options={required_text(o, "name"): optional_text(o, "value") for o in element.findall("options/option")},
+        options={
+            required_text(option, "name"): optional_text(option, "value")
+            for option in element.findall("options/option")
+        },
         snapshot_count=integer_or(element, "snapshotCount", 0),
     )
 
@@ -169,8 +175,10 @@ def _parse_plain_volume(block: str) -> Volume:
         raise ValueError(_("the information on volume {name} is incomplete").format(name=lines[0][:80]))
     replica, arbiter, disperse, redundancy = _parse_counts(kind, counts)
     bricks = tuple(_parse_plain_brick(line) for line in lines if re.match(r"Brick\d+: ", line))
-    if len(bricks) != int(counts[5]) or not bricks:
-        raise ValueError(_("it reports {reported} bricks but lists {n}").format(reported=counts[5], n=len(bricks)))
+    if len(bricks) != int(counts["total"]) or not bricks:
+        raise ValueError(
+            _("it reports {reported} bricks but lists {n}").format(reported=counts["total"], n=len(bricks))
+        )
     return Volume(
         name=lines[0].strip(),
         uuid=values["Volume ID"],
@@ -187,16 +195,22 @@ def _parse_plain_volume(block: str) -> Volume:
     )
 
 
-def _parse_counts(kind: str, counts: re.Match[str]) -> tuple[int, int, int, int]:
-    """Return the replica, arbiter, disperse and redundancy counts."""
-    data = int(counts[2] or 0)
-    extra = int(counts[3] or 0)
-    size = int(counts[4] or 0)
+class _SetCounts(NamedTuple):
+    replica: int = 1
+    arbiter: int = 0
+    disperse: int = 0
+    redundancy: int = 0
+
+
+def _parse_counts(kind: str, counts: re.Match[str]) -> _SetCounts:
+    data = int(counts["data"] or 0)
+    extra = int(counts["extra"] or 0)
+    size = int(counts["set_size"] or 0)
     if "Disperse" in kind and data:
-        return 1, 0, data + extra, extra
+        return _SetCounts(disperse=data + extra, redundancy=extra)
     if "Replicate" in kind and (data or size):
-        return (data + extra if data else size), extra, 0, 0
-    return 1, 0, 0, 0
+        return _SetCounts(replica=data + extra if data else size, arbiter=extra)
+    return _SetCounts()
 
 
 def _parse_plain_brick(line: str) -> Brick:

@@ -106,7 +106,9 @@ class BrickLayoutDialog(FooterPlanDialog):
         """Update the existing volumes and disks. Assigned disks stay in their slots and get their current sizes."""
         self.directory_inspector.volumes = volumes
         self._all_disks = disks
-        self._existing_bricks = frozenset(f"{b.node or b.host}:{b.path}" for volume in volumes for b in volume.bricks)
+        self._existing_bricks = frozenset(
+            f"{brick.node_or_host}:{brick.path}" for volume in volumes for brick in volume.bricks
+        )
         self.set_editor.set_disks(disks)
         self.draft.update_disks(disks)
         self.refresh()

@@ -10,7 +10,7 @@ from dataclasses import dataclass
 from nasclustergui.core.disks import Disk
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.subsystems.gluster.bricks.replica_count import ReplicaSpec
-from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeStatus, VolumeType
+from nasclustergui.subsystems.gluster.model import REPLICATED_TYPES, Brick, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.safety import tolerated_failures
 
 SIZE_TOLERANCE = 0.05  # relative difference below which disks count as equal; file systems on one model vary slightly
@@ -52,7 +52,7 @@ class SetShape:
 
     def as_volume(self, bricks: tuple[Brick, ...] = ()) -> Volume:
         """Return an unnamed volume with this set structure and these bricks."""
-        replicated = self.type in (VolumeType.REPLICATE, VolumeType.ARBITER)
+        replicated = self.type in REPLICATED_TYPES
         return Volume(
             name="",
             uuid="",
@@ -340,7 +340,7 @@ def _as_disk(brick: Brick) -> Disk:
     mount = brick.path.rsplit("/", 1)[0]
     size = brick.size or 0
     return Disk(
-        node=brick.node or brick.host,
+        node=brick.node_or_host,
         device=brick.device,
         mount=mount,
         filesystem=brick.filesystem,

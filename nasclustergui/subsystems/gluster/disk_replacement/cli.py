@@ -109,7 +109,8 @@ def _diagnose(
     findings = run_query(session, partial(diagnose_volume, also_check=brick), volume)
     destination = run_query(session, inspect_destination, findings.state, new_brick) if new_brick else None
     if destination is not None:
-        reject_drained_nodes(session, [destination[0].node])
+        new_brick_spec, _storage = destination
+        reject_drained_nodes(session, [new_brick_spec.node])
     return findings, destination
 
 

@@ -45,10 +45,10 @@ def follow_disk_up(pool: Pool, step: Step, job: Job) -> None:
     """Wait until the brick is online. Raises NasError after 30 seconds. Step args: volume, brick."""
     volume = step.args["volume"]
     brick = step.args["brick"]
-    queries = QueryErrorLog(job)
+    error_log = QueryErrorLog(job)
     deadline = time.monotonic() + BRICK_START_TIMEOUT
     while time.monotonic() < deadline:
-        if queries.attempt(lambda: _is_brick_online(pool, volume, brick, job)):
+        if error_log.attempt(lambda: _is_brick_online(pool, volume, brick, job)):
             return
         job.report(_("Waiting for {bricks}").format(bricks=brick))
         job.sleep(START_POLL_INTERVAL)
@@ -76,7 +76,7 @@ class _BrickHealFollower:
         self._brick = brick
         self._full = full
         self._job = job
-        self._queries = QueryErrorLog(job)
+        self._error_log = QueryErrorLog(job)
         self._meter = BrickHealMeter(brick)
         self._started_at = wall_time()
         self._clean_polls = 0
@@ -86,7 +86,7 @@ class _BrickHealFollower:
 
     def poll(self) -> bool:
         """Poll once and return whether the heal is complete."""
-        state = self._queries.attempt(lambda: self._pool.read(self._job))
+        state = self._error_log.attempt(lambda: self._pool.read(self._job))
         if state is None:
             return False
         volume = state.volume(self._volume)
@@ -97,7 +97,7 @@ class _BrickHealFollower:
         if state.status_error or state.status_at <= self._started_at:
             return False
         self._require_online(state, brick_set)
-        counted = self._queries.attempt(lambda: _with_pending_from_disks(self._pool, brick_set, self._job))
+        counted = self._error_log.attempt(lambda: _with_pending_from_disks(self._pool, brick_set, self._job))
         if counted is None:
             return False
         newer = {brick.name: brick for brick in counted}
@@ -111,7 +111,7 @@ class _BrickHealFollower:
         estimate = self._meter.add(time.monotonic(), volume, pending or 0)
         self._job.report(_progress_text(self._brick, pending, brick_set), estimate.progress)
         self._job.seconds_left = estimate.seconds_left
-        self._require_progress((healed_fraction(volume, self._brick) or 0.0, pending or 0), brick_set)
+        self._require_progress(healed_fraction(volume, self._brick) or 0.0, pending or 0, brick_set)
         clean = pending == 0 and len(known) == len(brick_set) and all(brick.online for brick in brick_set)
         self._clean_polls = self._clean_polls + 1 if clean else 0
         return self._clean_polls >= REQUIRED_CLEAN_READINGS and not (self._full and self._is_crawling(volume))
@@ -130,16 +130,14 @@ class _BrickHealFollower:
             )
             raise NasError(text, hint=hint)
 
-    def _require_progress(self, progress: tuple[float, int], brick_set: tuple[Brick, ...]) -> None:
-        """Raise NasError if the heal has stalled or only split-brain is left.
-
-        `progress` is the fraction healed and the number of entries pending heal.
-        """
+    def _require_progress(self, fraction_healed: float, pending: int, brick_set: tuple[Brick, ...]) -> None:
+        """Raise NasError if the heal has stalled or only split-brain is left."""
+        progress = (fraction_healed, pending)
         if progress != self._last_progress:
             self._last_progress = progress
             self._progressed_at = time.monotonic()
         split = max((brick.split_brain or 0 for brick in brick_set), default=0)
-        if split and 0 < progress[1] <= split:
+        if split and 0 < pending <= split:
             text = ngettext(
                 "{n} file of {volume} is in split-brain.", "{n} files of {volume} are in split-brain.", split
             )
@@ -161,13 +159,15 @@ class _BrickHealFollower:
         if volume.type is VolumeType.DISPERSE:
             return False
         command = commands.volume_heal_statistics(volume.name)
-        crawls = self._queries.attempt(lambda: self._pool.query(command, parse_crawls, self._job))
+        crawls = self._error_log.attempt(lambda: self._pool.query(command, parse_crawls, self._job))
         return crawls is None or any(crawl.kind == "FULL" and crawl.running for crawl in crawls)
 
 
 def _is_brick_online(pool: Pool, volume: str, brick: str, job: Job) -> bool:
     """Return whether the brick is online. It is matched by peer UUID and path, since a peer can have several names."""
-    expected_bricks = {(b.host_uuid, b.path) for b in pool.volume(volume, job).bricks if b.name == brick}
+    expected_bricks = {
+        (member.host_uuid, member.path) for member in pool.volume(volume, job).bricks if member.name == brick
+    }
     reports = pool.query(commands.volume_status(volume), parse_status, job)
     return any(
         brick.online and (brick.host_uuid, brick.path) in expected_bricks

@@ -9,7 +9,7 @@ from __future__ import annotations
 from collections.abc import Sequence
 
 from nasclustergui.subsystems.gluster.estimate import ProgressEstimate, RateEstimator
-from nasclustergui.subsystems.gluster.model import Brick, Volume
+from nasclustergui.subsystems.gluster.model import Volume
 
 # disk usage is only an estimate; completion requires an empty backlog and matching counts
 MAX_ESTIMATED_PROGRESS = 0.99
@@ -23,11 +23,11 @@ def healed_fraction(volume: Volume, brick: str, peak: int = 0) -> float | None:
     `peak` is the largest backlog seen so far. The estimate is inaccurate if bricks share a file system.
     """
     brick_set = volume.set_of(brick)
-    target = next((b for b in brick_set if b.name == brick), None)
-    others = [b for b in brick_set if b.name != brick and b.online]
+    target = next((member for member in brick_set if member.name == brick), None)
+    others = [member for member in brick_set if member.name != brick and member.online]
     if target is None or not others:
         return None
-    files = _fraction_of_largest(_used_inodes(target), [_used_inodes(brick) for brick in others])
+    files = _fraction_of_largest(target.inodes_used, [brick.inodes_used for brick in others])
     contents = None
     if not target.arbiter:
         contents = _fraction_of_largest(
@@ -68,7 +68,3 @@ def _fraction_of_largest(value: float | None, others: Sequence[float | None], mi
     if value is None or not known or max(known) < minimum:
         return None
     return min(1.0, value / max(known))
-
-
-def _used_inodes(brick: Brick) -> int | None:
-    return None if brick.inodes is None or brick.inodes_free is None else brick.inodes - brick.inodes_free

@@ -8,6 +8,7 @@ that the output need not contain a success marker. A plan's `touches` are the re
 from __future__ import annotations
 
 from collections.abc import Sequence
+from dataclasses import replace
 from enum import StrEnum
 
 from nasclustergui.core.command import Command
@@ -222,7 +223,7 @@ def plan_replace(
     check_bricks(volume.name, [target], state)
     validation.check_storage(storage)
     validation.check_not_only_copy(only_copy, accepted)
-    others = [b for b in volume.sets[diagnosis.set_number - 1] if b.name != brick.name]
+    others = [member for member in volume.sets[diagnosis.set_number - 1] if member.name != brick.name]
     validation.check_separate_nodes(target, others, diagnosis.set_number, accepted)
     validation.check_size(volume, brick, storage, accepted)
     backup_path = validation.backup_path_for(storage, accepted)
@@ -325,9 +326,8 @@ def _brick_change_step(
     """Return a step that removes the brick `old` or its content. `check_args` are arguments for `extra_checks`."""
     check = f"volume_started same_volume no_task {extra_checks}".strip()
     args = {"volume": volume.name, "id": volume.uuid, "old": old, **check_args}
-    undo_text = _("Cannot be undone") if check_args else _("Undo: start it again")
     risk = Risk.DESTRUCTIVE if only_copy else Risk.CAUTION
-    return gluster_step(title, node, command, check, args=args, undo_text=undo_text, risk=risk)
+    return gluster_step(title, node, command, check, args=args, undo_text=_("Cannot be undone"), risk=risk)
 
 
 def _stop_step(volume: Volume, brick: str, node: str, only_copy: OnlyCopy | None) -> Step:
@@ -335,7 +335,7 @@ def _stop_step(volume: Volume, brick: str, node: str, only_copy: OnlyCopy | None
     title = _("Stop {brick}").format(brick=brick)
     command = change_command("volume", "reset-brick", volume.name, brick, "start")
     step = _brick_change_step(volume, brick, node, title, command, only_copy, "" if only_copy else "disk_not_only_copy")
-    return step.verified_by(brick_stopped(volume.name, brick))
+    return replace(step, undo_text=_("Undo: start it again")).verified_by(brick_stopped(volume.name, brick))
 
 
 def _storage_args(new: str, storage: BrickStorage) -> dict[str, str]:

@@ -62,10 +62,10 @@ def diagnose_volume(pool: Pool, volume: str, job: Job, also_check: str = "") -> 
     volume_info = state.volume(volume)
     if volume_info is None:
         raise InvalidInput(_("Volume {volume} does not exist.").format(volume=volume), field="volume")
-    paths_by_node = group_by_key((brick.node or brick.host, brick.path) for brick in volume_info.bricks)
+    paths_by_node = group_by_key((brick.node_or_host, brick.path) for brick in volume_info.bricks)
     storages = inspect_paths(pool, paths_by_node, job)
     diagnoses = [
-        diagnose_brick(state, volume_info, brick, storages[brick.node or brick.host, brick.path])
+        diagnose_brick(state, volume_info, brick, storages[brick.node_or_host, brick.path])
         for brick in volume_info.bricks
     ]
     candidates = [
@@ -115,7 +115,9 @@ def diagnose_brick(state: GlusterState, volume: Volume, brick: Brick, storage: B
     number = volume.sets.index(brick_set) + 1 if brick_set else 1
     fault = _find_fault(state, volume, brick, storage)
     description, advice = _describe_fault(fault, brick, storage)
-    others = [b.heal_pending for b in brick_set if b.name != brick.name and b.heal_pending is not None]
+    others = [
+        member.heal_pending for member in brick_set if member.name != brick.name and member.heal_pending is not None
+    ]
     # a brick that lists entries is a heal source, not behind
     pending_entries = max(others) if others and not brick.heal_pending else None
     return BrickDiagnosis(
@@ -154,7 +156,7 @@ def _find_fault(state: GlusterState, volume: Volume, brick: Brick, storage: Bric
 
 def _describe_fault(fault: BrickFault, brick: Brick, storage: BrickStorage) -> tuple[str, str]:
     names = {
-        "node": brick.node or brick.host,
+        "node": brick.node_or_host,
         "path": brick.path,
         "mount": storage.fstab_mount or brick.path.rsplit("/", 1)[0] or "/",
         "device": storage.mount.device if storage.mount else "",

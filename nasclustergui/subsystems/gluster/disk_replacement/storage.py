@@ -91,12 +91,12 @@ def parse_storage(node: str, paths: Sequence[str], result: Result) -> tuple[Bric
     """Parse the script's output into one result per path. Raises UnexpectedOutput if it is incomplete."""
     lines = result.stdout.splitlines()
     try:
-        section_starts = [lines.index(word) for word in ("mounts", "fstab", "kernel")]
-        if section_starts[0] != len(paths) or lines[-1] != "end" or result.status:
-            raise ValueError(section_starts)
-        mounts = _parse_mounts(lines[section_starts[0] + 1 : section_starts[1]])
-        fstab = _parse_fstab(lines[section_starts[1] + 1 : section_starts[2]])
-        kernel_lines = lines[section_starts[2] + 1 : -1]
+        mounts_start, fstab_start, kernel_start = (lines.index(word) for word in ("mounts", "fstab", "kernel"))
+        if mounts_start != len(paths) or lines[-1] != "end" or result.status:
+            raise ValueError("incomplete output")
+        mounts = _parse_mounts(lines[mounts_start + 1 : fstab_start])
+        fstab = _parse_fstab(lines[fstab_start + 1 : kernel_start])
+        kernel_lines = lines[kernel_start + 1 : -1]
         return tuple(
             _parse_path_line(
                 node, path, fields=lines[n].split("\t"), mounts=mounts, fstab=fstab, kernel_lines=kernel_lines

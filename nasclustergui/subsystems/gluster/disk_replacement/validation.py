@@ -79,7 +79,7 @@ def check_not_only_copy(only_copy: OnlyCopy | None, accepted: AcceptedRisks) -> 
 
 
 def check_separate_nodes(target: BrickSpec, others: Sequence[Brick], set_number: int, accepted: AcceptedRisks) -> None:
-    if not accepted.risky_placement and target.node_or_host in {brick.node or brick.host for brick in others}:
+    if not accepted.risky_placement and target.node_or_host in {brick.node_or_host for brick in others}:
         text = _("Set {set} would have two bricks on {node}, and would lose both if that node fails.")
         hint = _("Select a disk on another node, or explicitly accept the risk.")
         raise InvalidInput(text.format(set=set_number, node=target.node_or_host), hint=hint)

@@ -165,13 +165,15 @@ def finding_json(finding: Any) -> dict[str, Any]:
 def _print_findings(volume: Volume, findings: tuple[HealFinding, ...], probe: HealProbe | None) -> None:
     for finding in findings:
         print_line(f"{finding.severity.name.lower()}: {finding.title}")
-        for line in (*([finding.text] if finding.text else []), *(f"- {line}" for line in finding.todo)):
-            print_line(f"  {line}")
+        if finding.text:
+            print_line(f"  {finding.text}")
+        for advice in finding.todo:
+            print_line(f"  - {advice}")
     if can_heal(volume):
         print_line()
-        known = ((role, role.brick) for role in heal_roles(volume, probe.bricks if probe else None))
         rows = [
-            (brick.name, role_label(role.role), count(brick.heal_pending), size(brick.free)) for role, brick in known
+            (entry.brick.name, role_label(entry.role), count(entry.brick.heal_pending), size(entry.brick.free))
+            for entry in heal_roles(volume, probe.bricks if probe else None)
         ]
         print_table([(_("Brick"), _("Role"), _("Listed entries"), _("Free")), *rows])
     for node, reason in (probe.node_errors if probe else {}).items():

@@ -28,7 +28,7 @@ FAULT_RULES: tuple[HealRule, ...] = (
     rules.brick_down,
     rules.daemon_off,
     rules.daemon_down,
-    rules.daemon_halted,
+    rules.daemon_suspended,
     rules.no_network,
 )
 

@@ -117,10 +117,5 @@ class HealContext:
 HealRule = Callable[[HealContext], HealFinding | None]
 
 
-def node_name_of(brick: Brick) -> str:
-    """Return the brick's node name from the profile, or else its host."""
-    return brick.node or brick.host
-
-
 def join_brick_names(bricks: list[Brick]) -> str:
     return ", ".join(brick.name for brick in bricks)

@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 from collections import deque
 from dataclasses import dataclass, field
+from typing import NamedTuple
 
 from nasclustergui.core.series import Series
 from nasclustergui.subsystems.gluster.estimate import BacklogMeter, ProgressEstimate
@@ -13,7 +14,11 @@ from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeS
 
 CAPACITY = 2400  # readings per brick: over an hour at one every two seconds
 MAX_BACKLOG_POINTS = 300  # readings of the total backlog that are kept for the diagnosis
-BacklogPoint = tuple[float, int]  # (Unix time, entries)
+
+
+class BacklogPoint(NamedTuple):
+    at: float  # Unix time
+    entries: int
 
 
 @dataclass
@@ -107,8 +112,8 @@ def _record_volume(history: VolumeHealHistory, volume: Volume, at: float) -> Non
 
 
 def _record_backlog(history: VolumeHealHistory, volume: Volume, at: float, pending: int) -> None:
-    before = history.points[-1][1] if history.points else None
-    history.points.append((at, pending))
+    before = history.points[-1].entries if history.points else None
+    history.points.append(BacklogPoint(at, pending))
     all_online = all(brick.online for brick in volume.bricks)
     if not pending:
         if all_online:

@@ -1,4 +1,4 @@
-"""Plans for the self-heal daemon. The plans that trigger heals are in `gluster.plans`.
+"""Plans for the self-heal daemon. The plans that trigger heals are in `gluster.volumes.plans`.
 
 A step's `check` names its preconditions. `@replannable` lets a plan be rebuilt from fresh state.
 """

@@ -91,20 +91,24 @@ def parse_probe(volume: Volume, response: GlusterResponse) -> tuple[dict[str, Br
     by_keyword: ProbeLines = defaultdict(list, group_by_key((word, rest) for word, *rest in lines))
     try:
         known = {brick.name for brick in volume.bricks}
-        ids = {id_: " ".join(name) for id_, *name in by_keyword["id"]}
-        names = {id_: name for id_, name in ids.items() if name in known}
+        ids = {brick_id: " ".join(name) for brick_id, *name in by_keyword["id"]}
+        names_by_id = {brick_id: name for brick_id, name in ids.items() if name in known}
         local_bricks = [brick.name for brick in volume.bricks if brick.node == response.node]
-        return {
-            name: _parse_brick(by_keyword, str(n), names, volume) for n, name in enumerate(local_bricks, 1)
-        }, _parse_daemon(by_keyword, names, volume)
+        bricks = {
+            name: _parse_brick(by_keyword, str(number), names_by_id, volume)
+            for number, name in enumerate(local_bricks, 1)
+        }
+        return bricks, _parse_daemon(by_keyword, names_by_id, volume)
     except (ValueError, LookupError) as error:
         raise unexpected_output_error(response, _("a line has an unexpected format")) from error
 
 
-def _parse_brick(by_keyword: ProbeLines, brick_number: str, names: Mapping[str, str], volume: Volume) -> BrickHealFacts:
+def _parse_brick(
+    by_keyword: ProbeLines, brick_number: str, names_by_id: Mapping[str, str], volume: Volume
+) -> BrickHealFacts:
     """Parse one brick.
 
-    `brick_number` counts this node's bricks from 1; `names` maps "data-client-2" to a brick name.
+    `brick_number` counts this node's bricks from 1; `names_by_id` maps "data-client-2" to a brick name.
     """
     rows = {number: facts for number, *facts in by_keyword["brick"]}
     exists, volume_id, has_index, _entries, blocks, block_size, inodes = rows[brick_number]
@@ -115,17 +119,21 @@ def _parse_brick(by_keyword: ProbeLines, brick_number: str, names: Mapping[str, 
         free=int(blocks) * int(block_size) if blocks != "-" else None,
         inodes_free=int(inodes) if inodes != "-" else None,
         blames={
-            names[id_]: int(n) for number, id_, n in by_keyword["blame"] if number == brick_number and id_ in names
+            names_by_id[brick_id]: int(n)
+            for number, brick_id, n in by_keyword["blame"]
+            if number == brick_number and brick_id in names_by_id
         },
     )
 
 
-def _parse_daemon(by_keyword: ProbeLines, names: Mapping[str, str], volume: Volume) -> HealDaemonFacts:
+def _parse_daemon(by_keyword: ProbeLines, names_by_id: Mapping[str, str], volume: Volume) -> HealDaemonFacts:
     ((now,),) = by_keyword["now"]
     errors = [
-        HealDaemonError(names[id_], " ".join(error), datetime.fromisoformat(f"{at}+00:00").timestamp(), int(times))
-        for at, times, id_, *error in by_keyword["said"]
-        if id_ in names
+        HealDaemonError(
+            names_by_id[brick_id], " ".join(error), datetime.fromisoformat(f"{at}+00:00").timestamp(), int(times)
+        )
+        for at, times, brick_id, *error in by_keyword["said"]
+        if brick_id in names_by_id
     ]
     recent = [daemon_error for daemon_error in errors if float(now) - daemon_error.last_seen_at <= MAX_ERROR_AGE]
     peers = {_split_address(peer) for (peer,) in by_keyword["peer"]}

@@ -50,7 +50,7 @@ KIND_SCRIPT = """cd -- "$1" || exit 1
 xargs -0 -r -n 500 sh -c 'find "$@" -maxdepth 0 -printf "%y %s %p\\\\0" 2>/dev/null; :' sh
 exit 0"""
 MAX_KIND_LOOKUPS = 5000  # entries per brick whose file type is looked up
-GFID_NAME = re.compile(r"<gfid:([0-9a-f-]{36})>(/.*)?", re.DOTALL)
+GFID_NAME = re.compile(r"<gfid:(?P<gfid>[0-9a-f-]{36})>(?P<subpath>/.*)?", re.DOTALL)
 STATES_BY_SEVERITY = (EntryState.SPLIT_BRAIN, EntryState.HEALING, EntryState.PENDING, EntryState.UNKNOWN)
 KINDS = {"f": EntryKind.FILE, "d": EntryKind.DIRECTORY, "l": EntryKind.LINK}
 
@@ -110,7 +110,8 @@ def parse_kinds(response: GlusterResponse) -> dict[str, tuple[EntryKind, int]]:
         match = re.fullmatch(r"(\S) (\d{1,19}) (\./.*)", record, re.DOTALL)
         if match is None:
             raise unexpected_output_error(response, _("a line has an unexpected format"))
-        kinds_by_name[match[3]] = (KINDS.get(match[1], EntryKind.OTHER), int(match[2]))
+        type_letter, size, name = match.groups()
+        kinds_by_name[name] = (KINDS.get(type_letter, EntryKind.OTHER), int(size))
     return kinds_by_name
 
 
@@ -199,7 +200,8 @@ def _merge_listings(volume: Volume, listing: Listing, gfids: Mapping[tuple[str, 
     merged: dict[tuple[int, str], HealEntry] = {}
     for number, brick_set in enumerate(volume.sets, 1):
         for brick in brick_set:
-            for name, state in listing.get(brick.name, ("", None))[1] or ():
+            _status, listed = listing.get(brick.name, ("", None))
+            for name, state in listed or ():
                 gfid = gfids.get((brick.name, name)) or _gfid_in(name)
                 entry = merged.get((number, name)) or HealEntry(name, number, (), EntryState.UNKNOWN, gfid=gfid)
                 worst = min(entry.state, state, key=STATES_BY_SEVERITY.index)
@@ -209,7 +211,7 @@ def _merge_listings(volume: Volume, listing: Listing, gfids: Mapping[tuple[str, 
 
 def _gfid_in(name: str) -> str:
     """Return the GFID in "<gfid:…>", or "" for a path, even one that starts with its directory's GFID."""
-    return name[6:-1] if name.startswith("<gfid:") and name.endswith(">") else ""
+    return name.removeprefix("<gfid:").removesuffix(">") if name.startswith("<gfid:") and name.endswith(">") else ""
 
 
 def _with_queryable_brick(volume: Volume, entries: Iterable[HealEntry]) -> Iterator[tuple[str, HealEntry]]:
@@ -223,7 +225,7 @@ def _with_queryable_brick(volume: Volume, entries: Iterable[HealEntry]) -> Itera
 def _with_paths(pool: Pool, volume: Volume, entries: tuple[HealEntry, ...], job: Job) -> tuple[HealEntry, ...]:
     """Resolve the paths of entries that GlusterFS listed only by GFID. Unresolved entries keep their GFID."""
     unnamed = ((brick, GFID_NAME.fullmatch(entry.name)) for brick, entry in _with_queryable_brick(volume, entries))
-    gfids_by_brick = group_by_key((brick, match[1]) for brick, match in unnamed if match)
+    gfids_by_brick = group_by_key((brick, match["gfid"]) for brick, match in unnamed if match)
     resolved_by_brick, _errors = query_each(
         gfids_by_brick, lambda brick: resolve_gfids(pool, volume, brick, gfids=gfids_by_brick[brick], job=job)
     )
@@ -234,10 +236,12 @@ def _with_paths(pool: Pool, volume: Volume, entries: tuple[HealEntry, ...], job:
 def _with_path(entry: HealEntry, paths: Mapping[str, str | None]) -> HealEntry:
     """Replace the GFID in the entry's name with its path. The GFID may be that of a parent: "<gfid:…>/file"."""
     match = GFID_NAME.fullmatch(entry.name)
-    path = paths.get(match[1]) if match else None
+    path = paths.get(match["gfid"]) if match else None
     if match is None or path is None:
         return entry
-    return replace(entry, name=path.rstrip("/") + match[2] if match[2] else path, resolved_from_gfid=True)
+    return replace(
+        entry, name=path.rstrip("/") + match["subpath"] if match["subpath"] else path, resolved_from_gfid=True
+    )
 
 
 def _with_kinds(pool: Pool, volume: Volume, entries: tuple[HealEntry, ...], job: Job) -> tuple[HealEntry, ...]:

@@ -11,7 +11,6 @@ from nasclustergui.subsystems.gluster.heal.findings import (
     HealContext,
     HealFinding,
     join_brick_names,
-    node_name_of,
 )
 from nasclustergui.subsystems.gluster.model import Brick
 from nasclustergui.subsystems.gluster.quorum_rules import Access, set_access
@@ -62,7 +61,7 @@ def directory_missing(context: HealContext) -> HealFinding | None:
     text += " " + _("It cannot be healed, so only the other replicas have the data.")
     check_mount = _("Check whether the disk is mounted on {node}. If not, mount it and start the offline bricks.")
     todo = (
-        check_mount.format(node=node_name_of(first)),
+        check_mount.format(node=first.node_or_host),
         _("If the directory or disk is lost, reset or replace the brick, then run a full heal."),
         _("Do not reboot the nodes that hold the other replicas."),
     )
@@ -148,7 +147,7 @@ def peer_disconnected(context: HealContext) -> HealFinding | None:
     ]
     if not offline:
         return None
-    nodes = ", ".join(dict.fromkeys(node_name_of(brick) for brick in offline))
+    nodes = ", ".join(dict.fromkeys(brick.node_or_host for brick in offline))
     title = _("{nodes}: disconnected, {n} bricks are offline")
     if len(offline) == 1:
         title = _("{nodes} is disconnected and its brick is offline")
@@ -183,7 +182,7 @@ def brick_down(context: HealContext) -> HealFinding | None:
             "New changes remain pending until they are."
         )
     log = _("If it goes offline again, check its log in /var/log/glusterfs/bricks on {node}.")
-    todo = (_("Start the offline bricks. Healing then starts automatically."), log.format(node=node_name_of(down[0])))
+    todo = (_("Start the offline bricks. Healing then starts automatically."), log.format(node=down[0].node_or_host))
     return HealFinding(
         cause=HealCause.BRICK_DOWN,
         severity=Severity.WARN,
@@ -251,7 +250,7 @@ def daemon_down(context: HealContext) -> HealFinding | None:
     title = title.format(nodes=", ".join(down), n=len(down))
     text = _("Automatic self-heal is not running.")
     if any(
-        context.volume.shd_online.get(node_name_of(brick)) and node_name_of(brick) not in down
+        context.volume.shd_online.get(brick.node_or_host) and brick.node_or_host not in down
         for brick in context.volume.bricks
     ):
         text = _("The daemons on other nodes heal the entries that their own bricks list; the rest remain pending.")
@@ -283,12 +282,12 @@ def _nodes_without_daemon(context: HealContext) -> list[str]:
         )
 
     nodes = dict.fromkeys(
-        node_name_of(brick) for brick in context.volume.bricks if not context.is_peer_disconnected(brick)
+        brick.node_or_host for brick in context.volume.bricks if not context.is_peer_disconnected(brick)
     )
     return list(filter(lacks_daemon, nodes))
 
 
-def daemon_halted(context: HealContext) -> HealFinding | None:
+def daemon_suspended(context: HealContext) -> HealFinding | None:
     """Detect suspended daemons, which keep the locks on the entries they were healing."""
     suspended = [node for node, facts in context.nodes.items() if facts.suspended]
     if not suspended:
@@ -315,7 +314,7 @@ def no_network(context: HealContext) -> HealFinding | None:
     node, brick = next(pairs, ("", None))
     if brick is None:
         return None
-    values = {"node": node, "brick": brick.name, "host": brick.host, "other": node_name_of(brick), "port": brick.port}
+    values = {"node": node, "brick": brick.name, "host": brick.host, "other": brick.node_or_host, "port": brick.port}
     title = _("The self-heal daemon on {node} has no connection to brick {brick}").format(**values)
     text = _("The brick is online, but its port {port} is unreachable from that node, so they cannot heal each other.")
     todo = (

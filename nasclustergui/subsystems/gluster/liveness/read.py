@@ -121,7 +121,7 @@ def partial_clients(clients: Iterable[VolumeClient], bricks: Collection[str]) ->
     return tuple(dict.fromkeys(found))
 
 
-def partial_machines(volume: Volume, survey: BrickSurvey) -> tuple[PartialClient, ...]:
+def partial_clients_from_tcp(volume: Volume, survey: BrickSurvey) -> tuple[PartialClient, ...]:
     """Like `partial_clients`, but based on TCP connections only. Used while gluster cannot be queried."""
     found = []
     for machine, counts in survey.connection_counts(volume).items():
@@ -139,7 +139,7 @@ def find_partial_clients(
     the profile's nodes must therefore also get a ping reply from each brick.
     """
     by_volume = {
-        volume.name: partial_machines(volume, survey) for volume in volumes if not survey.all_responded(volume)
+        volume.name: partial_clients_from_tcp(volume, survey) for volume in volumes if not survey.all_responded(volume)
     }
     responsive = [volume for volume in volumes if survey.all_responded(volume)]
     for volume, listing in zip(responsive, read_clients_of_volumes(pool, responsive, job), strict=True):

@@ -16,7 +16,7 @@ from nasclustergui.subsystems.gluster.liveness.read import (
     BrickSurvey,
     find_partial_clients,
     listening_bricks,
-    partial_machines,
+    partial_clients_from_tcp,
     survey_bricks,
     with_liveness,
 )
@@ -75,17 +75,19 @@ def irregular_counts(volumes: Sequence[Volume], survey: BrickSurvey) -> dict[str
     return by_volume
 
 
-def examine_first(pool: Pool, volumes: Sequence[Volume], job: Job) -> LivenessFindings:
+def probe_liveness_initially(pool: Pool, volumes: Sequence[Volume], job: Job) -> LivenessFindings:
     """Run the first round, for which a caller may be waiting.
 
-    Unlike `examine`, it waits for clients to reconnect only if a real client is missing a brick. Counts that are
+    Unlike `probe_liveness`, it waits for clients to reconnect only if a real client is missing a brick. Counts that are
     irregular only because a daemon uses just its local brick cause no delay.
     """
-    findings = examine(pool, volumes, LivenessFindings(), job, settle=False)
-    return examine(pool, volumes, LivenessFindings(), job) if any(findings.partial_clients.values()) else findings
+    findings = probe_liveness(pool, volumes, LivenessFindings(), job, settle=False)
+    return (
+        probe_liveness(pool, volumes, LivenessFindings(), job) if any(findings.partial_clients.values()) else findings
+    )
 
 
-def examine(
+def probe_liveness(
     pool: Pool, volumes: Sequence[Volume], previous: LivenessFindings, job: Job, *, settle: bool = True
 ) -> LivenessFindings:
     """Probe all bricks. Gluster's lock is only taken for connection counts that are irregular and new.
@@ -109,7 +111,7 @@ def examine(
         clients |= find_partial_clients(pool, suspects, survey, job)
         explained |= {volume.name: irregular[volume.name] for volume in suspects}
     except NasError:
-        clients |= {volume.name: partial_machines(volume, survey) for volume in suspects}
+        clients |= {volume.name: partial_clients_from_tcp(volume, survey) for volume in suspects}
 
     hung = frozenset((brick.name, brick.pid) for volume in volumes for brick in survey.hung_bricks(volume))
     return LivenessFindings(hung, clients, explained, responding_bricks=frozenset(survey.connections))
@@ -156,9 +158,9 @@ class LivenessWatch:
     def _run(self, volumes: Sequence[Volume]) -> None:
         try:
             if self._has_run:
-                self.findings = examine(self._pool, volumes, self.findings, self._job)
+                self.findings = probe_liveness(self._pool, volumes, self.findings, self._job)
             else:
-                self.findings = examine_first(self._pool, volumes, self._job)
+                self.findings = probe_liveness_initially(self._pool, volumes, self._job)
             self._has_run = True
             self.ports.update(volumes, self.findings.responding_bricks, self._job)
         except Cancelled:

@@ -59,7 +59,7 @@ def set_health(volume: Volume, number: int, peers: Sequence[Peer]) -> SetHealth:
         accessible=set_access(volume, [brick.online is not False for brick in bricks]) is Access.FULL,
         tolerated_failures=tolerated_failures(volume, number, peers),
         pending=max(pending, default=None),
-        offline_nodes=tuple(dict.fromkeys(brick.node or brick.host for brick in bricks if brick.online is False)),
+        offline_nodes=tuple(dict.fromkeys(brick.node_or_host for brick in bricks if brick.online is False)),
     )
 
 
@@ -145,7 +145,7 @@ def removal_badge(volume: Volume, brick: Brick) -> StatusBadge | None:
     """Return the badge of a brick that is being removed, which only the volume's tasks reveal, or else None."""
     for task in volume.tasks:
         if task.kind is TaskKind.REMOVE_BRICK and brick.name in task.bricks:
-            done = task.state is TaskState.COMPLETED and not any(n.failures or n.skipped for n in task.nodes)
+            done = task.state is TaskState.COMPLETED and not any(node.failures or node.skipped for node in task.nodes)
             return StatusBadge("drain", _("Emptied") if done else _("Removing"))
     return None
 
@@ -171,7 +171,7 @@ def _failure_badge(volume: Volume, peers: Sequence[Peer]) -> StatusBadge | None:
     if degraded:
         worst = min(degraded, key=lambda health: (health.accessible, health.tolerated_failures))
         return StatusBadge(worst.severity, _access_label(volume), _failure_detail(volume, worst))
-    split = sum(max((b.split_brain or 0 for b in brick_set), default=0) for brick_set in volume.sets)
+    split = sum(max((brick.split_brain or 0 for brick in brick_set), default=0) for brick_set in volume.sets)
     if split:
         return StatusBadge(
             "critical", _("Split-brain"), ngettext("{n} file", "{n} files", split).format(n=count(split))

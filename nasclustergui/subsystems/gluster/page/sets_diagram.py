@@ -67,7 +67,7 @@ class SetsDiagram(QWidget):
             return ""
         parts = []
         for number, group in enumerate(self._volume.sets):
-            bricks = ", ".join(f"{b.node or b.host} {self._brick_badge(b, number).label}" for b in group)
+            bricks = ", ".join(f"{brick.node_or_host} {self._brick_badge(brick, number).label}" for brick in group)
             parts.append(_("Set {n}: {bricks}.").format(n=number + 1, bricks=bricks))
         return " ".join(parts)
 
@@ -189,7 +189,7 @@ class SetsDiagram(QWidget):
         painter.setPen(theme.role_color("text3" if badge.state == "stale" else "text"))
         available_width = int(top.width() - disk_name_width - 6)
         painter.drawText(
-            top, _ALIGN_LEFT, painter.fontMetrics().elidedText(brick.node or brick.host, _ELIDE_RIGHT, available_width)
+            top, _ALIGN_LEFT, painter.fontMetrics().elidedText(brick.node_or_host, _ELIDE_RIGHT, available_width)
         )
         draw_badge(
             painter, x=rect.x() + 4, center_y=rect.y() + theme.px(46), state=badge.state, label=badge.label, tint=False

@@ -16,7 +16,7 @@ from nasclustergui.ui.widgets.facts import Fact
 
 
 def status_facts(volume: Volume, peers: Sequence[Peer]) -> list[Fact]:
-    nodes = dict.fromkeys(brick.node or brick.host for brick in volume.bricks)
+    nodes = dict.fromkeys(brick.node_or_host for brick in volume.bricks)
     return [
         Fact(_("Type"), labels.volume_type_label(volume)),
         _brick_count_fact(volume),
@@ -49,7 +49,7 @@ def capacity_facts(volume: Volume) -> list[Fact]:
     facts = _space_facts(volume.usable, volume.available)
     if (usage := fullest_set(volume)) is not None:
         brick = usage.brick
-        text = f"{brick.node or brick.host}, {percent(100 * usage.used_fraction)}"
+        text = f"{brick.node_or_host}, {percent(100 * usage.used_fraction)}"
         facts.append(Fact(_("Fullest brick"), text, "warn" if usage.nearly_full else "", tip=brick.name))
     return facts
 

@@ -72,7 +72,10 @@ def volume_row(volume: Volume, context: RowContext) -> Row:
     stale = bool(context.stale_label)
     badge = displayed_volume_badge(volume, context.stale_label, context.peers)
     # A stopped volume reports no sizes, so use the last known ones.
-    sized = (replace(b, size=context.spaces[b.name].size) if b.name in context.spaces else b for b in volume.bricks)
+    sized = (
+        replace(brick, size=context.spaces[brick.name].size) if brick.name in context.spaces else brick
+        for brick in volume.bricks
+    )
     capacity = volume.usable if volume.usable is not None else replace(volume, bricks=tuple(sized)).usable
     cells = (
         Cell(volume.name, CellKind.NAME, "database", strong=True),
@@ -139,7 +142,7 @@ def _set_row(volume: Volume, number: int, context: RowContext) -> Row:
         badge = StatusBadge("stale", context.stale_label) if context.stale_label else labels.set_badge(volume, health)
         state = Cell(badge.label, CellKind.STATE, state=badge.state)
     fresh = started and not context.stale_label and not health.unknown_count
-    known = [b.size for b in bricks if b.size is not None and not b.arbiter]
+    known = [brick.size for brick in bricks if brick.size is not None and not brick.arbiter]
     cells = (
         Cell(
             _("Set {n}").format(n=number + 1),
@@ -189,7 +192,7 @@ def _brick_row(volume: Volume, brick: Brick, health: labels.SetHealth | None, co
     if context.stale_label and started:
         badge = StatusBadge("stale", context.stale_label)
     cells = (
-        Cell(brick.node or brick.host, CellKind.NAME, "hard-drive", sub=brick.path, stale=is_stale, tip=brick.name),
+        Cell(brick.node_or_host, CellKind.NAME, "hard-drive", sub=brick.path, stale=is_stale, tip=brick.name),
         EMPTY_CELL,
         Cell(badge.label, CellKind.STATE, state=badge.state, sub=_("arbiter") if brick.arbiter else ""),
         _brick_activity_cell(volume, brick, health, context, known=known),
@@ -233,9 +236,9 @@ def _progress_cell(bar: ProgressValue | None, stale: bool) -> Cell:
 
 def _online_count_cell(bricks: tuple[Brick, ...], started: bool, stale_label: str) -> Cell:
     """Return a cell such as "5 of 6 up", or a dash if no brick status is known."""
-    if started and all(b.online is None for b in bricks):
+    if started and all(brick.online is None for brick in bricks):
         return Cell(DASH, role="text3")
-    up = sum(b.online is True for b in bricks) if started else 0
+    up = sum(brick.online is True for brick in bricks) if started else 0
     return Cell(_("{up} of {n} up").format(up=up, n=len(bricks)), stale=bool(stale_label) and started)
 
 
@@ -295,7 +298,7 @@ def pool_summary(state: GlusterState) -> str:
         total, free = space
         used, capacity = size_parts(total - free, total)
         parts.append(_("{used} of {total} used").format(used=used, total=capacity))
-    missing = sum(1 for v in state.volumes if v.status is VolumeStatus.STARTED and v.usable is None)
+    missing = sum(1 for volume in state.volumes if volume.status is VolumeStatus.STARTED and volume.usable is None)
     if missing:
         parts.append(ngettext("size of {n} volume unknown", "size of {n} volumes unknown", missing).format(n=missing))
     if state.version:

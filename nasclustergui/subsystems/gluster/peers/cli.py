@@ -119,7 +119,7 @@ def require_peer(state: GlusterState, name: str) -> Peer:
         (peer for peer in state.peers if name == peer.node or name in peer.hostnames or name == peer.uuid), None
     )
     if peer is None:
-        names = ", ".join(peer.node or peer.hostnames[0] for peer in state.peers)
+        names = ", ".join(peer.name for peer in state.peers)
         text = _("Peer “{name}” does not exist.").format(name=printable(name))
         raise NotFound(text, field="host", hint=_("Available: {names}.").format(names=names))
     return peer

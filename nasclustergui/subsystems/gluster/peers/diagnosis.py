@@ -164,7 +164,7 @@ def _find_unseen_peers(
 ) -> dict[str, tuple[str, ...]]:
     """Return, for each node, the pool's connected peers that it doesn't see as connected."""
     connected = [peer for peer in state.peers if peer.state is PeerState.CONNECTED and peer.node not in rejected]
-    names = {peer.uuid: peer.node or peer.hostnames[0] for peer in connected}
+    names = {peer.uuid: peer.name for peer in connected}
     unseen = {}
     for node, view in ((node, survey.peer_lists[node]) for node in members if node in survey.peer_lists):
         visible = {peer.uuid for peer in view if peer.state is PeerState.CONNECTED or LOCALHOST in peer.hostnames}

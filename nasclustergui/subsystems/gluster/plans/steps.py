@@ -229,7 +229,7 @@ def rebalance_consequence() -> Consequence:
 def fault_tolerance_consequence(volume: Volume) -> Consequence:
     """Describe which node failures a planned volume tolerates."""
     critical = critical_combinations(volume)
-    nodes = {brick.node or brick.host for brick in volume.bricks}
+    nodes = {brick.node_or_host for brick in volume.bricks}
     single_point_of_failure = any(len(names) == 1 for names in critical)
     text = _("While that node is offline, clients lose access to files.") if single_point_of_failure else ""
     return Consequence(

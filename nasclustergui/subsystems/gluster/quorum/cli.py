@@ -15,7 +15,7 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.gluster.cli import QUORUM_RULES
 from nasclustergui.subsystems.gluster.cli.pool import read_volume
-from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeType
+from nasclustergui.subsystems.gluster.model import REPLICATED_TYPES, GlusterState, Volume
 from nasclustergui.subsystems.gluster.quorum import text as quorum_text
 from nasclustergui.subsystems.gluster.quorum.model import (
     QuorumStatus,
@@ -42,7 +42,7 @@ def quorum(session: Session, options: Namespace) -> Exit:
 def _build_plan(arguments: list[str], volume: Volume, state: GlusterState, cluster: str) -> Plan:
     match arguments:
         case [("auto" | "none" | "default") as kind]:
-            return plan_client_quorum(volume, kind, 0, state, cluster)
+            return plan_client_quorum(volume, kind, count=0, state=state, cluster=cluster)
         case ["fixed", n] if n.isdecimal():
             return plan_client_quorum(volume, "fixed", int(n), state, cluster)
         case ["server", ("on" | "off") as switch]:
@@ -87,7 +87,7 @@ def _print_status(volume: Volume, status: QuorumStatus) -> None:
 
 
 def _status_json(volume: Volume, status: QuorumStatus) -> dict[str, Any]:
-    replicated = volume.type in (VolumeType.REPLICATE, VolumeType.ARBITER)
+    replicated = volume.type in REPLICATED_TYPES
     return {
         "volume": volume.name,
         "client_quorum": effective_quorum_type(volume) if replicated else None,

@@ -125,7 +125,7 @@ def server_quorum_status(volume: Volume, state: GlusterState) -> ServerQuorum:
 
 def describe_rule(volume: Volume, brick_set: tuple[Brick, ...]) -> str:
     n = len(brick_set)
-    first = brick_set[0].node or brick_set[0].host
+    first = brick_set[0].node_or_host
     match volume.type:
         case VolumeType.DISTRIBUTE:
             return _("These files are on a single brick and are unavailable without it.")
@@ -207,11 +207,11 @@ def _set_quorum(volume: Volume, set_impact: SetImpact, brick_set: tuple[Brick, .
 
 def _bricks_needed(volume: Volume, set_size: int, *, with_first: bool) -> int:
     """Return the minimum number of online bricks for writes, with or without the first brick among them."""
-    skip = 0 if with_first else 1
-    for k in range(1, set_size + 1 - skip):
-        up = [skip <= i < k + skip for i in range(set_size)]
+    first_online = 0 if with_first else 1
+    for online_count in range(1, set_size + 1 - first_online):
+        up = [first_online <= index < online_count + first_online for index in range(set_size)]
         if set_access(volume, up) is Access.FULL:
-            return k
+            return online_count
     return set_size
 
 
@@ -226,17 +226,24 @@ def _simulate_losses(volume: Volume, state: GlusterState) -> tuple[SimulatedLoss
     for peer_id in dict.fromkeys([*bricks_by_peer, *(peers if has_server_quorum_enabled(volume) else ())]):
         peer = peers.get(peer_id)
         bricks = bricks_by_peer.get(peer_id, [])
-        name = (peer.node or peer.hostnames[0]) if peer is not None else bricks[0].node or bricks[0].host
+        name = peer.name if peer is not None else bricks[0].node_or_host
         disconnected = peer is not None and peer.state is PeerState.DISCONNECTED
         down = bool(bricks) and all(brick.online is False for brick in bricks)
-        losses.append(SimulatedLoss(name, _volume_impact(state, frozenset({peer_id})), disconnected or down))
+        losses.append(
+            SimulatedLoss(name, _volume_impact(state, frozenset({peer_id})), already_down=disconnected or down)
+        )
         for failed_brick in bricks if len(bricks) > 1 else ():
             remaining = tuple(
                 replace(brick, online=False) if brick is failed_brick else brick for brick in volume.bricks
             )
             reduced_state = replace(state, volumes=(replace(volume, bricks=remaining),))
             losses.append(
-                SimulatedLoss(failed_brick.name, _volume_impact(reduced_state), failed_brick.online is False, name)
+                SimulatedLoss(
+                    failed_brick.name,
+                    _volume_impact(reduced_state),
+                    already_down=failed_brick.online is False,
+                    parent_node=name,
+                )
             )
     if volume.thin_arbiter:  # without the thin arbiter's vote, both replicas are needed
         without_arbiter = replace(volume, thin_arbiter_online=False)

@@ -18,6 +18,7 @@ from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeS
 from nasclustergui.subsystems.gluster.options.read import set_option
 from nasclustergui.subsystems.gluster.plans.steps import command_node, gluster_step, sort_by_severity, volume_resources
 from nasclustergui.subsystems.gluster.postconditions import option_is
+from nasclustergui.subsystems.gluster.quorum.driver import BEFORE_PREFIX
 from nasclustergui.subsystems.gluster.quorum.model import (
     QUORUM_COUNT_OPTION,
     QUORUM_RATIO_OPTION,
@@ -184,7 +185,7 @@ def _options_plan(
         args = {"volume": name, "id": volume.uuid}
         if not steps:
             check += " quorum_unchanged"
-            args |= {f"before {option}": volume.options.get(option, "") for option in values}
+            args |= {BEFORE_PREFIX + option: volume.options.get(option, "") for option in values}
         command = set_option(name, option, value)
         undo = set_option(name, option, before)
         text = _("Set {option} on {volume}").format(option=option, volume=name) if steps else title
@@ -219,7 +220,7 @@ def _options_plan(
 
 
 def _with_options(volume: Volume, values: Mapping[str, str | None]) -> Volume:
-    options = {n: v for n, v in (dict(volume.options) | dict(values)).items() if v is not None}
+    options = {name: value for name, value in (dict(volume.options) | dict(values)).items() if value is not None}
     return replace(volume, options=options)
 
 

@@ -14,7 +14,7 @@ from PySide6.QtWidgets import QMenu, QScrollArea
 from nasclustergui.core.i18n import _, ngettext, pgettext
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.units import count
-from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus, VolumeType
+from nasclustergui.subsystems.gluster.model import REPLICATED_TYPES, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.page.context import StorageContext
 from nasclustergui.subsystems.gluster.page.section import SectionData, StorageSection
 from nasclustergui.subsystems.gluster.page.sets_diagram import SetsDiagram
@@ -131,7 +131,7 @@ class QuorumSection(StorageSection):
             _quorum_type_text(volume) + " " + describe_rule(volume, volume.sets[0]),
             _client_details(volume),
         )
-        replicated = volume.type in (VolumeType.REPLICATE, VolumeType.ARBITER)
+        replicated = volume.type in REPLICATED_TYPES
         blocker = self.unreadable() or ("" if replicated else _("Only replicated volumes have this setting."))
         self.client_card.change_button.set_enabled(not blocker, blocker)
 
@@ -153,9 +153,9 @@ class QuorumSection(StorageSection):
         menu.clear()
         if self.status is None:
             return
-        on = not self.status.server.enforced
-        text = _("Enable for this volume…") if on else _("Disable for this volume…")
-        self._add_action(menu, text, plan_server_quorum, self.volume, on)
+        enable = not self.status.server.enforced
+        text = _("Enable for this volume…") if enable else _("Disable for this volume…")
+        self._add_action(menu, text, plan_server_quorum, self.volume, enable)
         ratio_menu = menu.addMenu(_("Required share of peers (entire pool)"))
         for ratio in RATIOS:
             name = _("{n} %…").format(n=ratio) if ratio else _("Gluster default (51 %)…")
@@ -186,7 +186,7 @@ class QuorumSection(StorageSection):
         pending = volume.heal_pending or 0
         losses = [loss for loss in status.losses if not loss.already_down and not loss.is_brick]
         risky = [loss.name for loss in losses if loss.impact.loses_unhealed_files]
-        banner = ("", "", "")  # state, title, text
+        banner: tuple[str, str, str] | None = None  # state, title, text
         if view.stale:
             banner = (
                 DisplayState.STALE,
@@ -203,13 +203,13 @@ class QuorumSection(StorageSection):
                 "quorum would be met, but clients would lose access to these files."
             )
             banner = ("warn", title.format(n=count(pending)), text.format(nodes=", ".join(risky)))
-        self.banner.setVisible(bool(banner[0]))
-        if banner[0]:
+        self.banner.setVisible(banner is not None)
+        if banner is not None:
             self.banner.set_message(*banner)
 
 
 def _quorum_type_text(volume: Volume) -> str:
-    if volume.type not in (VolumeType.REPLICATE, VolumeType.ARBITER):
+    if volume.type not in REPLICATED_TYPES:
         return ""
     kind = effective_quorum_type(volume)
     explicit = "cluster.quorum-type" in volume.options
@@ -229,7 +229,7 @@ def _client_details(volume: Volume) -> str:
 
 def _set_row(status: SetQuorum, volume: Volume, stale: bool) -> Row:
     state = "stopped" if volume.status is not VolumeStatus.STARTED else quorum_text.set_severity(status).name.lower()
-    names = ", ".join(brick.node or brick.host for brick in status.bricks)
+    names = ", ".join(brick.node_or_host for brick in status.bricks)
     explanation = describe_rule(volume, status.bricks)
     if status.unhealed_access < status.access and status.pending:
         text = ngettext("{n} entry is pending heal.", "{n} entries are pending heal.", status.pending)
@@ -250,8 +250,15 @@ def _loss_row(loss: SimulatedLoss, status: QuorumStatus, stale: bool) -> Row:
     bricks = tuple(
         _loss_row(entry, status, stale) for entry in status.losses if entry.is_brick and entry.parent_node == loss.name
     )
-    changed = [s for s, current in zip(loss.impact.sets, status.current.sets, strict=True) if s.up != current.up]
-    up = ", ".join(_("set {n}: {up} of {total}").format(n=s.number, up=s.up, total=s.bricks) for s in changed[:3])
+    changed = [
+        set_impact
+        for set_impact, current in zip(loss.impact.sets, status.current.sets, strict=True)
+        if set_impact.up != current.up
+    ]
+    up = ", ".join(
+        _("set {n}: {up} of {total}").format(n=set_impact.number, up=set_impact.up, total=set_impact.bricks)
+        for set_impact in changed[:3]
+    )
     icon = "hard-drive" if loss.is_brick else "server"
     if loss.already_down:
         icon = "unplug"

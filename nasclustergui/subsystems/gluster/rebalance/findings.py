@@ -100,7 +100,7 @@ def _collect_findings(
 
 def _offline_brick_findings(volume: Volume, state: GlusterState, running: bool) -> Iterator[RebalanceFinding]:
     names = dict.fromkeys(
-        brick.node or brick.host
+        brick.node_or_host
         for brick in volume.bricks
         if brick.host_uuid in state.disconnected_uuids or brick.online is False
     )
@@ -268,4 +268,4 @@ def _not_moved_findings(volume: Volume, nodes: Sequence[NodeProgress]) -> Iterat
 def node_name(node: NodeProgress, state: GlusterState) -> str:
     """Return the node's name in the profile. GlusterFS calls the queried node "localhost"."""
     peer = next((peer for peer in state.peers if peer.uuid and peer.uuid == node.host_uuid), None)
-    return (peer.node or peer.hostnames[0]) if peer is not None else node.node
+    return peer.name if peer is not None else node.node

@@ -59,7 +59,7 @@ def files_per_set(volume: Volume, moved: Mapping[str, float] | None = None) -> t
     """
     counts = []
     for brick_set in volume.sets:
-        known = [used for brick in brick_set if (used := _used_inodes(brick)) is not None]
+        known = [used for brick in brick_set if (used := brick.inodes_used) is not None]
         if not known:
             return None
         migrated = sum((moved or {}).get(node, 0.0) for node in nodes_of(brick_set))
@@ -181,7 +181,7 @@ class NodeMeter:
             ended = node.state is TaskState.COMPLETED
             return COMPLETED_ESTIMATE if ended else ProgressEstimate(self._progress or None)
         if self._workload is None:
-            return ProgressEstimate(None, seconds_left=None, rate=rate)
+            return ProgressEstimate(rate=rate)
         self.total_files = max(self._files_to_scan, node.lookups)
         fraction = self._fraction_to_move(node.lookups, moved)
         low = max(float(moved), node.lookups - MAX_UNPROCESSED)
@@ -263,15 +263,13 @@ def _sum_progress(task: Task) -> NodeProgress:
     kinds = ("files", "bytes", "lookups", "failures", "skipped")
     counts = {kind: sum(getattr(node, kind) for node in task.nodes) for kind in kinds}
     return NodeProgress(
-        "", host_uuid="", state=task.state, seconds=max((node.seconds for node in task.nodes), default=0.0), **counts
+        node="",
+        host_uuid="",
+        state=task.state,
+        seconds=max((node.seconds for node in task.nodes), default=0.0),
+        **counts,
     )
 
 
 def _inodes_for_files(n: float) -> float:
     return n + GFID_DIRS * -math.expm1(-n / GFID_DIRS) + GFID_PARENTS * -math.expm1(-n / GFID_PARENTS)
-
-
-def _used_inodes(brick: Brick) -> int | None:
-    if brick.inodes is None or brick.inodes_free is None:
-        return None
-    return brick.inodes - brick.inodes_free

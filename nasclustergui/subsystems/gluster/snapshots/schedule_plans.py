@@ -198,7 +198,7 @@ def _consequences(
             Consequence(Severity.WARN, title.format(n=schedule.keep), _("Older snapshots are permanently deleted."))
         )
     peer_ids = {peer.uuid for peer in peers}
-    if absent := [peer.node or peer.hostnames[0] for peer in state.peers if peer.uuid not in peer_ids]:
+    if absent := [peer.name for peer in state.peers if peer.uuid not in peer_ids]:
         text = _("Save the schedule again when these nodes are online, so that they can take over if others fail.")
         consequences.append(_unreachable_warning(", ".join(absent), text))
     title = _("The first connected node takes each snapshot; if it fails to, the next one takes over after a minute")

@@ -75,7 +75,7 @@ def check_can_snapshot(volume: Volume, inventory: SnapshotInventory, state: Glus
 
 def disconnected_peers(state: GlusterState) -> list[str]:
     """Return the names of the peers that are disconnected."""
-    return [peer.node or peer.hostnames[0] for peer in state.peers if peer.state is PeerState.DISCONNECTED]
+    return [peer.name for peer in state.peers if peer.state is PeerState.DISCONNECTED]
 
 
 def check_name_unused(name: str, inventory: SnapshotInventory, volume: str = "") -> None:

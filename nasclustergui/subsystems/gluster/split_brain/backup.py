@@ -69,8 +69,9 @@ def parse_backup_space(response: GlusterResponse) -> BackupSpace:
     """Parse one line of `df -P -k`. Raises CommandFailed or UnexpectedOutput."""
     fields = script_output(response).split()
     try:
-        return BackupSpace(int(fields[1]) * 1024, int(fields[3]) * 1024, fields[5])
-    except (ValueError, IndexError) as error:
+        _device, total_kib, _used, free_kib, _percent, mount, *_rest = fields
+        return BackupSpace(size=int(total_kib) * 1024, free=int(free_kib) * 1024, mount=mount)
+    except ValueError as error:
         raise unexpected_output_error(response, _("the output is not in df's format")) from error
 
 

@@ -14,13 +14,13 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.gluster.cli.pool import read_volume, run_query
-from nasclustergui.subsystems.gluster.model import Volume
+from nasclustergui.subsystems.gluster.model import REPLICATED_TYPES, Volume
 from nasclustergui.subsystems.gluster.split_brain import backup, compare
 from nasclustergui.subsystems.gluster.split_brain.contents import read_checksums
 from nasclustergui.subsystems.gluster.split_brain.model import BrickCopy, SplitBrainEntry, SplitBrainList
 from nasclustergui.subsystems.gluster.split_brain.plans import plan_resolve
 from nasclustergui.subsystems.gluster.split_brain.policy import Resolution, ResolutionPolicy, decide_all, losers_by_node
-from nasclustergui.subsystems.gluster.split_brain.read import REPLICATED_TYPES, can_have_split_brain, read_split_brains
+from nasclustergui.subsystems.gluster.split_brain.read import can_have_split_brain, read_split_brains
 
 
 def run(session: Session, options: Namespace) -> Exit:

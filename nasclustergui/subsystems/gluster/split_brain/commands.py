@@ -89,7 +89,7 @@ def inspect_command(brick: str, items: Sequence[str]) -> Command:
 
 def parse_inspect(response: GlusterResponse, items: Sequence[str]) -> tuple[tuple[str, ...], ...]:
     """Return (item, path, stat, link target, attributes) for each item. Raises CommandFailed or UnexpectedOutput."""
-    rows = tuple(split_records(response, 5))
+    rows = tuple(split_records(response, fields=5))
     if [row[0] for row in rows] != list(items):
         raise unexpected_output_error(response, _("the output does not match the request"))
     return rows
@@ -112,7 +112,8 @@ def parse_names(response: GlusterResponse, items: Sequence[str]) -> Mapping[str,
     if [row[0] for row in rows] != list(items):
         raise unexpected_output_error(response, _("the output does not match the request"))
     return {
-        item: (kind == "changes", frozenset(name[1:] for name in listed_names)) for item, kind, *listed_names in rows
+        item: (kind == "changes", frozenset(name.removeprefix("/") for name in listed_names))
+        for item, kind, *listed_names in rows
     }
 
 
@@ -125,7 +126,7 @@ def parse_brick_ids(response: GlusterResponse) -> Mapping[str, str]:
     """Map brick IDs to names, e.g. "data-client-0" to "node1:/bricks/d1/data". Empty if glusterd stores no IDs."""
     names_by_id = {}
     for block in script_output(response).split("brick\n")[1:]:
-        values = dict(line.partition("=")[::2] for line in block.splitlines())
+        values = dict(line.split("=", 1) for line in block.splitlines() if "=" in line)
         if values.get("brick-id"):
             names_by_id[values["brick-id"]] = f"{values.get('hostname', '')}:{values.get('path', '')}"
     return names_by_id

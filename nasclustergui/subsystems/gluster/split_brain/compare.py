@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 import stat
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from typing import NamedTuple
 
 from nasclustergui.core.i18n import _, ngettext, pgettext
@@ -75,17 +75,19 @@ def comparison_rows(entry: SplitBrainEntry, checksums: Mapping[str, str] | None 
     """Return the properties to compare. `checksums` maps each brick to its checksum or to why there is none."""
     copies = entry.copies
     rows = [
-        _comparison_row("type", _("Type"), copies, lambda c: file_type_label(c.type)),
+        _comparison_row("type", _("Type"), copies, lambda copy: file_type_label(copy.type)),
         _comparison_row("size", _("Size"), copies, _size_text),
-        _comparison_row("mtime", _("Changed"), copies, lambda c: format_time_ns(c.mtime)),
-        _comparison_row("ctime", _("Metadata changed"), copies, lambda c: format_time_ns(c.ctime_ns)),
-        _comparison_row("atime", pgettext("time", "Accessed"), copies, lambda c: format_time_ns(c.atime_ns)),
-        _comparison_row("mode", _("Permissions"), copies, lambda c: f"{stat.filemode(c.mode)[1:]}  {c.mode:04o}"),
-        _comparison_row("owner", _("Owner"), copies, lambda c: f"{c.owner} ({c.uid})"),
-        _comparison_row("group", _("Group"), copies, lambda c: f"{c.group} ({c.gid})"),
-        _comparison_row("nlink", _("Hard links"), copies, lambda c: count(c.nlink)),
-        _comparison_row("target", _("Link target"), copies, lambda c: printable(c.target) or DASH),
-        _comparison_row("gfid", _("GFID"), copies, lambda c: c.gfid),
+        _comparison_row("mtime", _("Changed"), copies, lambda copy: format_time_ns(copy.mtime)),
+        _comparison_row("ctime", _("Metadata changed"), copies, lambda copy: format_time_ns(copy.ctime_ns)),
+        _comparison_row("atime", pgettext("time", "Accessed"), copies, lambda copy: format_time_ns(copy.atime_ns)),
+        _comparison_row(
+            "mode", _("Permissions"), copies, lambda copy: f"{stat.filemode(copy.mode)[1:]}  {copy.mode:04o}"
+        ),
+        _comparison_row("owner", _("Owner"), copies, lambda copy: f"{copy.owner} ({copy.uid})"),
+        _comparison_row("group", _("Group"), copies, lambda copy: f"{copy.group} ({copy.gid})"),
+        _comparison_row("nlink", _("Hard links"), copies, lambda copy: count(copy.nlink)),
+        _comparison_row("target", _("Link target"), copies, lambda copy: printable(copy.target) or DASH),
+        _comparison_row("gfid", _("GFID"), copies, lambda copy: copy.gfid),
         _comparison_row("blames", _("Pending changes for"), copies, blames_text),
     ]
     shown = [row for row in rows if row.key != "target" or any(copy.type is FileType.SYMLINK for copy in copies)]
@@ -165,7 +167,11 @@ def _directory_description(entry: SplitBrainEntry) -> str:
         )
         parts.append(text.format(n=count(entry.name_conflicts)))
     if entry.names:
-        text = ngettext("{n} name exists only in some copies: {names}.", "{n} names exist only in some copies: {names}.", len(entry.names))  # fmt: skip # noqa: E501
+        text = ngettext(
+            "{n} name exists only in some copies: {names}.",
+            "{n} names exist only in some copies: {names}.",
+            len(entry.names),
+        )
         names = [printable(name) for name in entry.names]
         listed = ", ".join(names[:6]) + (", …" if len(names) > 6 else "")
         parts.append(text.format(n=count(len(names)), names=listed))
@@ -174,7 +180,9 @@ def _directory_description(entry: SplitBrainEntry) -> str:
     return " ".join(parts)
 
 
-def _comparison_row(key: str, label: str, copies: Sequence[BrickCopy], format_value) -> ComparisonRow:  # type: ignore[no-untyped-def]
+def _comparison_row(
+    key: str, label: str, copies: Sequence[BrickCopy], format_value: Callable[[BrickCopy], str]
+) -> ComparisonRow:
     values = tuple(format_value(copy) if copy.exists else DASH for copy in copies)
     known = [
         value for value, copy in zip(values, copies, strict=True) if copy.exists and not _is_incomparable(key, copy)

@@ -7,6 +7,7 @@ import re
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from functools import partial
+from itertools import islice
 
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _
@@ -80,14 +81,14 @@ def read_content_diff(
 
 def diff_contents(left: str, right: str, complete: bool, names: tuple[str, str]) -> ContentDiff:
     """Find the first differing byte, and a line diff if both are text. Contents are UTF-8 with surrogateescape."""
-    a, b = (text.encode("utf-8", "surrogateescape") for text in (left, right))
-    first = next((i for i, (x, y) in enumerate(zip(a, b, strict=False)) if x != y), None)
-    if first is None and len(a) != len(b):
-        first = min(len(a), len(b))
-    if first is None or not (_is_text(a) and _is_text(b)):
+    left_bytes, right_bytes = (text.encode("utf-8", "surrogateescape") for text in (left, right))
+    first = next((offset for offset, (x, y) in enumerate(zip(left_bytes, right_bytes, strict=False)) if x != y), None)
+    if first is None and len(left_bytes) != len(right_bytes):
+        first = min(len(left_bytes), len(right_bytes))
+    if first is None or not (_is_text(left_bytes) and _is_text(right_bytes)):
         return ContentDiff(first, complete)
     lines = difflib.unified_diff(left.splitlines(), right.splitlines(), *names, lineterm="", n=2)
-    return ContentDiff(first, complete, tuple(line for line, _n in zip(lines, range(MAX_DIFF_LINES), strict=False)))
+    return ContentDiff(first, complete, tuple(islice(lines, MAX_DIFF_LINES)))
 
 
 def readable_copies(entry: SplitBrainEntry) -> tuple[BrickCopy, ...]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 import stat
+import struct
 from collections.abc import Mapping, Sequence
 from uuid import UUID
 
@@ -19,7 +20,7 @@ DIRTY_ATTRIBUTE = "trusted.afr.dirty"
 
 def decode_copy(brick: Brick, row: Sequence[str], brick_ids: Mapping[str, str]) -> BrickCopy:
     """Build a copy from a row of `commands.parse_inspect`. `brick_ids` maps brick IDs to names. Raises ValueError."""
-    _item, path, stat_output, target, attributes = row
+    item, path, stat_output, target, attributes = row
     if not stat_output:
         return BrickCopy(brick.name, brick.node, brick.arbiter)
     numbers, owner, group = stat_output.split("\n", 2)
@@ -27,7 +28,7 @@ def decode_copy(brick: Brick, row: Sequence[str], brick_ids: Mapping[str, str]) 
     values = _parse_attributes(attributes)
     gfid = values.get("trusted.gfid", b"")
     if len(gfid) != 16:
-        raise ValueError(_("{path} has no GFID").format(path=path or _item))
+        raise ValueError(_("{path} has no GFID").format(path=path or item))
     mtime, ctime, atime = map(_parse_nanoseconds, times)
     if seen_by_clients := decode_client_times(values.get("trusted.glusterfs.mdata", b"")):
         mtime, ctime, atime = seen_by_clients
@@ -45,7 +46,7 @@ def decode_copy(brick: Brick, row: Sequence[str], brick_ids: Mapping[str, str]) 
         gid=int(gid),
         owner=owner,
         group=group,
-        nlink=int(nlink) - (kind is not FileType.DIRECTORY),  # without the hard link below .glusterfs
+        nlink=int(nlink) if kind is FileType.DIRECTORY else int(nlink) - 1,  # without the link below .glusterfs
         mtime=mtime,
         ctime_ns=ctime,
         atime_ns=atime,
@@ -66,7 +67,7 @@ def decode_changelog(value: bytes) -> AfrChangelog:
     """
     if len(value) != 12:
         raise ValueError(_("unexpected changelog length: {n} bytes").format(n=len(value)))
-    return AfrChangelog(*(int.from_bytes(value[i : i + 4], "big") for i in (0, 4, 8)))
+    return AfrChangelog(*struct.unpack(">III", value))
 
 
 def decode_client_times(value: bytes) -> tuple[int, int, int] | None:
@@ -112,16 +113,19 @@ def mutually_blamed_gfids(
     for brick, gfids in indexes.items():
         for gfid, values in gfids.items():
             blames.setdefault(gfid, set()).update(
-                (brick, brick_ids.get(name, name)) for name, v in values.items() if any(v)
+                (brick, brick_ids.get(name, name)) for name, changelog in values.items() if any(changelog)
             )
     return [gfid for gfid, pairs in blames.items() if any((b, a) in pairs and a != b for a, b in pairs)]
 
 
 def _all_blamed(copies: Sequence[BrickCopy], aspect: str) -> bool:
     blamed = {
-        brick for copy in copies for brick, pending in copy.blames.items() if brick != copy.brick
+        brick
+        for copy in copies
+        for brick, pending in copy.blames.items()
+        if brick != copy.brick
         if getattr(pending, aspect)
-    }  # fmt: skip
+    }
     return len(copies) > 1 and all(copy.brick in blamed for copy in copies)
 
 

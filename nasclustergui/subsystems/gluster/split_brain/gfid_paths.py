@@ -108,7 +108,7 @@ def resolve_gfids(pool: Pool, volume: Volume, brick: str, gfids: Sequence[str], 
 
 def parse_resolve(response: GlusterResponse, gfids: Sequence[str]) -> Mapping[str, str | None]:
     """Return the path or None by GFID. Raises CommandFailed, or UnexpectedOutput unless all GFIDs appear in order."""
-    pairs = tuple(split_records(response, 2))
+    pairs = tuple(split_records(response, fields=2))
     if [gfid for gfid, __ in pairs] != list(gfids):
         raise unexpected_output_error(response, _("the output does not match the request"))
     return {gfid: path or None for gfid, path in pairs}

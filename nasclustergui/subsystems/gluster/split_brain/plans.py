@@ -116,9 +116,10 @@ def _backup_steps(
             batch = pairs[start : start + BACKUP_BATCH_SIZE]
             destination = f"{backup_dir}/{paths[brick].strip('/').replace('/', '-')}"
             title = ngettext("Back up {n} losing copy on {node}", "Back up {n} losing copies on {node}", len(batch))
-            title = title.format(n=count(len(batch)), node=batch[0][1].node)
-            node = batch[0][1].node
-            command = backup.backup_command(paths[brick], destination, [copy for _entry, copy in batch])
+            copies = [copy for _entry, copy in batch]
+            node = copies[0].node
+            title = title.format(n=count(len(batch)), node=node)
+            command = backup.backup_command(paths[brick], destination, copies)
             args = _step_args(volume, [entry for entry, _copy in batch])
             text = _("The backup can be deleted")
             yield gluster_step(title, node, command, UNCHANGED_CHECK, args=args, undo_text=text, expect="kept in")
@@ -226,7 +227,11 @@ def _overwrite_consequence(overwritten: Sequence[tuple[Resolution, BrickCopy]], 
     directories = sum(copy.type is FileType.DIRECTORY for copy in copies)
     parts = []
     if directories:
-        text = ngettext("{n} of them is a directory, including its contents.", "{n} of them are directories, including their contents.", directories)  # fmt: skip # noqa: E501
+        text = ngettext(
+            "{n} of them is a directory, including its contents.",
+            "{n} of them are directories, including their contents.",
+            directories,
+        )
         parts.append(text.format(n=count(directories)))
     backup_text = _("They are first backed up to {folder} on their nodes.").format(folder=backup_dir)
     parts.append(backup_text if backup_dir else _("They are permanently lost: no backup is made."))
@@ -260,6 +265,6 @@ def _undo_text(overwritten: Sequence[tuple[Resolution, BrickCopy]], backup_dir: 
     if not backup_dir:
         return _("This cannot be undone: the losing copies are overwritten.")
     return _(
-    "Copy a file from the backup in {folder} back through a client mount. "
-    "The LIST file there contains the original paths."
-    ).format(folder=backup_dir)  # fmt: skip
+        "Copy a file from the backup in {folder} back through a client mount. "
+        "The LIST file there contains the original paths."
+    ).format(folder=backup_dir)

@@ -63,8 +63,10 @@ def decide(entry: SplitBrainEntry, policy: ResolutionPolicy, brick: str = "") ->
     if policy is ResolutionPolicy.BIGGER_FILE:
         if entry.type is not FileType.FILE:
             return Resolution(entry, unresolved_reason=_("Only files can be compared by size. Select a source brick."))
-        return _decide_by_largest(entry, candidates, lambda c: c.size, _("The copies have the same size."))
-    return _decide_by_largest(entry, candidates, lambda c: c.mtime, _("The copies have the same modification time."))
+        return _decide_by_largest(entry, candidates, lambda copy: copy.size, _("The copies have the same size."))
+    return _decide_by_largest(
+        entry, candidates, lambda copy: copy.mtime, _("The copies have the same modification time.")
+    )
 
 
 def decide_all(entries: Sequence[SplitBrainEntry], policy: ResolutionPolicy, brick: str = "") -> tuple[Resolution, ...]:

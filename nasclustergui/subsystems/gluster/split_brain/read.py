@@ -17,7 +17,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster.commands import volume_heal_info
 from nasclustergui.subsystems.gluster.commands.heal import BrickHealInfo, parse_heal_info
 from nasclustergui.subsystems.gluster.commands.response import GlusterResponse, failed_on_non_utf8, parsing
-from nasclustergui.subsystems.gluster.model import Brick, Volume, VolumeStatus, VolumeType
+from nasclustergui.subsystems.gluster.model import REPLICATED_TYPES, Brick, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.pool import Pool, query_each
 from nasclustergui.subsystems.gluster.split_brain import commands, decode
 from nasclustergui.subsystems.gluster.split_brain.model import (
@@ -28,7 +28,6 @@ from nasclustergui.subsystems.gluster.split_brain.model import (
 )
 
 MAX_ENTRIES = 1000  # entries whose details are read
-REPLICATED_TYPES = frozenset({VolumeType.REPLICATE, VolumeType.ARBITER})
 GFID_PREFIX = "gfid:"
 
 T = TypeVar("T")
@@ -49,8 +48,8 @@ def read_split_brains(pool: Pool, volume: Volume, job: Job) -> SplitBrainList:
     """
     if not can_have_split_brain(volume):
         return SplitBrainList(volume.name, read_at=response_time())
-    listed, unread = _read_gluster_list(pool, volume, job)
-    down = frozenset(unread)
+    listed, brick_errors = _read_gluster_list(pool, volume, job)
+    down = frozenset(brick_errors)
     brick_ids = read_brick_ids(pool, volume, job)
     entries: list[SplitBrainEntry] = []
     total = 0
@@ -59,14 +58,16 @@ def read_split_brains(pool: Pool, volume: Volume, job: Job) -> SplitBrainList:
         listed_items = [
             GFID_PREFIX + gfid for brick in listed or () if brick.brick in names for gfid, _path in brick.files
         ]
-        items = list(dict.fromkeys([*listed_items, *_find_in_indexes(pool, brick_set, brick_ids, unread, job=job)]))
+        items = list(
+            dict.fromkeys([*listed_items, *_find_in_indexes(pool, brick_set, brick_ids, brick_errors, job=job)])
+        )
         entries += _read_set(
             pool,
             number,
             brick_set,
             items=items[: max(0, MAX_ENTRIES - len(entries))],
             brick_ids=brick_ids,
-            unread=unread,
+            brick_errors=brick_errors,
             job=job,
         )
         total += len(items)
@@ -78,7 +79,7 @@ def read_split_brains(pool: Pool, volume: Volume, job: Job) -> SplitBrainList:
         volume=volume.name,
         entries=tuple(entries),
         total=total,
-        unreadable_bricks=unread,
+        unreadable_bricks=brick_errors,
         from_indexes_only=listed is None,
         read_at=response_time(),
     )
@@ -117,11 +118,11 @@ def read_set_copies(
     pool: Pool, brick_set: BrickSet, items: Sequence[str], brick_ids: Mapping[str, str], job: Job
 ) -> dict[str, list[BrickCopy]]:
     """Return each item's copies on all bricks of a set. A copy that cannot be read carries the error message."""
-    problems: dict[str, str] = {}
+    brick_errors: dict[str, str] = {}
     by_brick = _query_bricks(
-        brick_set, lambda b: read_copies(pool, brick=b, items=items, brick_ids=brick_ids, job=job), problems
+        brick_set, lambda brick: read_copies(pool, brick=brick, items=items, brick_ids=brick_ids, job=job), brick_errors
     )
-    return {item: [_copy_or_placeholder(brick, item, by_brick, problems) for brick in brick_set] for item in items}
+    return {item: [_copy_or_placeholder(brick, item, by_brick, brick_errors) for brick in brick_set] for item in items}
 
 
 def _read_gluster_list(pool: Pool, volume: Volume, job: Job) -> tuple[tuple[BrickHealInfo, ...] | None, dict[str, str]]:
@@ -135,7 +136,7 @@ def _read_gluster_list(pool: Pool, volume: Volume, job: Job) -> tuple[tuple[Bric
 
 
 def _find_in_indexes(
-    pool: Pool, brick_set: BrickSet, brick_ids: Mapping[str, str], unread: dict[str, str], job: Job
+    pool: Pool, brick_set: BrickSet, brick_ids: Mapping[str, str], brick_errors: dict[str, str], job: Job
 ) -> list[str]:
     """Return the items for which the bricks' indexes blame each other.
 
@@ -147,7 +148,7 @@ def _find_in_indexes(
 
     return [
         GFID_PREFIX + gfid
-        for gfid in decode.mutually_blamed_gfids(_query_bricks(brick_set, query_brick, unread), brick_ids)
+        for gfid in decode.mutually_blamed_gfids(_query_bricks(brick_set, query_brick, brick_errors), brick_ids)
     ]
 
 
@@ -157,14 +158,14 @@ def _read_set(
     brick_set: BrickSet,
     items: Sequence[str],
     brick_ids: Mapping[str, str],
-    unread: dict[str, str],
+    brick_errors: dict[str, str],
     job: Job,
 ) -> list[SplitBrainEntry]:
-    """Read the entries of one replica set. Bricks that cannot be read are added to `unread`, with the reason."""
+    """Read the entries of one replica set. Bricks that cannot be read are added to `brick_errors`, with the reason."""
     if not items:
         return []
     copies = read_set_copies(pool, brick_set, items, brick_ids, job=job)
-    unread.update({copy.brick: copy.read_error for copy in copies[items[0]] if copy.read_error})
+    brick_errors.update({copy.brick: copy.read_error for copy in copies[items[0]] if copy.read_error})
     paths = {item: next((copy.path for copy in copies[item] if copy.path), "") for item in items}
     entries = [
         SplitBrainEntry(
@@ -179,7 +180,7 @@ def _read_set(
     directories = [
         entry for entry in entries if entry.kind in (SplitBrainKind.NAMES, SplitBrainKind.NAMES_METADATA) and entry.path
     ]
-    compared = _compare_names(pool, brick_set, directories, brick_ids, unread=unread, job=job)
+    compared = _compare_names(pool, brick_set, directories, brick_ids, brick_errors=brick_errors, job=job)
     return [result for entry in entries for result in compared.get(entry.heal_id, [entry])]
 
 
@@ -188,7 +189,7 @@ def _compare_names(
     brick_set: BrickSet,
     directories: Sequence[SplitBrainEntry],
     brick_ids: Mapping[str, str],
-    unread: dict[str, str],
+    brick_errors: dict[str, str],
     job: Job,
 ) -> dict[str, list[SplitBrainEntry]]:
     """Return, for each directory, its entry with the differing names, followed by one entry per name conflict."""
@@ -197,7 +198,9 @@ def _compare_names(
     items = [entry.heal_id for entry in directories]
     parse = partial(commands.parse_names, items=items)
     listings = _query_bricks(
-        brick_set, lambda b: pool.query_node(b.node, commands.names_command(b.path, items), parse, job), unread
+        brick_set,
+        lambda brick: pool.query_node(brick.node, commands.names_command(brick.path, items), parse, job),
+        brick_errors,
     )
     paths_by_item: dict[str, list[str]] = {}
     truncated: set[str] = set()
@@ -241,18 +244,20 @@ def _with_names(
     return [replace(entry, names=names, names_truncated=truncated, name_conflicts=len(conflicts)), *conflicts]
 
 
-def _query_bricks(brick_set: BrickSet, query_brick: Callable[[Brick], T], problems: dict[str, str]) -> dict[str, T]:
-    """Query all bricks of a set in parallel and return the results by name. Failures are added to `problems`."""
+def _query_bricks(brick_set: BrickSet, query_brick: Callable[[Brick], T], brick_errors: dict[str, str]) -> dict[str, T]:
+    """Query all bricks of a set in parallel and return the results by name. Failures are added to `brick_errors`."""
     unknown_node = _("This brick's node is not in the profile.")
-    problems.update({brick.name: unknown_node for brick in brick_set if not brick.node})
+    brick_errors.update({brick.name: unknown_node for brick in brick_set if not brick.node})
     results, errors = query_each([brick for brick in brick_set if brick.node], query_brick)
-    problems.update({brick.name: reason for brick, reason in errors.items()})
+    brick_errors.update({brick.name: reason for brick, reason in errors.items()})
     return {brick.name: response for brick, response in results.items()}
 
 
-def _copy_or_placeholder(brick: Brick, item: str, by_brick: CopiesByBrick, problems: Mapping[str, str]) -> BrickCopy:
+def _copy_or_placeholder(
+    brick: Brick, item: str, by_brick: CopiesByBrick, brick_errors: Mapping[str, str]
+) -> BrickCopy:
     if brick.name in by_brick:
         return by_brick[brick.name][item]
     return BrickCopy(
-        brick.name, brick.node, brick.arbiter, read_error=problems.get(brick.name, _("The brick was not read."))
+        brick.name, brick.node, brick.arbiter, read_error=brick_errors.get(brick.name, _("The brick was not read."))
     )

@@ -11,12 +11,11 @@ from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.client import GlusterClient
 from nasclustergui.subsystems.gluster.commands.heal import parse_heal_info
-from nasclustergui.subsystems.gluster.model import Volume, VolumeStatus, VolumeType
+from nasclustergui.subsystems.gluster.model import REPLICATED_TYPES, Volume, VolumeStatus
 
 CHECK_INTERVAL = 60.0  # minimum seconds between two checks of the same volume
 STUCK_AFTER = 10.0  # seconds after which a backlog that hasn't shrunk triggers a check
 ONE_OFF_TIMEOUT = 10.0  # seconds that a one-off reading waits for its checks
-REPLICATED_TYPES = frozenset({VolumeType.REPLICATE, VolumeType.ARBITER})
 
 
 class SplitBrainWatch:
@@ -85,7 +84,7 @@ class SplitBrainWatch:
         """Count the volume's entries in split-brain. If that fails, the counts become unknown."""
         try:
             command = commands.volume_heal_info(volume, "summary")
-            bricks, __ = self._client.query(command, parse_heal_info, self._job)
+            bricks, _node = self._client.query(command, parse_heal_info, self._job)
             counts = {brick.brick: brick.split_brain for brick in bricks if brick.split_brain is not None}
         except (NasError, Cancelled):
             counts = None

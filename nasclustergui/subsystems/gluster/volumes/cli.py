@@ -166,13 +166,16 @@ def _brick_spec(brick: str, state: GlusterState, disks: Sequence[Disk]) -> Brick
     node = next((peer.node for peer in state.peers if host in peer.hostnames), "")
     disks_by_mount = {disk.mount: disk for disk in disks if disk.node == node and disk.mount}
     disk = disks_by_mount.get(find_mount_point(path, list(disks_by_mount)) or "")
-    disk_details = (disk.rack, disk.mount, disk.size, disk.free) if disk is not None else ()
-    return BrickSpec(host, path, node, *disk_details)
+    if disk is None:
+        return BrickSpec(host, path, node)
+    return BrickSpec(host, path, node, rack=disk.rack, mount=disk.mount, size=disk.size, free=disk.free)
 
 
 def _requested_replicas(volume: Volume, arguments: BrickArguments) -> ReplicaSpec | None:
     """Return the requested replica layout, or None if it matches the current one."""
-    requested = ReplicaSpec(_arbiter_set_size(arguments), 1) if arguments.arbiter else ReplicaSpec(arguments.replica)
+    requested = (
+        ReplicaSpec(_arbiter_set_size(arguments), arbiter=1) if arguments.arbiter else ReplicaSpec(arguments.replica)
+    )
     unchanged = requested.replica == volume.replica and requested.arbiter in (0, volume.arbiter)
     return None if unchanged else requested
 

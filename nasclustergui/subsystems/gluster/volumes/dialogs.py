@@ -64,11 +64,11 @@ class VolumeForm(QWidget):
         self.thin_arbiter = QLineEdit(placeholderText=_("HOST:/PATH (optional)"))
         tip = _("A third machine that records which of the two replicas is up to date. It stores no files.")
         self.thin_arbiter.setToolTip(tip)
-        self._replicas_field = _FixedWidthField(_("Replica count"), self.replicas, 124)
-        self._data_field = _FixedWidthField(_("Data"), self.data_bricks, 96)
-        self._redundancy_field = _FixedWidthField(_("Redundancy"), self.redundancy, 96)
-        self._thin_arbiter_field = _FixedWidthField(_("Thin arbiter"), self.thin_arbiter, 170)
-        self._transport_field = _FixedWidthField(_("Transport"), transport, 84)
+        self._replicas_field = _FixedWidthField(_("Replica count"), self.replicas, width=124)
+        self._data_field = _FixedWidthField(_("Data"), self.data_bricks, width=96)
+        self._redundancy_field = _FixedWidthField(_("Redundancy"), self.redundancy, width=96)
+        self._thin_arbiter_field = _FixedWidthField(_("Thin arbiter"), self.thin_arbiter, width=170)
+        self._transport_field = _FixedWidthField(_("Transport"), transport, width=84)
         shown = (
             self._replicas_field,
             self._thin_arbiter_field,
@@ -76,10 +76,10 @@ class VolumeForm(QWidget):
             self._redundancy_field,
             self._transport_field,
         )
-        name = _FixedWidthField(_("Name"), self.name, 180)
-        kind = _FixedWidthField(_("Type"), self.type, 220)
+        name = _FixedWidthField(_("Name"), self.name, width=180)
+        kind = _FixedWidthField(_("Type"), self.type, width=220)
         self.setLayout(
-            row(name, kind, *shown, _FixedWidthField(_("Directory on each disk"), self.directory, 170), gap=14)
+            row(name, kind, *shown, _FixedWidthField(_("Directory on each disk"), self.directory, width=170), gap=14)
         )
         self.setSizePolicy(QSizePolicy.Policy.Maximum, QSizePolicy.Policy.Fixed)
         self._directory_follows_name = True

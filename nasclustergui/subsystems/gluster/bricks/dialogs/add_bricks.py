@@ -52,7 +52,7 @@ class _AddBricksBase(BrickLayoutDialog):
         number = 2
         while f"{node}:{candidate}" in self._existing_bricks:
             candidate = f"{path}-{number}"
-            number = number + 1
+            number += 1
         return candidate
 
 
@@ -80,9 +80,9 @@ def replica_choices(volume: Volume) -> list[tuple[str, ReplicaSpec]]:
     specs = [ReplicaSpec(n + added) for added in range(1, MAX_ADDED_REPLICAS + 1)]
     if n == 1:
         specs = [specs[1], specs[0], *specs[2:]]  # offer three replicas before two, which are prone to split-brain
-    labelled = [(ngettext("{n} replica", "{n} replicas", r.replica).format(n=r.replica), r) for r in specs]
+    labelled = [(ngettext("{n} replica", "{n} replicas", spec.replica).format(n=spec.replica), spec) for spec in specs]
     if n == 2 and not volume.arbiter:
-        labelled.insert(1, (_("2 replicas and an arbiter"), ReplicaSpec(3, 1)))
+        labelled.insert(1, (_("2 replicas and an arbiter"), ReplicaSpec(replica=3, arbiter=1)))
     return labelled
 
 
@@ -92,7 +92,8 @@ class IncreaseReplicasDialog(_AddBricksBase):
     def __init__(self, volume: Volume, plan: PlanBuilder, profile: Profile | None, parent: QWidget) -> None:
         subtitle = _("All files are copied to the new bricks, which add redundancy once that is done")
         options = replica_choices(volume)
-        draft = ReplicaDraft(volume, options[0][1])
+        _label, recommended = options[0]
+        draft = ReplicaDraft(volume, recommended)
         title = _("Increase the replica count of volume {name}").format(name=volume.name)
         super().__init__(title=title, description=subtitle, draft=draft, plan=plan, profile=profile, parent=parent)
         self.volume = volume

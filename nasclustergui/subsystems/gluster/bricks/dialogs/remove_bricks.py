@@ -14,7 +14,7 @@ from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import DASH, count, percent, size, size_parts
-from nasclustergui.subsystems.gluster.bricks.removal import check_space, validated_set_numbers, without_sets
+from nasclustergui.subsystems.gluster.bricks.removal import check_space, validated_set_indices, without_sets
 from nasclustergui.subsystems.gluster.bricks.replica_count import (
     reduce_blocker,
     replication_text,
@@ -42,15 +42,15 @@ class SetRow(Panel):
 
     toggled = Signal()
 
-    def __init__(self, volume: Volume, number: int, per_brick: bool) -> None:
+    def __init__(self, volume: Volume, set_index: int, per_brick: bool) -> None:
         """Create the row, with one check box per brick if `per_brick` is set and otherwise one for the set."""
-        brick_set = volume.sets[number]
-        title = _("Set {n}").format(n=number + 1)
+        brick_set = volume.sets[set_index]
+        title = _("Set {n}").format(n=set_index + 1)
         self._space = label("", "caption", "text2")
         self._badge = Badge(DisplayState.OK, label="")
         if per_brick:
             self.check_boxes: dict[tuple[str, ...], QCheckBox] = {
-                (b.name,): _create_check_box(_brick_label(b), b.name) for b in brick_set
+                (brick.name,): _create_check_box(_brick_label(brick), brick.name) for brick in brick_set
             }
             head = row(label(title, "strong"), self._badge, None, self._space, gap=8)
             body = col(head, row(*self.check_boxes.values(), None, gap=12), gap=4, margins=MARGINS)
@@ -66,25 +66,29 @@ class SetRow(Panel):
         super().__init__(body, fill="inset", radius=8)
         for check in self.check_boxes.values():
             check.toggled.connect(self.toggled)
-        self.show_volume(volume, number)
+        self.show_volume(volume, set_index)
 
     def selected_bricks(self) -> tuple[str, ...]:
         return tuple(name for names, check in self.check_boxes.items() if check.isChecked() for name in names)
 
     def select_bricks(self, names: Iterable[str]) -> None:
         wanted = set(names)
-        for own, check in self.check_boxes.items():
-            check.setChecked(not wanted.isdisjoint(own))
+        for brick_names, check in self.check_boxes.items():
+            check.setChecked(not wanted.isdisjoint(brick_names))
 
-    def show_volume(self, volume: Volume, number: int) -> None:
+    def show_volume(self, volume: Volume, set_index: int) -> None:
         """Show the set's current usage and status."""
-        brick_set = volume.sets[number]
-        known = [(b.used, b.size) for b in brick_set if b.used is not None and b.size is not None and not b.arbiter]
+        brick_set = volume.sets[set_index]
+        known = [
+            (brick.used, brick.size)
+            for brick in brick_set
+            if brick.used is not None and brick.size is not None and not brick.arbiter
+        ]
         text = _("usage unknown")
         if known:  # the usage of the fullest brick and the size of the smallest, scaled to the whole set
-            part, total = size_parts(
-                *(volume.data_brick_count * n for n in (max(known)[0], min(n for _used, n in known)))
-            )
+            most_used = max(used for used, _size in known)
+            smallest = min(brick_size for _used, brick_size in known)
+            part, total = size_parts(volume.data_brick_count * most_used, volume.data_brick_count * smallest)
             text = _("{used} of {total} used").format(used=part, total=total)
         self._space.set_text(text)
         state, status_text = _set_badge(volume, brick_set)
@@ -107,7 +111,7 @@ class SetSelector(QScrollArea):
 
     def show_volume(self, volume: Volume, per_brick: bool) -> None:
         """Update the rows. They are rebuilt only if the bricks or the mode changed, so the selection is kept."""
-        shape = (per_brick, tuple(b.name for b in volume.bricks))
+        shape = (per_brick, tuple(brick.name for brick in volume.bricks))
         if shape != self._rows_key:
             self._rows_key = shape
             self.rows = [SetRow(volume, n, per_brick) for n in range(len(volume.sets))]
@@ -115,8 +119,8 @@ class SetSelector(QScrollArea):
                 set_row.toggled.connect(self.changed)
             self.setWidget(box(col(*self.rows, None, gap=6)))
             self.viewport().setAutoFillBackground(False)
-        for number, set_row in enumerate(self.rows):
-            set_row.show_volume(volume, number)
+        for set_index, set_row in enumerate(self.rows):
+            set_row.show_volume(volume, set_index)
 
     def selected_bricks(self) -> tuple[str, ...]:
         return tuple(name for set_row in self.rows for name in set_row.selected_bricks())
@@ -139,18 +143,18 @@ def _create_check_box(text: str, tip: str) -> QCheckBox:
 def _brick_label(brick: Brick) -> str:
     parts = [part for part in brick.path.split("/") if part]
     disk = parts[-2] if len(parts) > 1 else "/".join(parts)
-    text = f"{brick.node or brick.host}  {disk}"
+    text = f"{brick.node_or_host}  {disk}"
     return _("{brick} (arbiter)").format(brick=text) if brick.arbiter else text
 
 
 def _set_badge(volume: Volume, brick_set: tuple[Brick, ...]) -> tuple[str, str]:
     if volume.status is not VolumeStatus.STARTED:
         return DisplayState.STOPPED, _("Stopped")
-    if offline := sum(b.online is False for b in brick_set):
+    if offline := sum(brick.online is False for brick in brick_set):
         return DisplayState.CRITICAL, ngettext("Brick offline", "{n} bricks offline", offline).format(n=offline)
-    if any(b.online is None for b in brick_set):
+    if any(brick.online is None for brick in brick_set):
         return DisplayState.UNKNOWN, _("Unknown")
-    waiting = max((b.heal_pending or 0 for b in brick_set), default=0)
+    waiting = max((brick.heal_pending or 0 for brick in brick_set), default=0)
     if waiting:
         return DisplayState.BUSY, ngettext("{n} pending heal", "{n} pending heal", waiting).format(n=count(waiting))
     return "ok", ""
@@ -262,7 +266,12 @@ class RemoveBricksDialog(FooterPlanDialog):
         self._show_tiles()
         plan = self._current_plan
         self.notes.show_notes(
-            [_consequence_note(m.severity, m.title, m.text) for m in plan.consequences] if plan else ()
+            [
+                _consequence_note(consequence.severity, consequence.title, consequence.text)
+                for consequence in plan.consequences
+            ]
+            if plan
+            else ()
         )
         self.notes.setVisible(plan is not None)
         self.review_button.set_enabled(plan is not None, refusal_reason)
@@ -309,7 +318,7 @@ class RemoveBricksDialog(FooterPlanDialog):
             return
         self._show_usable(after)
         self._show_migration()
-        availability = worst_availability(after, 1)
+        availability = worst_availability(after, losses=1)
         if availability is Availability.FULL:
             self.tolerance_tile.set_content(_("Yes"), unit="", foot=_("reads and writes continue"), state="ok")
         else:
@@ -326,7 +335,7 @@ class RemoveBricksDialog(FooterPlanDialog):
         try:
             if spec.replicas:
                 return with_reduced_replicas(self.volume, spec.bricks)
-            return without_sets(self.volume, validated_set_numbers(self.volume, spec.bricks))
+            return without_sets(self.volume, validated_set_indices(self.volume, spec.bricks))
         except NasError:
             return None
 
@@ -361,7 +370,7 @@ class RemoveBricksDialog(FooterPlanDialog):
                 )
             self.migration_tile.set_content(_("Nothing"), unit="", foot=text, state="" if spec.replicas else "critical")
             return
-        space = check_space(self.volume, validated_set_numbers(self.volume, spec.bricks))
+        space = check_space(self.volume, validated_set_indices(self.volume, spec.bricks))
         if space.needed is None or space.free is None:
             self.migration_tile.set_content(DASH, unit="", foot=_("sizes unknown"))
             return

@@ -81,7 +81,7 @@ def _replace_stage_text(remedy: BrickRemedy) -> str:
 
 def _heal_stage(volume: Volume, diagnosis: BrickDiagnosis) -> tuple[str, float | None]:
     """Return a description of the pending heals, and the fraction of its set's files that the brick holds."""
-    known = [b.heal_pending for b in volume.set_of(diagnosis.brick) if b.heal_pending is not None]
+    known = [brick.heal_pending for brick in volume.set_of(diagnosis.brick) if brick.heal_pending is not None]
     fraction = healed_fraction(volume, diagnosis.brick, volume.heal_peak)
     if not known:
         return _("The number of pending heals is unknown."), fraction
@@ -182,12 +182,12 @@ def destination_warnings(
     """Return the warnings for the brick's own path, or for `disk` if given. `storage` is None until it is
     inspected.
     """
-    brick = next(b for b in volume.bricks if b.name == diagnosis.brick)
+    brick = next(brick for brick in volume.bricks if brick.name == diagnosis.brick)
     notes: list[LayoutNote] = []
     risky = False
     if disk is not None:
-        others = [b for b in volume.set_of(diagnosis.brick) if b is not brick]
-        risky = disk.node in {b.node or b.host for b in others}
+        others = [member for member in volume.set_of(diagnosis.brick) if member is not brick]
+        risky = disk.node in {brick.node_or_host for brick in others}
         notes += _sharing_notes(diagnosis.set_number, disk, others, disks, same_node=risky)
     need = required_bytes(volume, brick)
     if need is not None and storage is not None and storage.free is not None and storage.free < need:
@@ -204,8 +204,8 @@ def _sharing_notes(
     number: int, disk: Disk, others: Sequence[Brick], disks: Sequence[Disk], same_node: bool
 ) -> Iterator[LayoutNote]:
     """Yield notes about shared nodes and racks within the set, and about other uses of the disk."""
-    racks = {d.node: d.rack for d in disks if d.rack}
-    same_rack = [b.node for b in others if disk.rack and racks.get(b.node) == disk.rack]
+    racks = {disk.node: disk.rack for disk in disks if disk.rack}
+    same_rack = [brick.node for brick in others if disk.rack and racks.get(brick.node) == disk.rack]
     if same_node:
         yield LayoutNote("warn", _("Set {set} would have two bricks on {node}").format(set=number, node=disk.node))
     elif same_rack and len(set(racks.values())) > 1:

@@ -160,9 +160,9 @@ class RemedyChoice(QWidget):
 
     def accepted_risks(self) -> AcceptedRisks:
         return AcceptedRisks(
-            self.rename_checkbox.isChecked(),
-            self.accept_risk_checkbox.isChecked(),
-            self.accept_data_loss_checkbox.isChecked(),
+            rename_existing=self.rename_checkbox.isChecked(),
+            risky_placement=self.accept_risk_checkbox.isChecked(),
+            data_loss=self.accept_data_loss_checkbox.isChecked(),
         )
 
     def directory(self) -> str:

@@ -27,7 +27,7 @@ from nasclustergui.subsystems.gluster.disk_replacement.dialogs.panels import (
     disk_badge,
 )
 from nasclustergui.subsystems.gluster.disk_replacement.dialogs.remedy_choice import RemedyChoice
-from nasclustergui.subsystems.gluster.disk_replacement.model import BrickDiagnosis, BrickFault
+from nasclustergui.subsystems.gluster.disk_replacement.model import BrickDiagnosis, BrickFault, BrickStorage
 from nasclustergui.subsystems.gluster.disk_replacement.read import VolumeDiagnosis
 from nasclustergui.subsystems.gluster.disk_replacement.remedy import (
     BrickDestination,
@@ -92,9 +92,11 @@ class DiskWizard(FooterPlanDialog):
         self.findings: VolumeDiagnosis | None = None
         self.brick = ""
         self._destination: BrickDestination | None = None
-        self._destination_error = self._inspected_brick = self._diagnosis_error = ""
+        self._destination_error = ""
+        self._inspected_brick = ""
+        self._diagnosis_error = ""
         self._disks: tuple[Disk, ...] = ()
-        self._host_of: Callable[[str], str] = str
+        self._host_of: Callable[[str], str] = lambda node: node
         headers = [(_("Brick"), -1), (_("Process"), 120), (_("Disk"), 150), (_("Backlog"), 110)]
         self.tree = Tree(headers, right_aligned=(3,), name=_("Bricks of the volume"), flat=True, severity_first=False)
         self._fit_tree(MAX_VISIBLE_ROWS)
@@ -188,10 +190,14 @@ class DiskWizard(FooterPlanDialog):
         volume = state.volume(self.volume.name)
         if volume is None or self.findings is None:
             return
-        before = {b.name: b.online for b in self.findings.volume.bricks}
+        before = {brick.name: brick.online for brick in self.findings.volume.bricks}
         fresh = not state.status_error and state.status_at > self.findings.state.status_at
         self.volume = volume
-        if fresh and {b.name: b.online for b in volume.bricks} != before and self.refresh_button.isEnabled():
+        if (
+            fresh
+            and {brick.name: brick.online for brick in volume.bricks} != before
+            and self.refresh_button.isEnabled()
+        ):
             self.refresh_diagnosis()
         self._show_stages()
 
@@ -225,12 +231,12 @@ class DiskWizard(FooterPlanDialog):
         self.diagnosis_panel.show_brick(
             diagnosis, findings.volume.uuid, only_copy.reason if only_copy is not None else ""
         )
-        offered = self._applicable_remedies(findings, diagnosis)
-        remedy = keep if offered.get(keep) == "" else self._preferred_remedy(findings, diagnosis, offered)
+        blockers = self._applicable_remedies(findings, diagnosis)
+        remedy = keep if blockers.get(keep) == "" else self._preferred_remedy(findings, diagnosis, blockers)
         if not self.remedy_choice.directory_edit.text():
             self.remedy_choice.directory_edit.setText(findings.volume.name)
         self.remedy_choice.set_same_path_disks(blank_disks_for_same_path(diagnosis, self._disks))
-        self.remedy_choice.set_remedies(offered, remedy)
+        self.remedy_choice.set_remedies(blockers, remedy)
         self._on_remedy_changed()
 
     def _applicable_remedies(self, findings: VolumeDiagnosis, diagnosis: BrickDiagnosis) -> dict[BrickRemedy, str]:
@@ -251,13 +257,13 @@ class DiskWizard(FooterPlanDialog):
         return remedies
 
     def _preferred_remedy(
-        self, findings: VolumeDiagnosis, diagnosis: BrickDiagnosis, offered: dict[BrickRemedy, str]
+        self, findings: VolumeDiagnosis, diagnosis: BrickDiagnosis, blockers: dict[BrickRemedy, str]
     ) -> BrickRemedy:
         requested = {DiskWizardMode.REPLACE: BrickRemedy.ELSEWHERE, DiskWizardMode.RESET: BrickRemedy.SAME_PATH}.get(
             self.mode, BrickRemedy.NOTHING
         )
         return next(
-            (remedy for remedy in (requested, recommend_remedy(findings, diagnosis)) if offered.get(remedy) == ""),
+            (remedy for remedy in (requested, recommend_remedy(findings, diagnosis)) if blockers.get(remedy) == ""),
             BrickRemedy.NOTHING,
         )
 
@@ -290,11 +296,17 @@ class DiskWizard(FooterPlanDialog):
         brick = BrickSpec(host, path, disk.node, mount=disk.planned_mount, size=storage.size, free=storage.free)
         self._destination = (brick, storage)
 
+    def _destination_storage(self) -> BrickStorage | None:
+        if self._destination is None:
+            return None
+        _brick, storage = self._destination
+        return storage
+
     def _after_preparation(self, diagnosis: BrickDiagnosis) -> BrickDiagnosis:
         """Return the diagnosis as it will be once the blank disk, if any, is mounted at the brick's path."""
         is_same_path = self.remedy_choice.remedy() is BrickRemedy.SAME_PATH
-        if is_same_path and self.remedy_choice.blank_disk() and self._destination:
-            return replace(diagnosis, fault=BrickFault.DIRECTORY_MISSING, storage=self._destination[1])
+        if is_same_path and self.remedy_choice.blank_disk() and (storage := self._destination_storage()):
+            return replace(diagnosis, fault=BrickFault.DIRECTORY_MISSING, storage=storage)
         return diagnosis
 
     # ---- Display
@@ -313,7 +325,7 @@ class DiskWizard(FooterPlanDialog):
                 warnings = destination_warnings(
                     findings.volume,
                     diagnosis,
-                    storage=self._destination[1] if self._destination else None,
+                    storage=self._destination_storage(),
                     disk=disk,
                     disks=self._disks,
                 )
@@ -389,16 +401,16 @@ class DiskWizard(FooterPlanDialog):
 
 def _brick_row(diagnosis: BrickDiagnosis) -> Row:
     host, _colon, path = diagnosis.brick.partition(":/")
-    process = {
+    process_state, process_label = {
         True: (DisplayState.OK, _("Online")),
         False: (DisplayState.CRITICAL, _("Offline")),
         None: (DisplayState.UNKNOWN, _("Unknown")),
     }[diagnosis.online]
-    disk = disk_badge(diagnosis)
+    disk_state, disk_label = disk_badge(diagnosis)
     cells = (
         Cell(host, CellKind.NAME, "hard-drive", sub="/" + path, strong=diagnosis.failed),
-        Cell(process[1], CellKind.STATE, state=process[0]),
-        Cell(disk[1], CellKind.STATE, state=disk[0]),
+        Cell(process_label, CellKind.STATE, state=process_state),
+        Cell(disk_label, CellKind.STATE, state=disk_state),
         Cell(count(diagnosis.pending_entries), CellKind.NUMBER) if diagnosis.pending_entries else Cell(""),
     )
     return Row(diagnosis.brick, cells, data=diagnosis)

@@ -143,12 +143,14 @@ class HealSection(TaskSection):
         """Return the set of the selected brick, or else the set with the largest backlog."""
         if 0 < self._selected_set <= len(volume.sets):
             return self._selected_set
-        backlogs = [max((b.heal_pending or 0 for b in group), default=0) for group in volume.sets]
+        backlogs = [max((brick.heal_pending or 0 for brick in brick_set), default=0) for brick_set in volume.sets]
         return backlogs.index(max(backlogs)) + 1
 
     def _on_brick(self, key: str) -> None:
         sets = self.volume.sets if self.volume is not None else ()
-        matching = [n for n, group in enumerate(sets, 1) if key in {f"set/{n}", *(brick.name for brick in group)}]
+        matching = [
+            n for n, brick_set in enumerate(sets, 1) if key in {f"set/{n}", *(brick.name for brick in brick_set)}
+        ]
         self._selected_set = matching[0] if matching else 0
         self.update_display()
 

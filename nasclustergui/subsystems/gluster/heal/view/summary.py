@@ -89,20 +89,20 @@ class BacklogChart(StripChart):
 
     def show_set(self, volume: Volume, number: int, history: VolumeHealHistory) -> None:
         """Show the set with this number, starting at 1."""
-        group = volume.sets[number - 1]
+        brick_set = volume.sets[number - 1]
         title = _("Backlog by brick")
         if len(volume.sets) > 1:
             title = _("Backlog by brick in set {number}").format(number=number)
-        names = _legend_names(group)
-        bricks = _bricks_to_chart(group, history, self._max_legend_entries(title, names))
-        if len(bricks) < len(group):
-            title = _("{title} ({n} of {total})").format(title=title, n=len(bricks), total=len(group))
+        names = _legend_names(brick_set)
+        bricks = _bricks_to_chart(brick_set, history, self._max_legend_entries(title, names))
+        if len(bricks) < len(brick_set):
+            title = _("{title} ({n} of {total})").format(title=title, n=len(bricks), total=len(brick_set))
         shown = (volume.uuid, title, *(brick.name for brick in bricks))
         if shown != self._shown:
             self._shown = shown
             self._volume = volume.name
             self.title = title
-            self.set_lines([ChartLine(history.bricks[b.name], names[b.name]) for b in bricks])
+            self.set_lines([ChartLine(history.bricks[brick.name], names[brick.name]) for brick in bricks])
         self.refresh()
 
     def _max_legend_entries(self, title: str, names: dict[str, str]) -> int:
@@ -116,16 +116,16 @@ class BacklogChart(StripChart):
         DetailChartDialog(self, self._volume, self.window()).show()
 
 
-def _bricks_to_chart(group: tuple[Brick, ...], history: VolumeHealHistory, limit: int) -> list[Brick]:
+def _bricks_to_chart(brick_set: tuple[Brick, ...], history: VolumeHealHistory, limit: int) -> list[Brick]:
     """Return the bricks to chart, in set order.
 
     Those with a known latest value come first, because the chart's card displays one of these values.
     """
-    bricks = [brick for brick in group if brick.name in history.bricks]
+    bricks = [brick for brick in brick_set if brick.name in history.bricks]
     if len(bricks) > limit:
-        largest = sorted(bricks, key=lambda b: -_latest_backlog(b, history))[:limit]
+        largest = sorted(bricks, key=lambda brick: -_latest_backlog(brick, history))[:limit]
         bricks = [brick for brick in bricks if brick in largest]
-    return sorted(bricks, key=lambda b: math.isnan(history.bricks[b.name].last))
+    return sorted(bricks, key=lambda brick: math.isnan(history.bricks[brick.name].last))
 
 
 def _latest_backlog(brick: Brick, history: VolumeHealHistory) -> float:
@@ -133,7 +133,9 @@ def _latest_backlog(brick: Brick, history: VolumeHealHistory) -> float:
     return -1.0 if math.isnan(last) else last
 
 
-def _legend_names(group: tuple[Brick, ...]) -> dict[str, str]:
+def _legend_names(brick_set: tuple[Brick, ...]) -> dict[str, str]:
     """Return short legend names: the node, or the full brick name if a node has several bricks in the set."""
-    nodes = [brick.node or brick.host for brick in group]
-    return {b.name: b.name if nodes.count(b.node or b.host) > 1 else b.node or b.host for b in group}
+    nodes = [brick.node_or_host for brick in brick_set]
+    return {
+        brick.name: brick.name if nodes.count(brick.node_or_host) > 1 else brick.node_or_host for brick in brick_set
+    }

@@ -13,7 +13,6 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.i18n import _, ngettext, pgettext
 from nasclustergui.core.text import printable
 from nasclustergui.core.units import count, duration, short_time
-from nasclustergui.subsystems.gluster.heal.findings import node_name_of
 from nasclustergui.subsystems.gluster.heal.model import (
     BrickRole,
     CrawlStatistics,
@@ -79,6 +78,10 @@ def brick_columns() -> tuple[Column[BrickHealRow], ...]:
         detail = _("about {n} missing").format(n=count(line.role.missing_entries)) if behind else ""
         return state, label, detail
 
+    def role_tooltip(line: BrickHealRow) -> str:
+        _state, _label, explanation = labels[line.role.role]
+        return explanation
+
     def pending_tooltip(line: BrickHealRow) -> str:
         return unknown if line.brick.heal_pending is None else ""
 
@@ -88,24 +91,24 @@ def brick_columns() -> tuple[Column[BrickHealRow], ...]:
     return (
         Column(
             _("Brick"),
-            lambda b: (node_name_of(b.brick), b.brick.path),
+            lambda line: (line.brick.node_or_host, line.brick.path),
             ColumnKind.NAME,
             width=STRETCH,
             icon="hard-drive",
         ),
-        Column(_("Status"), lambda b: b.state, ColumnKind.STATE, width=state_column_width([_("Not responding")])),
-        Column(_("Heal role"), role, ColumnKind.STATE, width=196, tip=lambda b: labels[b.role.role][2]),
-        Column(_("Entries"), lambda b: b.brick.heal_pending, ColumnKind.COUNT, width=84, tip=pending_tooltip),
+        Column(_("Status"), lambda line: line.state, ColumnKind.STATE, width=state_column_width([_("Not responding")])),
+        Column(_("Heal role"), role, ColumnKind.STATE, width=196, tip=role_tooltip),
+        Column(_("Entries"), lambda line: line.brick.heal_pending, ColumnKind.COUNT, width=84, tip=pending_tooltip),
         Column(
             title=_("In split-brain"),
-            value=lambda b: b.brick.split_brain,
+            value=lambda line: line.brick.split_brain,
             kind=ColumnKind.COUNT,
             width=104,
             hide_below=1000,
             tip=split_brain_tooltip,
         ),
-        Column(_("Self-heal daemon"), lambda b: b.daemon, ColumnKind.STATE, width=132),
-        Column(_("Free"), lambda b: b.free, ColumnKind.SIZE, hide_below=820),
+        Column(_("Self-heal daemon"), lambda line: line.daemon, ColumnKind.STATE, width=132),
+        Column(_("Free"), lambda line: line.free, ColumnKind.SIZE, hide_below=820),
     )
 
 
@@ -114,7 +117,7 @@ def brick_rows(volume: Volume, stale: str, probe: HealProbe | None) -> list[Row]
     brick_facts, nodes = (probe.bricks, probe.nodes) if probe else ({}, {})
     lost = {name for name, facts in brick_facts.items() if facts.has_heal_index is False}
     # its count predates the loss of the index
-    bricks = (replace(b, heal_pending=None) if b.name in lost else b for b in volume.bricks)
+    bricks = (replace(brick, heal_pending=None) if brick.name in lost else brick for brick in volume.bricks)
     started = volume.status is VolumeStatus.STARTED
     volume = replace(volume, bricks=tuple(bricks))
     items = []
@@ -124,15 +127,15 @@ def brick_rows(volume: Volume, stale: str, probe: HealProbe | None) -> list[Row]
         free = brick.free if facts is None or facts.free is None else facts.free
         daemon = daemon_badge(volume, brick, nodes.get(brick.node))
         items.append(BrickHealRow(role=role, brick=brick, state=brick_badge(brick, started), daemon=daemon, free=free))
-    table_rows = build_rows(brick_columns(), items, lambda b: b.brick.name, bool(stale))
+    table_rows = build_rows(brick_columns(), items, lambda line: line.brick.name, bool(stale))
     if len(volume.sets) < 2:
         return table_rows
     grouped = []
-    for number, group in enumerate(volume.sets, 1):
+    for number, brick_set in enumerate(volume.sets, 1):
         title = _("Set {number}").format(number=number)
         cells = (Cell(title, CellKind.NAME, icon="layers", sub=set_type_label(volume), strong=True), *[Cell()] * 6)
-        set_rows = table_rows[: len(group)]
-        table_rows = table_rows[len(group) :]
+        set_rows = table_rows[: len(brick_set)]
+        table_rows = table_rows[len(brick_set) :]
         grouped.append(Row(f"set/{number}", cells, tuple(set_rows), open=True))
     return grouped
 
@@ -145,7 +148,7 @@ def daemon_badge(volume: Volume, brick: Brick, facts: HealDaemonFacts | None) ->
     if facts is not None and facts.suspended:
         return StatusBadge("warn", _("Suspended"))
     known = facts.running if facts is not None else None
-    is_running = volume.shd_online.get(node_name_of(brick)) if known is None else known
+    is_running = volume.shd_online.get(brick.node_or_host) if known is None else known
     if is_running is None:
         return StatusBadge("unknown", _("Unknown"))
     return StatusBadge("ok", _("Running")) if is_running else StatusBadge("warn", _("Not running"))
@@ -163,7 +166,12 @@ def entry_columns(names: Mapping[str, str]) -> tuple[Column[HealEntry], ...]:
     }
 
     def status(entry: HealEntry) -> tuple[str, str]:
-        return states[entry.state][0], entry_state_label(entry.state)
+        state, _explanation = states[entry.state]
+        return state, entry_state_label(entry.state)
+
+    def status_tooltip(entry: HealEntry) -> str:
+        _state, explanation = states[entry.state]
+        return explanation
 
     def name(entry: HealEntry) -> tuple[str, str]:
         note = _("resolved from its GFID") if entry.resolved_from_gfid else ""
@@ -171,22 +179,26 @@ def entry_columns(names: Mapping[str, str]) -> tuple[Column[HealEntry], ...]:
 
     return (
         Column(
-            _("Path in volume"), name, ColumnKind.NAME, width=STRETCH, icon=lambda e: ICONS.get(e.kind, "file-text")
+            _("Path in volume"),
+            name,
+            ColumnKind.NAME,
+            width=STRETCH,
+            icon=lambda entry: ICONS.get(entry.kind, "file-text"),
         ),
-        Column(_("Type"), lambda e: None if e.kind is EntryKind.UNKNOWN else entry_kind_label(e.kind)),
-        Column(_("Status"), status, ColumnKind.STATE, width=116, tip=lambda e: states[e.state][1]),
-        Column(_("Listed by"), lambda e: ", ".join(names.get(name, name) for name in e.bricks), width=230),
-        Column(title=_("Set"), value=lambda e: e.number, kind=ColumnKind.COUNT, width=52, hide_below=900),
-        Column(_("Size"), lambda e: e.size, ColumnKind.SIZE, hide_below=820),
+        Column(_("Type"), lambda entry: None if entry.kind is EntryKind.UNKNOWN else entry_kind_label(entry.kind)),
+        Column(_("Status"), status, ColumnKind.STATE, width=116, tip=status_tooltip),
+        Column(_("Listed by"), lambda entry: ", ".join(names.get(name, name) for name in entry.bricks), width=230),
+        Column(title=_("Set"), value=lambda entry: entry.number, kind=ColumnKind.COUNT, width=52, hide_below=900),
+        Column(_("Size"), lambda entry: entry.size, ColumnKind.SIZE, hide_below=820),
     )
 
 
 def entry_rows(listed: HealEntryList, volume: Volume) -> list[Row]:
     """Return a row per pending entry."""
-    short = {brick.name: node_name_of(brick) for brick in volume.bricks}
+    short = {brick.name: brick.node_or_host for brick in volume.bricks}
     nodes = list(short.values())
     names = {name: node if nodes.count(node) == 1 else name for name, node in short.items()}
-    return build_rows(entry_columns(names), listed.entries, lambda e: f"{e.number}:{printable(e.name)}")
+    return build_rows(entry_columns(names), listed.entries, lambda entry: f"{entry.number}:{printable(entry.name)}")
 
 
 def crawl_columns() -> tuple[Column[CrawlStatistics], ...]:
@@ -197,24 +209,24 @@ def crawl_columns() -> tuple[Column[CrawlStatistics], ...]:
         return Cell(count(n), CellKind.NUMBER, role=role) if n else n
 
     return (
-        Column(_("Brick"), lambda w: w.brick, ColumnKind.NAME, width=STRETCH, icon="hard-drive"),
-        Column(_("Crawl type"), lambda w: kinds.get(w.kind, w.kind) or None, width=170, hide_below=860),
-        Column(_("Start time"), lambda w: w.started or None, width=196),
-        Column(_("End time"), lambda w: w.ended or _("running"), width=196, hide_below=1040),
-        Column(_("Healed"), lambda w: w.healed, ColumnKind.COUNT, width=78),
+        Column(_("Brick"), lambda crawl: crawl.brick, ColumnKind.NAME, width=STRETCH, icon="hard-drive"),
+        Column(_("Crawl type"), lambda crawl: kinds.get(crawl.kind, crawl.kind) or None, width=170, hide_below=860),
+        Column(_("Start time"), lambda crawl: crawl.started or None, width=196),
+        Column(_("End time"), lambda crawl: crawl.ended or _("running"), width=196, hide_below=1040),
+        Column(_("Healed"), lambda crawl: crawl.healed, ColumnKind.COUNT, width=78),
         Column(
             _("Split-brain"),
-            lambda w: marked(w.split_brain, "critical"),
+            lambda crawl: marked(crawl.split_brain, "critical"),
             ColumnKind.COUNT,
             width=90,
-            sort_by=lambda w: w.split_brain,
+            sort_by=lambda crawl: crawl.split_brain,
         ),
         Column(
             pgettext("files", "Failed"),
-            lambda w: marked(w.failed, "warn"),
+            lambda crawl: marked(crawl.failed, "warn"),
             ColumnKind.COUNT,
             width=78,
-            sort_by=lambda w: w.failed,
+            sort_by=lambda crawl: crawl.failed,
         ),
     )
 
@@ -224,7 +236,9 @@ def crawl_rows(crawls: tuple[CrawlStatistics, ...], volume: Volume) -> list[Row]
     order = {brick.name: n for n, brick in enumerate(volume.bricks)}
     numbers = {id(crawl): n for n, crawl in enumerate(crawls)}
     newest = sorted(crawls, key=lambda crawl: (order.get(crawl.brick, len(order)), -numbers[id(crawl)]))
-    return build_rows(crawl_columns(), newest, lambda w: f"{w.brick}/{w.kind}/{w.started}/{numbers[id(w)]}")
+    return build_rows(
+        crawl_columns(), newest, lambda crawl: f"{crawl.brick}/{crawl.kind}/{crawl.started}/{numbers[id(crawl)]}"
+    )
 
 
 def entries_view(context: StorageContext) -> OnDemandList[HealEntryList]:

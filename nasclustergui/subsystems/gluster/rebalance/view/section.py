@@ -76,7 +76,9 @@ class RebalanceSummaryBar(QWidget):
         rate = _("{n} files/s").format(n=format_rate(estimate.rate)) if estimate.rate else DASH
         self.speed.set_value(rate, detail="", stale=is_stale)
         self._show_counts(nodes, has_counters, is_stale)
-        self.run_time.set_value(duration(max((n.seconds for n in nodes), default=None)), detail="", stale=is_stale)
+        self.run_time.set_value(
+            duration(max((node.seconds for node in nodes), default=None)), detail="", stale=is_stale
+        )
 
     def show_last_run(self, survey: RebalanceSurvey | None) -> None:
         """Show the result of the last rebalance, as recorded by the nodes."""
@@ -87,7 +89,7 @@ class RebalanceSummaryBar(QWidget):
         self._show_counts(nodes, bool(nodes), is_stale=False)
         ended_at = model.ended_at(survey) if survey is not None and nodes else 0.0
         self.time_left.set_value(DASH, _("last run ended {time}").format(time=short_time(ended_at)) if ended_at else "")
-        self.run_time.set_value(duration(max((n.seconds for n in nodes), default=None)))
+        self.run_time.set_value(duration(max((node.seconds for node in nodes), default=None)))
 
     def _show_time_left(self, left: tuple[float, float, float] | None, has_counters: bool, is_stale: bool) -> None:
         """Show the remaining (lowest, likely, highest) seconds, e.g. as "about 6 min" with "4 to 9 min" beside it."""
@@ -103,12 +105,12 @@ class RebalanceSummaryBar(QWidget):
             for figure in (self.migrated, self.scanned, self.not_migrated):
                 figure.set_value(DASH, detail="", stale=is_stale)
             return
-        files = sum(n.files for n in nodes)
-        moved = sum(n.bytes for n in nodes)
-        failed = sum(n.failures for n in nodes)
-        skipped = sum(n.skipped for n in nodes)
+        files = sum(node.files for node in nodes)
+        moved = sum(node.bytes for node in nodes)
+        failed = sum(node.failures for node in nodes)
+        skipped = sum(node.skipped for node in nodes)
         self.migrated.set_value(count(files), size(moved), is_stale)
-        self.scanned.set_value(count(sum(n.lookups for n in nodes)), detail="", stale=is_stale)
+        self.scanned.set_value(count(sum(node.lookups for node in nodes)), detail="", stale=is_stale)
         self.not_migrated.set_value(
             _("{n} failed").format(n=count(failed)), _("{n} skipped").format(n=count(skipped)), is_stale
         )

@@ -15,7 +15,7 @@ from nasclustergui.subsystems.gluster.page.on_demand_list import ListSpec, OnDem
 from nasclustergui.subsystems.gluster.page.progress import node_bar
 from nasclustergui.subsystems.gluster.page.volume_rows import ProgressValue
 from nasclustergui.subsystems.gluster.rebalance.findings import node_name
-from nasclustergui.subsystems.gluster.rebalance.meter import node_key, nodes_of
+from nasclustergui.subsystems.gluster.rebalance.meter import node_key
 from nasclustergui.subsystems.gluster.rebalance.model import NotMovedFile, NotMovedList, NotMovedStatus
 from nasclustergui.subsystems.gluster.rebalance.read import MAX_FILES_PER_NODE, read_not_moved
 from nasclustergui.ui.tables.cell import EMPTY_CELL, Cell, CellKind, Row
@@ -50,23 +50,23 @@ def node_columns() -> tuple[Column[NodeProgressRow], ...]:
         return Cell(count(n), CellKind.NUMBER, role="critical") if n else n
 
     return (
-        Column(_("Node"), lambda n: n.name, ColumnKind.NAME, width=STRETCH, icon="server"),
-        Column(_("Status"), lambda n: n.badge, ColumnKind.STATE, width=116, tip=lambda n: n.tooltip),
-        Column(_("Progress"), progress_cell, width=220, sort_by=lambda n: n.bar and n.bar.value),
-        Column(_("Migrated"), lambda n: n.counts and n.counts.files, ColumnKind.COUNT, width=84),
-        Column(_("Size"), lambda n: n.counts and n.counts.bytes, ColumnKind.SIZE, hide_below=900),
-        Column(_("Scanned"), lambda n: n.counts and n.counts.lookups, ColumnKind.COUNT, hide_below=980),
+        Column(_("Node"), lambda node: node.name, ColumnKind.NAME, width=STRETCH, icon="server"),
+        Column(_("Status"), lambda node: node.badge, ColumnKind.STATE, width=116, tip=lambda node: node.tooltip),
+        Column(_("Progress"), progress_cell, width=220, sort_by=lambda node: node.bar and node.bar.value),
+        Column(_("Migrated"), lambda node: node.counts and node.counts.files, ColumnKind.COUNT, width=84),
+        Column(_("Size"), lambda node: node.counts and node.counts.bytes, ColumnKind.SIZE, hide_below=900),
+        Column(_("Scanned"), lambda node: node.counts and node.counts.lookups, ColumnKind.COUNT, hide_below=980),
         Column(pgettext("files", "Failed"), failures_cell, ColumnKind.COUNT, width=76, sort_by=failures),
-        Column(_("Skipped"), lambda n: n.counts and n.counts.skipped, ColumnKind.COUNT, width=84),
+        Column(_("Skipped"), lambda node: node.counts and node.counts.skipped, ColumnKind.COUNT, width=84),
         Column(
             title=_("Files/s"),
-            value=lambda n: format_rate(n.rate) if n.rate else None,
+            value=lambda node: format_rate(node.rate) if node.rate else None,
             kind=ColumnKind.NUMBER,
             width=76,
             hide_below=1060,
-            sort_by=lambda n: n.rate,
+            sort_by=lambda node: node.rate,
         ),
-        Column(_("Run time"), lambda n: n.seconds, ColumnKind.DURATION, width=100),
+        Column(_("Run time"), lambda node: node.seconds, ColumnKind.DURATION, width=100),
     )
 
 
@@ -90,7 +90,7 @@ def node_rows(
     `live` is set for a running task. Otherwise the counters are those that each node saved at the end.
     """
     items = []
-    for node in sorted(nodes, key=lambda n: node_name(n, state)):
+    for node in sorted(nodes, key=lambda node: node_name(node, state)):
         node_running = node.state is TaskState.RUNNING
         estimate = estimates.get(node_key(node), ProgressEstimate())
         has_counters = kind is not TaskKind.FIX_LAYOUT and (live or not node_running)
@@ -110,15 +110,15 @@ def node_rows(
                 seconds=seconds,
             )
         )
-    reported = {key for n in nodes for key in (n.host_uuid, n.node) if key}
+    reported = {key for node in nodes for key in (node.host_uuid, node.node) if key}
     no_data_tip = _("No data: the node or its glusterd is offline.")
     for brick in volume.bricks:
-        key = next(iter(nodes_of((brick,))))
+        key = brick.host_uuid or brick.host
         if nodes and not reported & {key, brick.host, brick.node}:
             reported |= {key, brick.host}
             badge = StatusBadge("unknown", _("Not responding"))
-            items.append(NodeProgressRow(key, brick.node or brick.host, badge, tooltip=no_data_tip))
-    return build_rows(node_columns(), items, lambda n: n.key, stale)
+            items.append(NodeProgressRow(key, brick.node_or_host, badge, tooltip=no_data_tip))
+    return build_rows(node_columns(), items, lambda node: node.key, stale)
 
 
 def state_badge(state: TaskState) -> StatusBadge:
@@ -137,18 +137,18 @@ def file_columns() -> tuple[Column[NotMovedFile], ...]:
         NotMovedStatus.SKIPPED: (DisplayState.INFO, _("Skipped")),
     }
     return (
-        Column(_("Path in volume"), lambda f: f.path, ColumnKind.NAME, width=STRETCH, icon="file-text"),
-        Column(_("Result"), lambda f: badges[f.status], ColumnKind.STATE, width=130),
-        Column(_("Reason"), lambda f: reason_text(f.reason), width=380, tip=lambda f: f.reason),
-        Column(_("Node"), lambda f: f.node, width=100),
-        Column(_("Time (UTC)"), lambda f: Cell(f.time, role="text3"), width=150, hide_below=1000),
+        Column(_("Path in volume"), lambda file: file.path, ColumnKind.NAME, width=STRETCH, icon="file-text"),
+        Column(_("Result"), lambda file: badges[file.status], ColumnKind.STATE, width=130),
+        Column(_("Reason"), lambda file: reason_text(file.reason), width=380, tip=lambda file: file.reason),
+        Column(_("Node"), lambda file: file.node, width=100),
+        Column(_("Time (UTC)"), lambda file: Cell(file.time, role="text3"), width=150, hide_below=1000),
     )
 
 
 def file_rows(listed: NotMovedList, _volume: Volume) -> list[Row]:
     """Return a row per file. The same file may appear more than once."""
     number = itertools.count()
-    return build_rows(file_columns(), listed.files, lambda f: f"{next(number)}/{f.node}")
+    return build_rows(file_columns(), listed.files, lambda file: f"{next(number)}/{file.node}")
 
 
 def reason_text(reason: str) -> str:

@@ -274,7 +274,7 @@ class SnapshotsSection(StorageSection):
         ]
 
         def plan(name: str, description: str, volumes: tuple[str, ...]) -> Plan:
-            selected_volumes = [v for v in map(self.state.volume, volumes) if v is not None]
+            selected_volumes = [volume for volume in map(self.state.volume, volumes) if volume is not None]
             return self._plan(plans.plan_create, selected_volumes, name, description=description)
 
         self.open_plan_dialog(

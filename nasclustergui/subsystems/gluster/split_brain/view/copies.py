@@ -81,7 +81,7 @@ class CopiesPanel(QWidget):
             self._size_warned_item = ""
         self.entry = entry
         self._title.set_text(entry.display_path)
-        problems = [f"{c.brick}: {c.read_error}" for c in entry.copies if c.read_error]
+        problems = [f"{copy.brick}: {copy.read_error}" for copy in entry.copies if copy.read_error]
         self._description.set_text(" ".join([kind_description(entry), *problems]))
         self._make_tree(entry)
         assert self.tree is not None

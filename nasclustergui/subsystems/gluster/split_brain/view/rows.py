@@ -39,15 +39,15 @@ def entry_columns(decisions: Mapping[str, Resolution], show_sets: bool) -> tuple
         return ICONS.get(entry.type or FileType.OTHER, "circle-question-mark")
 
     return (
-        Column(_("Entry"), name, ColumnKind.NAME, width=STRETCH, icon=icon, sort_by=lambda e: e.path),
+        Column(_("Entry"), name, ColumnKind.NAME, width=STRETCH, icon=icon, sort_by=lambda entry: entry.path),
         Column(_("Split-brain"), kind, ColumnKind.STATE, width=176),
-        Column(_("Differs in"), lambda e: ", ".join(differing_labels(e)) or None, width=190, hide_below=960),
-        Column(_("Resolution"), lambda e: decision_cell(decisions.get(e.heal_id)), width=400),
+        Column(_("Differs in"), lambda entry: ", ".join(differing_labels(entry)) or None, width=190, hide_below=960),
+        Column(_("Resolution"), lambda entry: decision_cell(decisions.get(entry.heal_id)), width=400),
     )
 
 
 def entry_rows(entries: Sequence[SplitBrainEntry], decisions: Mapping[str, Resolution], show_sets: bool) -> list[Row]:
-    return build_rows(entry_columns(decisions, show_sets), entries, lambda e: e.heal_id)
+    return build_rows(entry_columns(decisions, show_sets), entries, lambda entry: entry.heal_id)
 
 
 def decision_cell(decision: Resolution | None) -> Cell | None:

@@ -241,8 +241,12 @@ class SplitBrainSection(StorageSection):
                 self.propose_with_state(partial(plan_resolve, keep=keep), self.volume, decisions)
 
         if losing:
-            read_space = lambda pool, job: backup.read_backup_space(pool, tuple(losing), job)  # noqa: E731
-            self.reader.read(self, read_space, done, partial(show_error, self.window()))
+            self.reader.read(
+                self,
+                lambda pool, job: backup.read_backup_space(pool, tuple(losing), job),
+                done,
+                partial(show_error, self.window()),
+            )
         else:
             done({})
 

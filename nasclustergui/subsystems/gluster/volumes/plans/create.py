@@ -168,10 +168,9 @@ def plan_add_brick(
     ]
     if with_rebalance:
         steps.append(rebalance_step(volume.name, node, fix_layout=False))
-    touches = (
-        *volume_resources(volume.name, "rebalance", *(() if with_rebalance else ("bricks",))),
-        *brick_resources(bricks),
-    )
+    # A rebalance can take days, and must not block other changes to the bricks for that long.
+    locked_parts = ("rebalance",) if with_rebalance else ("rebalance", "bricks")
+    touches = (*volume_resources(volume.name, *locked_parts), *brick_resources(bricks))
     title = _("Add bricks to volume {volume}").format(volume=volume.name)
     consequences = tuple(_add_consequences(volume, bricks, with_rebalance))
     undo = _("Remove the bricks. Their files are migrated to the remaining bricks first.")

@@ -131,7 +131,7 @@ def plan_delete(volume: Volume, state: GlusterState, cluster: str, clients: Conn
     if n := volume.snapshot_count:
         text = ngettext("Volume {volume} has {n} snapshot.", "Volume {volume} has {n} snapshots.", n)
         raise InvalidInput(text.format(volume=name, n=n), hint=_("Delete its snapshots first."))
-    disconnected = [peer.node or peer.hostnames[0] for peer in state.peers if peer.state is PeerState.DISCONNECTED]
+    disconnected = [peer.name for peer in state.peers if peer.state is PeerState.DISCONNECTED]
     if disconnected:
         text = _("Volume {volume} cannot be deleted while peers are disconnected: {nodes}.")
         hint = _("GlusterFS requires all peers for this. Bring them back online first.")

@@ -118,13 +118,13 @@ def test_incomplete_probe_output_is_rejected(output):
 
 def test_healthy_pool_is_probed_without_the_lock_and_passes():
     bricks = FakeBricks()
-    assert not watch.examine(bricks.pool, [DATA], watch.LivenessFindings(), JOB).failing
+    assert not watch.probe_liveness(bricks.pool, [DATA], watch.LivenessFindings(), JOB).failing
     assert not bricks.nodes.commands("volume")
     assert bricks.check_reboot() == []
 
 
 def test_hung_brick_counts_as_offline_until_its_process_changes():
-    findings = watch.examine(FakeBricks(hung={"node3"}).pool, [DATA], watch.LivenessFindings(), JOB)
+    findings = watch.probe_liveness(FakeBricks(hung={"node3"}).pool, [DATA], watch.LivenessFindings(), JOB)
     seen = findings.apply(DATA)
     (problem,) = health.find_problems(state(seen))
     assert problem.severity is Severity.CRITICAL
@@ -146,10 +146,10 @@ def test_brick_waiting_for_disk_is_hung_once_health_checks_are_overdue():
     assert [(effect.title, effect.temporary) for effect in briefly.check_reboot()] == [
         (f"{FIRST} is waiting for its disk", True)
     ]
-    assert not watch.examine(briefly.pool, [DATA], watch.LivenessFindings(), JOB).hung_bricks
-    assert watch.examine(FakeBricks(blocked="200 4711:80").pool, [DATA], watch.LivenessFindings(), JOB).hung_bricks == {
-        (FIRST, 101)
-    }
+    assert not watch.probe_liveness(briefly.pool, [DATA], watch.LivenessFindings(), JOB).hung_bricks
+    assert watch.probe_liveness(
+        FakeBricks(blocked="200 4711:80").pool, [DATA], watch.LivenessFindings(), JOB
+    ).hung_bricks == {(FIRST, 101)}
 
 
 @pytest.mark.parametrize(("status", "objections"), [(0, 0), (124, 1)])
@@ -171,17 +171,17 @@ def test_brick_that_cannot_be_probed_is_unknown():
 
 def test_lost_connection_is_confirmed_by_gluster_once():
     bricks = FakeBricks(without_client={"node1"})
-    first = watch.examine(bricks.pool, [DATA], watch.LivenessFindings(), JOB)
-    second = watch.examine(bricks.pool, [DATA], first, JOB)
+    first = watch.probe_liveness(bricks.pool, [DATA], watch.LivenessFindings(), JOB)
+    second = watch.probe_liveness(bricks.pool, [DATA], first, JOB)
     assert second.apply(DATA).partial_clients == (PartialClient(CLIENT_ADDRESS, "", (FIRST,)),)
     assert len(bricks.nodes.commands("volume", "status")) == 1
     bricks.without_client = ()
-    assert not watch.examine(bricks.pool, [DATA], second, JOB).failing
+    assert not watch.probe_liveness(bricks.pool, [DATA], second, JOB).failing
 
 
 def test_findings_of_the_first_round_are_confirmed_too():
     bricks = FakeBricks(without_client={"node1"})
-    assert watch.examine_first(bricks.pool, [DATA], JOB).failing
+    assert watch.probe_liveness_initially(bricks.pool, [DATA], JOB).failing
     assert len(bricks.nodes.commands("volume", "status")) == 2
 
 
