@@ -6,7 +6,7 @@ from collections.abc import Mapping
 from enum import StrEnum
 
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.gluster.bricks.removal import count_not_migrated, find_removal
+from nasclustergui.subsystems.gluster.bricks.removal import find_removal
 from nasclustergui.subsystems.gluster.bricks.replica_count import increase_blocker, reduce_blocker
 from nasclustergui.subsystems.gluster.model import (
     GlusterState,
@@ -137,8 +137,7 @@ def _heal_blocker(volume: Volume, state: GlusterState) -> str:
     if disconnected:
         text = _("Disconnected: {node}. The bricks there are healed automatically after reconnecting.")
         return text.format(node=", ".join(dict.fromkeys(disconnected)))
-    healed = volume.heal_pending == 0 and all(brick.online for brick in volume.bricks)
-    return _("No heals are pending.") if healed else ""
+    return _("No heals are pending.") if volume.is_healed else ""
 
 
 def has_failed_disk(volume: Volume, state: GlusterState) -> bool:
@@ -167,7 +166,7 @@ def removal_action_blockers(volume: Volume) -> tuple[str, str, str]:
     if task is None:
         no_removal = _("No bricks are being removed from the volume.")
         return no_removal, no_removal, no_removal
-    left_files_behind = task.state in (TaskState.COMPLETED, TaskState.STOPPED) and count_not_migrated(task)
+    left_files_behind = task.state in (TaskState.COMPLETED, TaskState.STOPPED) and task.files_not_migrated
     stuck = left_files_behind or task.state in (TaskState.FAILED, TaskState.STALE)
     in_progress = task.state in (TaskState.RUNNING, TaskState.NOT_STARTED)
     finish = _("Some files remain on the bricks. Retry the removal or stop it.") if stuck else ""

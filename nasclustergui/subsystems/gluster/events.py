@@ -150,6 +150,8 @@ def _task_state_events(volume: Volume, task: Task, new: GlusterState) -> Iterato
         TaskState.FAILED: (Severity.WARN, failed),
         TaskState.STALE: (Severity.WARN, failed),
     }
+    if task.kind is TaskKind.REMOVE_BRICK and task.files_not_migrated:
+        titles[TaskState.COMPLETED] = (Severity.WARN, _("Volume {volume}: brick removal did not migrate all files"))
     if task.state in titles:
         severity, text = titles[task.state]
         yield _event(new, severity, text.format(volume=volume.name), volume.name)
@@ -162,7 +164,7 @@ def _heal_events(previous: Volume, volume: Volume, new: GlusterState) -> Iterato
     """
     before = previous.heal_pending
     after = volume.heal_pending
-    if before and after == 0 and all(brick.online for brick in volume.bricks):
+    if before and volume.is_healed:
         healed = max(before, previous.heal_peak)
         text = ngettext("{volume}: {n} file healed", "{volume}: {n} files healed", healed)
         yield _event(new, Severity.OK, text.format(volume=volume.name, n=count(healed)), volume.name)

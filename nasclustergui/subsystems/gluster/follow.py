@@ -86,8 +86,8 @@ class ProgressFollower:
                 pending = current.heal_pending
                 estimate = ProgressEstimate() if pending is None else meter.add(self._clock(), pending)
                 _report_heal(current, estimate, job)
-                all_online = current.status is VolumeStatus.STARTED and all(brick.online for brick in current.bricks)
-                clean_readings = clean_readings + 1 if pending == 0 and all_online else 0
+                is_healed = current.status is VolumeStatus.STARTED and current.is_healed
+                clean_readings = clean_readings + 1 if is_healed else 0
                 if clean_readings >= REQUIRED_CLEAN_READINGS and not (full and self._is_crawling(current, job)):
                     job.write("", _("No more heals are pending."))
                     return
@@ -257,10 +257,15 @@ def _report_rebalance(volume: str, task: Task, estimate: ProgressEstimate, job: 
         job.write("", ended)
 
 
+def _is_backlog_unknown(volume: Volume) -> bool:
+    """Return whether no pending heals were found, but some may have been missed."""
+    return not volume.heal_pending and not volume.is_backlog_known
+
+
 def _report_heal(volume: Volume, estimate: ProgressEstimate, job: Job) -> None:
     pending = volume.heal_pending
     down = [brick.name for brick in volume.bricks if not brick.online]
-    if pending is None:
+    if pending is None or _is_backlog_unknown(volume):
         text = _("backlog unknown")
     else:
         text = ngettext("{n} entry pending heal", "{n} entries pending heal", pending).format(n=count(pending))
@@ -271,7 +276,7 @@ def _report_heal(volume: Volume, estimate: ProgressEstimate, job: Job) -> None:
 
 
 def _raise_if_heal_stalled(volume: Volume, seconds: float) -> None:
-    split = max((brick.split_brain or 0 for brick in volume.bricks), default=0)
+    split = volume.split_brain_count
     if split and volume.heal_pending and volume.heal_pending <= split:
         text = ngettext(
             "{n} file of {volume} is in split-brain.", "{n} files of {volume} are in split-brain.", split
@@ -283,7 +288,7 @@ def _raise_if_heal_stalled(volume: Volume, seconds: float) -> None:
         raise NasError(text, hint=hint)
     if seconds > HEAL_STALL_TIMEOUT:
         text = _("The heal of {volume} has stalled: nothing has been healed for 15 minutes.")
-        if volume.heal_pending is None:
+        if _is_backlog_unknown(volume):
             text = _("The heal backlog of {volume} is unknown, and no progress has been seen for 15 minutes.")
         hint = _("Check for offline bricks, and see /var/log/glusterfs/glustershd.log on their nodes.")
         raise NasError(text.format(volume=volume.name), hint=hint)

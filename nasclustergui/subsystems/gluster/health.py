@@ -47,6 +47,7 @@ def find_problems(state: GlusterState) -> tuple[Problem, ...]:
                 _with_heal_causes(_heal_problem(volume, state), offline_brick_problems),
                 *(task_problem(volume, task) for task in volume.tasks),
                 _space_problem(volume),
+                _thin_arbiter_problem(volume),
             )
             detected += offline_brick_problems
             detected += [problem for problem in candidates if problem is not None]
@@ -226,7 +227,7 @@ def _with_heal_causes(problem: Problem | None, offline_brick_problems: list[Prob
 
 def _heal_problem(volume: Volume, state: GlusterState) -> Problem | None:
     show_heal = Action("gluster.healing", volume.name, _("Show self-heal"))
-    if n := max((brick.split_brain or 0 for brick in volume.bricks), default=0):
+    if n := volume.split_brain_count:
         title = ngettext(
             "Volume {volume}: {n} file is in split-brain", "Volume {volume}: {n} files are in split-brain", n
         )
@@ -327,9 +328,8 @@ def _monitor_action(volume: Volume, task: Task) -> Action:
 
 def _pending_removal_problem(volume: Volume, task: Task, key: str) -> Problem:
     """Report a brick removal that is no longer migrating data. It blocks rebalances until committed or stopped."""
-    unmigrated = sum(node.failures + node.skipped for node in task.nodes)
     blocks_rebalance = _("No rebalance can run until the removal is committed or stopped.")
-    if task.state is TaskState.COMPLETED and not unmigrated:
+    if task.state is TaskState.COMPLETED and not task.files_not_migrated:
         title = _("Volume {volume}: brick removal is ready to commit")
         todo: tuple[str, ...] = (_("Commit the removal, or stop it and keep the bricks."),)
         return volume_problem(
@@ -383,6 +383,23 @@ def _oversized_set_problems(volume: Volume) -> list[Problem]:
             volume, key="too-wide", severity=Severity.CRITICAL, title=title, text=text, todo=todo, action=action
         )
     ]
+
+
+def _thin_arbiter_problem(volume: Volume) -> Problem | None:
+    # Its status is inferred from the connections of the self-heal daemons, so one of them must be running.
+    if volume.thin_arbiter_online is not False or not any(volume.shd_online.values()):
+        return None
+    host = volume.thin_arbiter.partition(":/")[0]
+    problem = volume_problem(
+        volume,
+        key="thin-arbiter",
+        severity=Severity.WARN,
+        title=_("Volume {volume}: no connection to the thin arbiter"),
+        text=_("Without it, both replicas are required."),
+        todo=(_("Check whether glusterfsd is running on {nodes}.").format(nodes=host),),
+        action=Action("gluster.quorum", volume.name, _("Show quorum")),
+    )
+    return replace(problem, caused_by_nodes=(volume.thin_arbiter_node or host,))
 
 
 def _space_problem(volume: Volume) -> Problem | None:

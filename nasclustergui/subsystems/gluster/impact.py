@@ -36,8 +36,7 @@ def failure_effects(state: GlusterState, scenario: FailureScenario) -> Iterator[
     affected = [
         volume
         for volume in started
-        if any(_goes_offline(brick, scenario) for brick in volume.bricks)
-        or (loses_peer and has_server_quorum_enabled(volume))
+        if _is_affected(volume, volume.bricks, scenario) or (loses_peer and has_server_quorum_enabled(volume))
     ]
     if not affected:
         return
@@ -88,6 +87,15 @@ def _goes_offline(brick: Brick, scenario: FailureScenario) -> bool:
     return _is_on_lost_disk(brick, scenario) or (brick.online is not False and brick.node_or_host in scenario.nodes)
 
 
+def _is_affected(volume: Volume, bricks: Iterable[Brick], scenario: FailureScenario) -> bool:
+    """Return whether the scenario takes one of these bricks, or the volume's thin arbiter, offline."""
+    return _loses_thin_arbiter(volume, scenario) or any(_goes_offline(brick, scenario) for brick in bricks)
+
+
+def _loses_thin_arbiter(volume: Volume, scenario: FailureScenario) -> bool:
+    return volume.thin_arbiter_node in scenario.nodes and volume.thin_arbiter_online is not False
+
+
 def _is_on_lost_disk(brick: Brick, scenario: FailureScenario) -> bool:
     return bool(scenario.disks) and (brick.node_or_host, brick.device) in scenario.disks
 
@@ -118,12 +126,7 @@ def _unknown_state_effects(volume: Volume, state: GlusterState, scenario: Failur
     Bricks that fail in the scenario count too. Otherwise, adding a failure could hide an unknown and so improve the
     result.
     """
-    touched = [
-        brick
-        for brick_set in volume.sets
-        if any(_goes_offline(brick, scenario) for brick in brick_set)
-        for brick in brick_set
-    ]
+    touched = [brick for brick_set in volume.sets if _is_affected(volume, brick_set, scenario) for brick in brick_set]
     if unknown := [brick for brick in touched if brick.online is None]:
         title = ngettext(
             "The status of brick {bricks} is unknown", "The status of bricks {bricks} is unknown", len(unknown)
@@ -163,7 +166,7 @@ def _access_effects(
     sets = [
         (set_impact, brick_set)
         for set_impact, brick_set in zip(volume_impact.sets, volume.sets, strict=True)
-        if volume_impact.server_quorum_lost or any(_goes_offline(brick, scenario) for brick in brick_set)
+        if volume_impact.server_quorum_lost or _is_affected(volume, brick_set, scenario)
     ]
     unavailable = [(set_impact, brick_set) for set_impact, brick_set in sets if set_impact.access is not Access.FULL]
     last_good_bricks = tuple(
@@ -316,11 +319,9 @@ def _indispensable_nodes(volume: Volume, state: GlusterState, scenario: FailureS
         replace(peer, connected=peer.connected and peer.node not in scenario.offline_nodes) for peer in state.peers
     ]
     degraded = replace(volume, bricks=bricks)
-    sets = [
-        index
-        for index, brick_set in enumerate(volume.sets)
-        if any(_goes_offline(brick, scenario) for brick in brick_set)
-    ]
+    if _loses_thin_arbiter(volume, scenario):
+        degraded = replace(degraded, thin_arbiter_online=False)
+    sets = [index for index, brick_set in enumerate(volume.sets) if _is_affected(volume, brick_set, scenario)]
     return _other_nodes(
         (volume.sets[index] for index in sets if not tolerated_failures(degraded, index, peers)), scenario
     )

@@ -250,6 +250,10 @@ class Task:
     nodes: tuple[NodeProgress, ...] = ()
     bricks: tuple[str, ...] = ()
 
+    @property
+    def files_not_migrated(self) -> int:
+        return sum(node.failures + node.skipped for node in self.nodes)
+
 
 @stored_as(heal_seconds_left="heal_left", thin_arbiter_online="thin_arbiter_up")
 @dataclass(frozen=True)
@@ -330,6 +334,25 @@ class Volume:
         ]
         known = [max(counts) for counts in per_set if counts]
         return sum(known) if known else None
+
+    @property
+    def is_backlog_known(self) -> bool:
+        """Whether enough bricks were counted to trust `heal_pending`. A brick that is behind lists nothing itself.
+
+        Any replica may be the only good one. In a disperse set, at most `redundancy` bricks can be behind.
+        """
+        required = self.redundancy + 1 if self.disperse else self.set_size
+        return all(sum(brick.heal_pending is not None for brick in brick_set) >= required for brick_set in self.sets)
+
+    @property
+    def is_healed(self) -> bool:
+        """Whether all bricks are online and no heals are pending."""
+        return self.heal_pending == 0 and self.is_backlog_known and all(brick.online for brick in self.bricks)
+
+    @cached_property
+    def split_brain_count(self) -> int:
+        """The number of entries known to be in split-brain. The bricks of a set list the same ones."""
+        return sum(max(brick.split_brain or 0 for brick in brick_set) for brick_set in self.sets)
 
     @cached_property
     def usable(self) -> int | None:

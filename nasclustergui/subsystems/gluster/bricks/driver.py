@@ -355,7 +355,7 @@ def require_complete(volume: str, bricks: Sequence[str], task: Task) -> None:
     if task.state is not TaskState.COMPLETED:
         text = _("The bricks of {volume} are not empty yet: {state}.").format(volume=volume, state=task.state.label)
         raise NasError(text, hint=_("Wait until the removal has completed."))
-    if n := removal.count_not_migrated(task):
+    if n := task.files_not_migrated:
         text = ngettext(
             "{n} file could not be migrated from {bricks}; the removal was not committed.",
             "{n} files could not be migrated from {bricks}; the removal was not committed.",

@@ -94,7 +94,7 @@ def plan_finish_removal(volume: Volume, state: GlusterState, cluster: str) -> Pl
     """Plan following and committing a removal that is in progress, no matter who started it or when."""
     task = _require_removal(volume)
     node = command_node(state)
-    if task.state is TaskState.FAILED or (task.state is TaskState.COMPLETED and removal.count_not_migrated(task)):
+    if task.state is TaskState.FAILED or (task.state is TaskState.COMPLETED and task.files_not_migrated):
         text = _("The removal cannot be committed: it ended with files remaining on the bricks.")
         hint = _("Fix the cause and retry the removal, or stop it and keep the bricks.")
         raise InvalidInput(text, hint=hint)
@@ -308,7 +308,7 @@ def _in_volume_order(volume: Volume, bricks: Sequence[str]) -> tuple[str, ...]:
 def _status_consequence(task: Task) -> Consequence:
     done = removal.migration_summary(*task.nodes)
     match task.state:
-        case TaskState.COMPLETED if not removal.count_not_migrated(task):
+        case TaskState.COMPLETED if not task.files_not_migrated:
             text = _("Before the bricks are removed, they are checked for files that GlusterFS left behind.")
             return Consequence(Severity.OK, _("The migration has finished: {done}").format(done=done), text)
         case TaskState.COMPLETED | TaskState.FAILED:

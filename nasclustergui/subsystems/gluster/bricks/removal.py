@@ -178,10 +178,6 @@ class RemovalMeter:
         return ProgressEstimate(self._progress, self._rates.time_for(max(0.0, self._total - done)), self._rates.rate)
 
 
-def count_not_migrated(task: Task) -> int:
-    return sum(node.failures + node.skipped for node in task.nodes)
-
-
 def migration_summary(*nodes: NodeProgress, format_count: Callable[[int], str] = str) -> str:
     """Return a summary such as "242 files migrated, 3 failed, 1 skipped". Zero failures and skips are omitted."""
     files = sum(node.files for node in nodes)

@@ -35,6 +35,7 @@ from nasclustergui.subsystems.gluster.plans.steps import (
 )
 from nasclustergui.subsystems.gluster.pool import change_command, shell_command
 from nasclustergui.subsystems.gluster.postconditions import brick_stopped, directory_exists, has_bricks, lacks_bricks
+from nasclustergui.subsystems.gluster.quorum_rules import set_access
 
 # $1: the path. $2: where a disk must be mounted. $3: new name for the existing directory, or "". The script refuses the
 # system disk, so that a missing mount can't fill it up, and finally verifies that the directory is empty and on that
@@ -178,7 +179,8 @@ def _plan_stop(
     validation.check_not_only_copy(only_copy, accepted)
     title = _("Set {set} continues without {brick}").format(set=diagnosis.set_number, brick=diagnosis.brick)
     text = _("The brick stays offline until it is reset or force-started.")
-    consequences = [*_data_loss_consequences(only_copy), Consequence(Severity.WARN, title, text)]
+    quorum_loss = _quorum_loss(volume, diagnosis.brick, diagnosis.set_number)
+    consequences = [*_data_loss_consequences(only_copy), quorum_loss or Consequence(Severity.WARN, title, text)]
     undo = _("Force-start the volume. The brick then resumes with its old disk, if that is still present.")
     cancel = _("The brick may be offline. Force-start the volume to bring it back online.")
     title = _("Take brick {brick} offline").format(brick=diagnosis.brick)
@@ -358,9 +360,26 @@ def _data_loss_consequences(only_copy: OnlyCopy | None) -> list[Consequence]:
     return [Consequence(Severity.CRITICAL, loss_text, only_copy.reason)] if only_copy is not None else []
 
 
+def _quorum_loss(volume: Volume, brick: str, set_number: int) -> Consequence | None:
+    """Return a warning if the brick's set depends on it, usually because another brick is already offline."""
+    brick_set = volume.set_of(brick)
+    online_now = [member.online is not False for member in brick_set]
+    online_afterwards = [member.online is not False and member.name != brick for member in brick_set]
+    if len(brick_set) < 2 or set_access(volume, online_afterwards) >= set_access(volume, online_now):
+        return None
+    return Consequence(
+        Severity.CRITICAL,
+        _("Set {set} loses quorum without {brick}").format(set=set_number, brick=brick),
+        _("Clients get errors for its files. If other bricks of the set are offline, bring them back online first."),
+    )
+
+
 def _heal_consequences(volume: Volume, brick: Brick, new: str, set_number: int) -> list[Consequence]:
     consequences = []
-    if brick.online:
+    quorum_loss = _quorum_loss(volume, brick.name, set_number)
+    if quorum_loss:
+        consequences.append(quorum_loss)
+    elif brick.online:
         text = _("The brick is still online. Until the new one is healed, the set has one good replica fewer.")
         consequences.append(
             Consequence(Severity.WARN, _("Set {set} tolerates one failure fewer").format(set=set_number), text)
@@ -373,7 +392,9 @@ def _heal_consequences(volume: Volume, brick: Brick, new: str, set_number: int) 
     needed_bytes = validation.required_bytes(volume, brick)
     text = _("Up to about {size}.").format(size=size(needed_bytes)) if needed_bytes is not None else ""
     title = _("All files of set {set} are copied to {brick}").format(set=set_number, brick=new)
-    return [*consequences, Consequence(Severity.BUSY, title, f"{text} {_load_note()}".strip())]
+    if not quorum_loss:
+        text = f"{text} {_load_note()}".strip()
+    return [*consequences, Consequence(Severity.BUSY, title, text)]
 
 
 def _load_note() -> str:

@@ -166,6 +166,10 @@ def _describe_fault(fault: BrickFault, brick: Brick, storage: BrickStorage) -> t
     description, advice = _fault_texts()[fault]
     if fault is BrickFault.FULL and brick.online is False:
         advice = _("Free up disk space on {node}, then start the brick.")
+    if fault is BrickFault.NONE and brick.online is None:
+        description = _(
+            "The disk is working and the brick directory exists. The status of the brick process is unknown."
+        )
     return description.format(**names), advice.format(**names)
 
 

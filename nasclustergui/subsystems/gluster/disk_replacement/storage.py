@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import posixpath
 import re
 from collections.abc import Mapping, Sequence
 from uuid import UUID
@@ -149,7 +150,7 @@ def _parse_mounts(lines: Sequence[str]) -> dict[str, MountEntry]:
 
 def _parse_fstab(lines: Sequence[str]) -> tuple[str, ...]:
     rows = [line.split() for line in lines if line.strip() and not line.lstrip().startswith("#")]
-    return tuple(_unescape(row[1]) for row in rows if len(row) > 2 and row[1].startswith("/"))
+    return tuple(posixpath.normpath(_unescape(row[1])) for row in rows if len(row) > 2 and row[1].startswith("/"))
 
 
 def _unescape(text: str) -> str:

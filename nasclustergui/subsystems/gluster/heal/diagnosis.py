@@ -90,8 +90,7 @@ def is_converging(findings: tuple[HealFinding, ...]) -> bool | None:
 
 
 def _split_brain_finding(context: HealContext) -> HealFinding | None:
-    groups = [max((brick.split_brain or 0 for brick in brick_set), default=0) for brick_set in context.volume.sets]
-    split = sum(groups)
+    split = context.volume.split_brain_count
     if context.entries is not None and context.pending:
         split = max(split, sum(entry.state is EntryState.SPLIT_BRAIN for entry in context.entries.entries))
     if not split or not context.pending:

@@ -107,7 +107,10 @@ def _with_pinged_thin_arbiter(pool: Pool, volume: Volume, node: str, job: Job) -
 def _remaining_bricks(volumes: Sequence[Volume], nodes: frozenset[str]) -> list[str]:
     """Return the names of the bricks that must keep serving while the given nodes are down."""
     sets = [
-        brick_set for volume in volumes for brick_set in volume.sets if any(brick.node in nodes for brick in brick_set)
+        brick_set
+        for volume in volumes
+        for brick_set in volume.sets
+        if volume.thin_arbiter_node in nodes or any(brick.node in nodes for brick in brick_set)
     ]
     return [brick.name for brick_set in sets for brick in brick_set if brick.online and brick.node not in nodes]
 

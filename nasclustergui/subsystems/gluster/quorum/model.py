@@ -41,6 +41,7 @@ class SetQuorum:
     access: Access
     unhealed_access: Access
     pending: int | None
+    is_uncertain: bool = False  # whether `access` depends on bricks of a started volume whose status is unknown
 
 
 @dataclass(frozen=True)
@@ -95,12 +96,13 @@ class QuorumStatus:
 
 def quorum_status(volume: Volume, state: GlusterState) -> QuorumStatus:
     """Compute the quorum status of a volume. A stopped volume is treated as started, with all bricks online."""
-    if volume.status is not VolumeStatus.STARTED:
+    is_started = volume.status is VolumeStatus.STARTED
+    if not is_started:
         bricks = tuple(replace(brick, online=None) for brick in volume.bricks)
         volume = replace(volume, status=VolumeStatus.STARTED, bricks=bricks)
     single_volume_state = replace(state, volumes=(volume,))
     current = _volume_impact(single_volume_state)
-    sets = tuple(_set_quorum(volume, set_impact, volume.sets[set_impact.number - 1]) for set_impact in current.sets)
+    sets = tuple(_set_quorum(volume, set_impact, is_started=is_started) for set_impact in current.sets)
     return QuorumStatus(
         volume=volume.name,
         current=current,
@@ -191,7 +193,9 @@ def allows_split_brain(volume: Volume) -> bool:
     return kind == "none" or (kind == "fixed" and fixed_count(volume) <= volume.replica // 2)
 
 
-def _set_quorum(volume: Volume, set_impact: SetImpact, brick_set: tuple[Brick, ...]) -> SetQuorum:
+def _set_quorum(volume: Volume, set_impact: SetImpact, *, is_started: bool) -> SetQuorum:
+    brick_set = volume.sets[set_impact.number - 1]
+    confirmed_access = set_access(volume, [brick.online is True for brick in brick_set])
     return SetQuorum(
         number=set_impact.number,
         bricks=brick_set,
@@ -202,6 +206,7 @@ def _set_quorum(volume: Volume, set_impact: SetImpact, brick_set: tuple[Brick, .
         access=set_impact.access,
         unhealed_access=set_impact.unhealed_access,
         pending=set_impact.pending,
+        is_uncertain=is_started and confirmed_access < set_impact.access,
     )
 
 

@@ -63,6 +63,8 @@ def availability_text(impact: VolumeImpact) -> str:
 
 def set_label(status: SetQuorum) -> str:
     """Return a label of at most 16 characters for the status of a set."""
+    if status.is_uncertain:
+        return _("Unknown")
     if status.access is Access.NONE:
         return _("No quorum")
     if status.access is Access.READ:
@@ -71,6 +73,8 @@ def set_label(status: SetQuorum) -> str:
 
 
 def set_severity(status: SetQuorum) -> Severity:
+    if status.is_uncertain:
+        return Severity.UNKNOWN
     if status.access is Access.FULL:
         return Severity.WARN if status.unhealed_access < status.access else Severity.OK
     return Severity.WARN if status.access is Access.READ else Severity.CRITICAL

@@ -122,6 +122,9 @@ class QuorumSection(StorageSection):
             if lost
             else pgettext("quorum", "Met")
         )
+        if not lost and any(entry.is_uncertain for entry in status.sets):
+            state = "unknown"
+            label_text = _("Unknown")
         if volume.status is not VolumeStatus.STARTED:
             state = "stopped"
             label_text = _("Stopped")

@@ -202,6 +202,8 @@ def _last_run_findings(volume: Volume, survey: RebalanceSurvey) -> Iterator[Reba
     state = last_run_state(survey)
     nodes = last_run_progress(survey)
     if state is None or last_run_kind(survey) is TaskKind.REMOVE_BRICK:
+        if survey.unreachable:
+            return
         text = _("After adding bricks, existing files stay where they are until you rebalance.")
         yield RebalanceFinding(
             Severity.INFO, _("{volume} has not been rebalanced yet").format(volume=volume.name), text
@@ -230,7 +232,7 @@ def _last_run_findings(volume: Volume, survey: RebalanceSurvey) -> Iterator[Reba
             offers=(RebalanceAction.START,),
         )
     yield from _not_moved_findings(volume, nodes)
-    if state is TaskState.COMPLETED and not sum(node.failures for node in nodes):
+    if state is TaskState.COMPLETED and not survey.unreachable and not any(node.failures for node in nodes):
         if last_run_kind(survey) is TaskKind.FIX_LAYOUT:
             yield RebalanceFinding(
                 Severity.OK, _("New files are distributed across all sets"), _("Existing files stay where they are.")

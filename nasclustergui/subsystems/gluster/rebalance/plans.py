@@ -199,7 +199,7 @@ def _brick_restart_consequence(state: GlusterState, nodes: Sequence[str]) -> Con
     affected = [
         volume_impact.volume
         for volume_impact in node_loss_impact(state, nodes).volumes
-        if volume_impact.availability is not Availability.FULL
+        if volume_impact.availability is not Availability.FULL or volume_impact.loses_unhealed_files
     ]
     text = _(
         "On Debian and Ubuntu, the node's bricks restart together with glusterd, which takes one to three seconds each."

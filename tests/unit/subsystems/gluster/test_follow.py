@@ -281,3 +281,19 @@ def test_heal_with_unknown_backlog_times_out(pending: tuple[int | None, ...]) ->
     with pytest.raises(NasError, match="15 minutes"):
         follower(ok(), states=states, clock=SteppingClock(200)).wait_for_heal("data", False, job)
     assert not job.progress
+
+
+def test_heal_does_not_end_while_the_backlog_of_a_possible_source_is_unknown() -> None:
+    states = [
+        replace(reading, volumes=(with_bricks(reading.volumes[0], {"heal_pending": None}),))
+        for reading in heal_states(0, 0, 0, 0)
+    ]
+    with pytest.raises(NasError, match="backlog of data is unknown"):
+        follower(ok(), states=states, clock=SteppingClock(200)).wait_for_heal("data", False, Job("Heal"))
+
+
+def test_heal_reports_the_split_brains_of_all_sets() -> None:
+    two_sets = with_bricks(volume(nodes=(1, 2, 3, 4), size=2), *[{"heal_pending": 2, "split_brain": 2}] * 4)
+    states = [replace(reading, volumes=(two_sets,)) for reading in heal_states(0, 0)]
+    with pytest.raises(NasError, match="4 files of data are in split-brain"):
+        follower(ok(), states=states, clock=SteppingClock(500)).wait_for_heal("data", False, Job("Heal"))

@@ -306,3 +306,16 @@ def test_task_events() -> None:
     assert events(at(TaskState.RUNNING), at(TaskState.FAILED)) == ["Rebalance of data failed"]
     assert events(at(TaskState.RUNNING), state(volume())) == ["Rebalance of data was stopped"]
     assert events(at(TaskState.COMPLETED), state(volume())) == []
+
+
+def test_bricks_with_files_left_behind_are_not_announced_as_empty() -> None:
+    running = task(TaskKind.REMOVE_BRICK)
+    completed = replace(running, state=TaskState.COMPLETED, nodes=(replace(running.nodes[0], skipped=3),))
+    (event,) = events_between(state(volume(tasks=(running,))), state(volume(tasks=(completed,))))
+    assert event.title == "Volume data: brick removal did not migrate all files"
+    assert event.severity is Severity.WARN
+
+
+def test_files_are_not_announced_as_healed_when_their_source_cannot_be_read() -> None:
+    before = with_bricks(volume(nodes=(1, 2)), {"heal_pending": 40}, {"heal_pending": 0})
+    assert not events_between(state(before), state(with_bricks(before, {"heal_pending": None})))

@@ -9,9 +9,12 @@ import pytest
 
 from nasclustergui.core.errors import InvalidInput, ServiceDown
 from nasclustergui.core.events import Severity
+from nasclustergui.core.impact import FailureScenario, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster.cli.brick_arguments import parse_brick_arguments
 from nasclustergui.subsystems.gluster.client import GlusterClient
+from nasclustergui.subsystems.gluster.health import find_problems
+from nasclustergui.subsystems.gluster.impact import failure_effects
 from nasclustergui.subsystems.gluster.layout import BrickSpec, VolumeSpec
 from nasclustergui.subsystems.gluster.model import VolumeType
 from nasclustergui.subsystems.gluster.page.labels import volume_type_label
@@ -101,3 +104,21 @@ def test_volume_can_be_created_with_thin_arbiter() -> None:
             plan_create_volume(replace(spec, thin_arbiter=wrong), state(), "lab")
     with pytest.raises(InvalidInput, match="exactly two replicas"):
         parse_brick_arguments(["replica", "3", "thin-arbiter", "1", "node1:/b", "node2:/b", "node3:/b", THIN_ARBITER])
+
+
+def test_thin_arbiter_node_is_needed_while_a_replica_is_offline() -> None:
+    pair = replace(PAIR, thin_arbiter=THIN_ARBITER, thin_arbiter_node="node3", thin_arbiter_online=True)
+    pair = with_bricks(pair, {"heal_pending": 0}, {"heal_pending": 0})
+    reboot = FailureScenario(frozenset({"node3"}))
+    one_left = with_bricks(pair, {"online": False})
+    assert [effect.harm for effect in failure_effects(state(one_left), reboot)] == [Harm.OUTAGE]
+    (effect,) = failure_effects(state(pair), reboot)
+    assert effect.harm is Harm.REDUCED_REDUNDANCY
+    assert effect.related_nodes == {"node1", "node2"}
+
+
+def test_unreachable_thin_arbiter_is_a_problem() -> None:
+    pair = replace(PAIR, thin_arbiter=THIN_ARBITER, thin_arbiter_online=False, shd_online={"node1": True})
+    assert [problem.key for problem in find_problems(state(pair))] == ["gluster/data/thin-arbiter"]
+    assert not find_problems(state(replace(pair, thin_arbiter_online=True)))
+    assert not find_problems(state(replace(pair, shd_online={})))

@@ -12,6 +12,7 @@ import pytest
 
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.errors import CommandFailed, InvalidInput, UnexpectedOutput
+from nasclustergui.core.events import Severity
 from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.core.plan_json import from_json
 from nasclustergui.core.resource_paths import overlap
@@ -463,3 +464,26 @@ def test_refusals_seen_in_the_lab(said: str, words: str) -> None:
     with pytest.raises(CommandFailed, match=words) as caught:
         check_change(GlusterResponse(REPLACE, Result(0, xml)))
     assert caught.value.hint
+
+
+def test_taking_a_brick_offline_warns_if_its_set_loses_quorum() -> None:
+    degraded = with_bricks(DATA, {"online": False})
+    diagnosis = diagnosis_of(found=degraded)
+    stop = plan_reset(diagnosis, state(degraded), "lab", phase=ResetPhase.START)
+    for plan in (stop, plan_reset(diagnosis, state(degraded), "lab"), replace_plan(destination(), degraded)):
+        assert plan.consequences[0].severity is Severity.CRITICAL
+        assert plan.consequences[0].title == f"Set 1 loses quorum without {BRICK.name}"
+        assert "continues" not in str(plan.consequences)
+        assert "keep working" not in str(plan.consequences)
+
+
+def test_trailing_slash_in_fstab_does_not_make_a_disk_unmounted() -> None:
+    output = script_output("absent\t-\t-\t0\t-\t-\t-\t-\t-", fstab="/dev/sdb /bricks/d1/ xfs defaults 0 0")
+    (storage,) = parse_storage("node3", ["/bricks/d1/data"], output)
+    assert storage.fstab_mount == "/bricks/d1"
+    assert not storage.mount_missing
+
+
+def test_brick_with_unknown_status_is_not_described_as_running() -> None:
+    diagnosis = diagnosis_of(HEALTHY, with_bricks(DATA, None, None, {"online": None}))
+    assert "is unknown" in diagnosis.description

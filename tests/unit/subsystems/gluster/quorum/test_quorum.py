@@ -26,6 +26,7 @@ from nasclustergui.subsystems.gluster.quorum.text import (
 from nasclustergui.subsystems.gluster.safety import Availability
 from tests.recorded import pools
 from tests.recorded.fake_gluster import FakeNodes, ok
+from tests.recorded.pools import state, volume, with_bricks
 
 AUTO = {"cluster.quorum-type": "auto"}
 SERVER = {"cluster.server-quorum-type": "server"}
@@ -222,3 +223,9 @@ def test_concurrent_rule_change_outdates_the_plan() -> None:
         state = pools.state(now)
         pool = Pool(GlusterClient(nodes), nodes, lambda _job, s=state: s, lambda _job, s=state: s)  # type: ignore[misc]
         assert word in checks()["quorum_unchanged"](pool, step, Job("t"))
+
+
+def test_set_is_not_called_writable_on_the_strength_of_unknown_bricks() -> None:
+    for unknown_count, label in ((1, "Writable"), (2, "Unknown")):
+        data = with_bricks(volume(), *[{"online": None}] * unknown_count)
+        assert set_label(quorum_status(data, state(data)).sets[0]) == label

@@ -405,3 +405,13 @@ def test_only_node_contradicted_by_others_has_stale_record(said_by_node2: Result
 
     manager = GlusterManager(FakeNodes(script), {}, "lab")
     assert nodes_with_stale_record(manager.pool, DISTRIBUTED, Job("ask")) == held
+
+
+def test_last_run_is_not_called_successful_while_a_node_is_unchecked() -> None:
+    clean = (
+        STOPPED_STATE.replace("status=2", "status=3")
+        .replace("failures=1", "failures=0")
+        .replace("skipped=3", "skipped=0")
+    )
+    for survey in (survey_of(node1=clean), survey_of()):
+        assert titles(DISTRIBUTED, replace(survey, unreachable={"node2": "no connection"})) == ["Not checked: node2"]
