@@ -15,4 +15,5 @@ def examples() -> Iterator[Plan]:
     yield plans.plan_create_export(SERVING, replace(BUILDS, name="films", volume="media"), "lab")
     yield plans.plan_change_export(SERVING, "builds", {"read_only": ()}, "lab")
     yield plans.plan_delete_export(SERVING, "builds", "lab")
+    yield plans.plan_set_volume_options("files", "node1", "lab")
     yield plan_set_nfs_version(SERVING, "4.1", "lab")

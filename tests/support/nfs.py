@@ -9,8 +9,8 @@ from nasclustergui.machines.packages import PackageFacts, PackageManager
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.config import render_config
+from nasclustergui.subsystems.share.nfs.facts import PACKAGES, NfsNodeFacts, NfsSetupFacts
 from nasclustergui.subsystems.share.nfs.model import NfsConfig, NfsExport, NfsServer, NfsState
-from nasclustergui.subsystems.share.nfs.setup import PACKAGES, NfsNodeFacts, NfsSetupFacts
 from tests.recorded.states import having
 from tests.support import cluster_scenes
 from tests.support.shares import NODES, OFFICE, PROFILE

@@ -8,7 +8,7 @@ from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.impact import Effect, FailureScenario, Harm
 from nasclustergui.subsystems.share.availability import healthy_nodes, serving_nodes
 from nasclustergui.subsystems.share.model import PublicAddress, ShareState
-from nasclustergui.subsystems.share.nfs.impact import nfs_impact
+from nasclustergui.subsystems.share.nfs.impact import nfs_impact, nfs_takeover_effects
 from nasclustergui.subsystems.share.texts import connected_text, unsaved_files_text
 
 
@@ -18,6 +18,7 @@ def impact(state: ShareState, scenario: FailureScenario) -> Iterator[Effect]:
     yield from _address_effects(state, scenario)
     yield from _session_effects(state, scenario)
     yield from nfs_impact(state.nfs, scenario)
+    yield from nfs_takeover_effects(state, scenario)
 
 
 def critical_node_sets(state: ShareState, losses: int) -> Iterator[frozenset[str]]:

@@ -15,7 +15,7 @@ from nasclustergui.subsystem import Cluster, LifecycleEvent, LifecycleSteps
 from nasclustergui.subsystems.share.manager import ShareManager
 from nasclustergui.subsystems.share.model import DRIVER, CtdbFlag, ShareState
 from nasclustergui.subsystems.share.nfs.impact import pending_exports
-from nasclustergui.subsystems.share.nfs.membership import with_nfs_removal, with_nfs_setup
+from nasclustergui.subsystems.share.nfs.membership import with_nfs_removal
 from nasclustergui.subsystems.share.setup.membership import join_steps, leave_steps
 from nasclustergui.subsystems.share.setup.read import read_smb_facts
 
@@ -27,8 +27,7 @@ _IS_ENABLED = "ctdb nodestatus | grep '^pnn:' | grep -v DISABLED"
 
 def read_lifecycle_steps(cluster: Cluster, node: str, event: LifecycleEvent, job: Job) -> LifecycleSteps:
     if event is LifecycleEvent.JOIN:
-        facts = read_smb_facts(cluster, job)
-        return with_nfs_setup(join_steps(facts, node), facts.state, cluster.nodes, job)
+        return join_steps(read_smb_facts(cluster, job), node)
     if event is LifecycleEvent.LEAVE:
         facts = read_smb_facts(cluster, job)
         return with_nfs_removal(leave_steps(facts, node), facts.state, node)

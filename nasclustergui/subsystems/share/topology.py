@@ -1,4 +1,4 @@
-"""The rows of Samba and of the floating addresses in the Overview."""
+"""The rows of Samba, of NFS and of the floating addresses in the Overview."""
 
 from __future__ import annotations
 
@@ -11,6 +11,7 @@ from nasclustergui.core.topology import Layer, TopologyMember, TopologyRow, onli
 from nasclustergui.subsystems.share.availability import node_names, node_status
 from nasclustergui.subsystems.share.impact import possible_holders
 from nasclustergui.subsystems.share.model import PublicAddress, ShareState
+from nasclustergui.subsystems.share.nfs.topology import nfs_row
 from nasclustergui.subsystems.share.texts import session_count_text, share_count_text
 from nasclustergui.ui.theme.states import DisplayState
 
@@ -19,12 +20,14 @@ def topology_rows(state: ShareState, scenario: FailureScenario) -> Iterator[Topo
     if state.addresses:
         yield _address_row(state, scenario)
     if state.clustered_nodes or any(node.smbd_running for node in state.nodes):
-        yield _samba_row(state, scenario)
+        yield _with_online_count(_samba_row(state), scenario)
+    if state.nfs.config:
+        yield _with_online_count(nfs_row(state), scenario)
 
 
-def _samba_row(state: ShareState, scenario: FailureScenario) -> TopologyRow:
+def _samba_row(state: ShareState) -> TopologyRow:
     members = tuple(_samba_member(state, name) for name in node_names(state))
-    row = TopologyRow(
+    return TopologyRow(
         "share/smb",
         Layer.CLIENT_ACCESS,
         "Samba",
@@ -33,6 +36,10 @@ def _samba_row(state: ShareState, scenario: FailureScenario) -> TopologyRow:
         icon="share-2",
         action="share.smb",
     )
+
+
+def _with_online_count(row: TopologyRow, scenario: FailureScenario) -> TopologyRow:
+    members = row.members
     expected = sum(member.state != DisplayState.STOPPED for member in members)
     online = sum(member.state == DisplayState.OK and member.node not in scenario.offline_nodes for member in members)
     if online == expected:

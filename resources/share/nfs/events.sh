@@ -5,12 +5,18 @@ config=/etc/ganesha/nascluster.conf
 shared=/var/lib/nascluster/nfs-shared     # Links to the directory of CTDB's cluster lock.
 recovery=/var/lib/nascluster/nfs-recovery # Links to this node's list of NFS 4 clients in that directory.
 runtime=/run/nascluster-nfs
+checks=/run/ganesha/exports # systemd removes it whenever Ganesha ends.
 mkdir -p $runtime
 
 ganesha() { busctl --timeout=5 --json=short call org.ganesha.nfsd "$@"; }
 responds() { timeout 4 rpcinfo -a "$1.8.1" -T "$2" nfs >/dev/null 2>&1; } # 8.1 is port 2049.
 is_available() { mountpoint -q "/srv/gluster/$1" && stat -f "/srv/gluster/$1" >/dev/null 2>&1; }
-exports() { awk -F '[ ;"]+' '$2 == "Export_Id" { id = $4 } $2 == "Volume" { print id, $4 }' $config; }
+exports() { # Prints the ID, volume and directory of each.
+    awk '{ split($0, quoted, "\"") }
+        $1 == "Export_Id" { id = $3 + 0 }
+        $1 == "Volume" { volume = quoted[2] }
+        $1 == "Volpath" { print id, volume, quoted[2] "/" }' $config
+}
 # A volume can hang, and CTDB bans a node whose events take too long.
 within() { timeout "$1" setsid --fork --wait flock -w "$1" "$runtime/$2.lock" "$0" "$2" >/dev/null 2>&1; }
 
@@ -46,15 +52,23 @@ save_clients() {
     cp -r $recovery/v4recov/node1 $recovery/released
 }
 
-# Ganesha skips an export whose volume is unavailable, and does not try again.
-load_missing_exports() {
+# Ganesha looks up an export's directory once. It skips the export if that fails, and never notices a later loss.
+check_exports() {
     served=$(ganesha /org/ganesha/nfsd/ExportMgr org.ganesha.nfsd.exportmgr ShowExports) || return
-    exports | while read -r id volume; do
-        case $served in
-            *"[$id,\"/"*) ;;
-            *) is_available "$volume" && systemctl reload nfs-ganesha && break ;;
-        esac
-    done
+    mkdir -p $checks
+    exports | while read -r id volume directory; do
+        if ! is_available "$volume" || ! inode=$(stat --cached=never -c %i "/srv/gluster/$volume$directory"); then
+            echo "@unavailable $id"
+        elif ! echo "$served" | grep -qF "[$id,\"/"; then
+            [ "$reloaded" ] || systemctl reload nfs-ganesha
+            reloaded=yes
+        elif [ ! -s "$checks/$id" ]; then
+            echo "$inode" >"$checks/$id"
+        elif [ "$(cat "$checks/$id")" != "$inode" ]; then
+            echo "@replaced $id"
+        fi
+    done >$checks/faults.new
+    mv $checks/faults.new $checks/faults
 }
 
 healthy_peer_responds() {
@@ -67,7 +81,7 @@ healthy_peer_responds() {
 monitor() {
     if responds 127.0.0.1 tcp; then
         : >$runtime/failures
-        within 3 load_missing_exports
+        within 3 check_exports
         # CTDB resets the connections that it knows after a takeover. Later releases find them by themselves.
         # shellcheck source=/dev/null
         grep -q update_tickles "${0%/*}/10.interface.script" || (. "$CTDB_BASE/functions" && update_tickles 2049)
@@ -88,7 +102,7 @@ case $1 in
     serve) serve ;;
     start_grace) start_grace ;;
     save_clients) save_clients ;;
-    load_missing_exports) load_missing_exports ;;
+    check_exports) check_exports ;;
     monitor) monitor || exit ;;
     takeip) within 15 start_grace ;;
     releaseip) # Only a restart frees the locks of the clients that move.

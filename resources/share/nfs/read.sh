@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# Print what the node's NFS servers serve. Arguments: the configuration file, and seconds for each query.
+# Print what the node's NFS servers serve. Arguments: the configuration file, seconds for each query, the event script.
 PATH=$PATH:/usr/sbin
 seconds=$2
 ganesha() { busctl --timeout="$seconds" --json=short call org.ganesha.nfsd "$@"; }
@@ -7,9 +7,16 @@ if [ "$(cat /proc/fs/nfsd/threads 2>/dev/null || echo 0)" != 0 ]; then
     echo @kernel_server
     sed 's/^/@kernel_export /' /var/lib/nfs/etab
 fi
-[ ! -f "$1" ] || echo "@config $(base64 -w 0 "$1")"
+if [ -f "$1" ]; then
+    echo "@config $(base64 -w 0 "$1")"
+    [ -x "$3" ] || echo @event_script_disabled
+    cat /run/ganesha/exports/faults 2>/dev/null
+    timeout "$seconds" rpcinfo -T tcp 127.0.0.1 mountd 3 >/dev/null 2>&1 || echo @no_mount_service
+    grep -EicsH '^performance.(write-behind|quick-read)=(off|disable|false|no|0)$' /var/lib/glusterd/vols/*/info |
+        awk -F / '$NF != "info:2" { print "@caching_volume", $(NF - 1) }'
+fi
 if command -v ganesha.nfsd >/dev/null; then
-    systemctl show -p UnitFileState -p NRestarts nfs-ganesha | sed 's/^/@/; s/=/ /'
+    systemctl show -p UnitFileState -p ActiveState -p NRestarts nfs-ganesha | sed 's/^/@/; s/=/ /'
     [ -f "$1" ] || ! grep -Eiqs '^\s*(EXPORT\b|%include|%dir|%url)' /etc/ganesha/ganesha.conf || echo @foreign_config
     if served=$(ganesha /org/ganesha/nfsd/ExportMgr org.ganesha.nfsd.exportmgr ShowExports); then
         printf '@served %s\n' "$served"

@@ -16,8 +16,9 @@ from nasclustergui.session.session import Session
 from nasclustergui.subsystems.share.cli.state import read_state
 from nasclustergui.subsystems.share.nfs import plans
 from nasclustergui.subsystems.share.nfs.columns import export_columns, export_rows
+from nasclustergui.subsystems.share.nfs.facts import read_setup_facts
 from nasclustergui.subsystems.share.nfs.model import NfsExport, Squash
-from nasclustergui.subsystems.share.nfs.setup import plan_setup_nfs, read_setup_facts
+from nasclustergui.subsystems.share.nfs.setup import plan_setup_nfs
 from nasclustergui.subsystems.share.nfs.status_text import nfs_json
 from nasclustergui.subsystems.share.nfs.validation import split_clients
 from nasclustergui.ui.tables.columns import build_text_rows

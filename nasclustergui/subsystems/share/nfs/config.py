@@ -7,9 +7,10 @@ from ipaddress import ip_network
 
 from nasclustergui.core.codec import to_plain
 from nasclustergui.machines.files import parse_settings
-from nasclustergui.subsystems.share.nfs.model import ALL_CLIENTS, NFS_VERSIONS, NfsConfig, NfsExport, Squash
+from nasclustergui.subsystems.share.nfs.model import ALL_CLIENTS, NFS_VERSIONS, NfsConfig, NfsExport, NfsServer, Squash
 
 CONFIG_FILE = "/etc/ganesha/nascluster.conf"
+EVENT_SCRIPT = "/etc/ctdb/events/legacy/09.nascluster-nfs.script"
 NFS_PORT = 2049
 MOUNT_PORT = 20048
 GRACE_SECONDS = 30
@@ -53,6 +54,10 @@ def parse_config(node: str, text: str) -> NfsConfig:
     """Return the settings in the file's last comment. Raises UnexpectedOutput."""
     settings = text.rpartition(f"\n{_SETTINGS_PREFIX}")[2].partition("\n")[0]
     return parse_settings(NfsConfig, settings, node=node, path=CONFIG_FILE)
+
+
+def is_edited_by_hand(server: NfsServer) -> bool:
+    return server.config is not None and server.config_text != render_config(server.config)
 
 
 def _render_export(export: NfsExport) -> str:

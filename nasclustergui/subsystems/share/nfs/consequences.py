@@ -8,7 +8,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.plan import Consequence
 from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, GRACE_SECONDS, render_config
+from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, GRACE_SECONDS, is_edited_by_hand
 from nasclustergui.subsystems.share.nfs.model import ALL_CLIENTS, NfsExport, NfsServer, NfsState, Squash
 
 
@@ -32,9 +32,12 @@ def clients_text(state: NfsState) -> str:
 
 def overwrite_warnings(servers: Iterable[NfsServer]) -> Iterator[Consequence]:
     for server in servers:
-        if server.config and server.config_text != render_config(server.config):
+        if is_edited_by_hand(server):
             title = _("Manual changes to {file} on {node} are overwritten").format(file=CONFIG_FILE, node=server.node)
             yield Consequence(Severity.WARN, title)
+        if paths := [export.path for export in server.foreign_exports if not export.in_kernel]:
+            title = _("Exports that were added by hand on {node} are removed: {paths}")
+            yield Consequence(Severity.WARN, title.format(node=server.node, paths=summarize_names(paths, 5)))
 
 
 def export_warnings(state: ShareState, export: NfsExport) -> Iterator[Consequence]:
@@ -44,9 +47,7 @@ def export_warnings(state: ShareState, export: NfsExport) -> Iterator[Consequenc
     if export.squash is Squash.NONE:
         yield Consequence(Severity.WARN, _("File permissions do not restrict root on the clients"))
     shares = [
-        share.name
-        for share in state.shares
-        if share.volume == export.volume and _overlap(share.directory, export.directory)
+        share.name for share in state.shares if share.volume == export.volume and share.overlaps(export.directory)
     ]
     if shares:
         title = _("The same files are shared over SMB: {shares}").format(shares=summarize_names(shares, 5))
@@ -57,11 +58,7 @@ def export_warnings(state: ShareState, export: NfsExport) -> Iterator[Consequenc
         yield Consequence(Severity.WARN, title, text)
     if export.read_write and 4 in export.versions:  # Ganesha 4.3 releases each lock on the bricks at once.
         title = _("Clients that lock the same files must mount from the same address")
-        yield Consequence(Severity.INFO, title, _("A lock may not reach the other nodes or SMB."))
+        text = _("With NFS-Ganesha 4, a lock excludes neither the clients of other nodes nor SMB clients.")
+        yield Consequence(Severity.INFO, title, text)
     if 3 in export.versions:
         yield Consequence(Severity.INFO, _("NFS 3 clients cannot lock files, and must mount with “nolock”"))
-
-
-def _overlap(first: str, second: str) -> bool:
-    shorter, longer = sorted((first, second), key=len)
-    return not shorter or f"{longer}/".startswith(f"{shorter}/")

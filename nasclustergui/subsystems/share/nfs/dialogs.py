@@ -11,10 +11,11 @@ from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Plan
 from nasclustergui.subsystems.share.nfs.columns import squash_labels
+from nasclustergui.subsystems.share.nfs.facts import NfsSetupFacts, read_setup_facts
 from nasclustergui.subsystems.share.nfs.model import NfsExport, Squash
 from nasclustergui.subsystems.share.nfs.plans import plan_change_export, plan_create_export
 from nasclustergui.subsystems.share.nfs.servers import require_config
-from nasclustergui.subsystems.share.nfs.setup import NfsSetupFacts, plan_setup_nfs, read_setup_facts
+from nasclustergui.subsystems.share.nfs.setup import plan_setup_nfs
 from nasclustergui.subsystems.share.nfs.validation import MAX_ID, split_clients
 from nasclustergui.subsystems.share.table import ShareDialogContext
 from nasclustergui.ui.plans.form import PlanForm

@@ -1,4 +1,4 @@
-"""Drift of the NFS version from the central configuration, and of Ganesha's file from the exports."""
+"""Drift of the NFS version from the central configuration, and of Ganesha's file and the volumes from the exports."""
 
 from __future__ import annotations
 
@@ -13,10 +13,8 @@ from nasclustergui.keyvalue.central_config import NFS_VERSION_KEY, read_central_
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, render_config
-from nasclustergui.subsystems.share.nfs.version import (
-    parse_version,
-    plan_set_nfs_version,
-)
+from nasclustergui.subsystems.share.nfs.plans import plan_set_volume_options
+from nasclustergui.subsystems.share.nfs.version import normalize_version, plan_set_nfs_version
 
 
 def drifts(state: ShareState | None, _manager: object, cluster: Cluster, job: Job) -> Iterator[Drift]:
@@ -31,9 +29,19 @@ def drifts(state: ShareState | None, _manager: object, cluster: Cluster, job: Jo
                 explanation=_("The file was edited by hand, or the node missed a change."),
                 repair_action=Action("share.nfs.setup", subject="", label=_("Set up NFS…")),
             )
+    caching = {volume: server.node for server in state.nfs.servers for volume in server.caching_volumes}
+    for volume in sorted(caching.keys() & {export.volume for export in config.exports}):
+        yield Drift(
+            key=f"share/nfs/volume/{volume}",
+            setting=_("write-behind or quick-read on volume {volume}").format(volume=volume),
+            desired_value="off",
+            running_value="on",
+            explanation=_("NFS clients can read files that are cut short or outdated."),
+            enforce=partial(plan_set_volume_options, volume, caching[volume]),
+        )
     central = read_central_config(cluster, job)
     version = central.value(NFS_VERSION_KEY)
-    if version and parse_version(version) != config.highest_version:
+    if version and normalize_version(version) != config.highest_version:
         yield Drift(
             key="share/nfs/version",
             setting=_("NFS version"),

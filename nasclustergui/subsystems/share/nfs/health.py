@@ -12,6 +12,27 @@ from nasclustergui.subsystems.share.nfs.servers import clustered_servers
 
 
 def nfs_problems(state: ShareState) -> Iterator[Problem]:
+    for server in state.nfs.servers:
+        if server.has_failed_foreign_server:
+            yield Problem(
+                key=f"share/nfs/unmanaged/{server.node}",
+                severity=Severity.CRITICAL,
+                title=_("NFS-Ganesha on {node} has failed").format(node=server.node),
+                text=_("See /var/log/ganesha/ganesha.log on the node."),
+                action=_show_action(),
+                subject=server.node,
+                nodes=(server.node,),
+            )
+    for export in state.nfs.unavailable_exports:
+        text = _("Check that volume {volume} is started and mounted, and that {directory} exists in it.")
+        yield Problem(
+            key=f"share/nfs/export/{export.name}",
+            severity=Severity.CRITICAL,
+            title=_("NFS export {path} is unavailable").format(path=export.path),
+            text=text.format(volume=export.volume, directory=f"/{export.directory}"),
+            action=_show_action(),
+            subject=export.path,
+        )
     if state.nfs.config is None:
         return
     for server in clustered_servers(state):
@@ -22,11 +43,12 @@ def nfs_problems(state: ShareState) -> Iterator[Problem]:
 def _server_problem(state: ShareState, server: NfsServer) -> Problem | None:
     """Return the node's most important problem."""
     node = server.node
-    missing = [export for export in state.nfs.exports if not server.serves(export)]
+    unavailable = state.nfs.unavailable_exports
+    missing = [export for export in state.nfs.exports if not server.serves(export) and export not in unavailable]
     fails_clients = any(state.addresses_on(node) or not state.nfs.serving_nodes(export) for export in missing)
     log = _("See /var/log/ganesha/ganesha.log on the node.")
     repair = Action("share.nfs.setup", subject="", label=_("Set up NFS…"))
-    action = Action("share.nfs", subject="", label=_("Show"))
+    action = _show_action()
     if server.error:
         title = _("The NFS server of {node} cannot be read")
         text = server.error
@@ -38,10 +60,22 @@ def _server_problem(state: ShareState, server: NfsServer) -> Problem | None:
         title = _("NFS-Ganesha on {node} does not respond")
         text = log
         action = repair
+    elif server.replaced_ids:
+        title = _("{node} exports a directory that has been replaced")
+        text = _("Run the setup again to restart NFS-Ganesha. Clients must then mount the export again.")
+        action = repair
     elif missing:
         title = _("{node} does not serve all NFS exports")
-        text = _("Missing: {exports}. Check that the volume is started and that the directory exists.")
+        text = _("Missing: {exports}. Check that the volume is started and mounted, and that the directory exists.")
         text = text.format(exports=summarize_names((export.path for export in missing), 5))
+    elif server.fails_nfs3_mounts:
+        title = _("NFS 3 clients cannot mount from {node}")
+        text = _("rpcbind is stopped, or NFS-Ganesha is no longer registered with it.")
+        action = repair
+    elif not server.starts_at_boot:
+        title = _("NFS-Ganesha or its CTDB event script is disabled on {node}")
+        text = _("Run the setup again to complete it.")
+        action = repair
     elif server.restarts:
         title = ngettext(
             "NFS-Ganesha on {node} was restarted after {n} crash",
@@ -61,3 +95,7 @@ def _server_problem(state: ShareState, server: NfsServer) -> Problem | None:
         explained_by=node,
         nodes=(node,),
     )
+
+
+def _show_action() -> Action:
+    return Action("share.nfs", subject="", label=_("Show"))

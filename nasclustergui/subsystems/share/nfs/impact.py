@@ -4,8 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Collection, Iterator
 
-from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.core.impact import Effect, FailureScenario, Harm
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, is_edited_by_hand
 from nasclustergui.subsystems.share.nfs.consequences import failover_text
 from nasclustergui.subsystems.share.nfs.model import NfsState
 
@@ -25,21 +27,42 @@ def nfs_impact(state: NfsState, scenario: FailureScenario) -> Iterator[Effect]:
         yield Effect(Harm.DEGRADED, title.format(n=count), failover_text())
 
 
+def nfs_takeover_effects(state: ShareState, scenario: FailureScenario) -> Iterator[Effect]:
+    """Report the nodes that could get an address without serving its exports. CTDB does not check them."""
+    lacking: set[str] = set()
+    for address in state.addresses:
+        if address.node in scenario.nodes:
+            exports = list(filter(state.nfs.server(address.node).serves, state.nfs.exports))
+            for node in set(address.candidates) - scenario.offline_nodes:
+                member = state.member(node)
+                if member and member.is_ok and not all(map(state.nfs.server(node).serves, exports)):
+                    lacking.add(node)
+    if lacking:
+        title = _("NFS clients could move to a node that lacks their export: {nodes}")
+        todo = _("Repair NFS there, or drain that node first.")
+        yield Effect(Harm.OUTAGE, title.format(nodes=summarize_names(sorted(lacking))), todo=todo)
+
+
 def nfs_boot_effects(state: NfsState, nodes: Collection[str]) -> Iterator[Effect]:
     for server in map(state.server, sorted(nodes)):
-        if server.config and server.error:
+        if server.error:
             title = _("The NFS server of {node} cannot be read").format(node=server.node)
             yield Effect(Harm.UNKNOWN, title, server.error)
         elif server.config and not server.starts_at_boot:
             title = _("{name} would not start again on {node}").format(name="NFS-Ganesha", node=server.node)
             yield Effect(Harm.OUTAGE, title, todo=_("Run the setup again to complete it."))
+        elif is_edited_by_hand(server):
+            title = _("{file} on {node} was edited by hand").format(file=CONFIG_FILE, node=server.node)
+            text = _("NFS-Ganesha may not start with it.")
+            yield Effect(Harm.UNKNOWN, title, text, todo=_("Set up NFS again to restore the file."))
 
 
 def pending_exports(state: NfsState, node: str) -> Iterator[str]:
     """List what a rolling maintenance must wait for before it takes down the next node."""
+    server = state.server(node)
     for export in state.exports:
         serving = state.serving_nodes(export)
-        if state.server(node).config and serving and node not in serving:
+        if (server.config or server.error) and serving and node not in serving:
             yield _("NFS export {path}").format(path=export.path)
-    if any(server.config and server.in_grace for server in state.servers):
+    if any(other.config and other.in_grace for other in state.servers):
         yield _("the end of the NFS grace period")

@@ -2,28 +2,60 @@
 
 from __future__ import annotations
 
+from collections.abc import Iterable
+from dataclasses import replace
+from functools import partial
+
+from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.job import Job
-from nasclustergui.core.plan import Step
+from nasclustergui.core.parallel import gather
+from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.share.model import ShareState
-from nasclustergui.subsystems.share.nfs.setup import read_join_steps, removal_step
-from nasclustergui.subsystems.share.setup.steps import start_step
+from nasclustergui.subsystems.share.nfs.facts import read_candidate
+from nasclustergui.subsystems.share.nfs.model import NfsState
+from nasclustergui.subsystems.share.nfs.read import read_nfs
+from nasclustergui.subsystems.share.nfs.servers import require_reachable_servers
+from nasclustergui.subsystems.share.nfs.setup import node_steps, node_warnings, removal_step
+from nasclustergui.subsystems.share.read import READ_TIMEOUT
+from nasclustergui.subsystems.share.setup.model import SmbSetupFacts
 
 
-def with_nfs_setup(joining: LifecycleSteps, state: ShareState | None, nodes: Nodes, job: Job) -> LifecycleSteps:
-    """Set up NFS just before CTDB starts, so that it works when the node gets its first floating address."""
+def read_nfs_facts(facts: SmbSetupFacts, nodes: Nodes, job: Job) -> SmbSetupFacts:
+    """Add the members' NFS servers to the facts and, if NFS is set up, what the other nodes need for it."""
+    if facts.state is None:
+        return facts
+    nfs = read_nfs((nodes[member.name] for member in facts.members), NfsState(), job, READ_TIMEOUT)
+    others = [name for name, node in facts.nodes.items() if nfs.config and not node.is_member]
+    results = gather({name: partial(read_candidate, nodes[name]) for name in others}, job)
+    return replace(
+        facts,
+        state=replace(facts.state, nfs=nfs),
+        nfs_candidates={name: result for name, result in results.items() if not isinstance(result, NasError)},
+        errors={**facts.errors, **{name: str(error) for name, error in results.items() if isinstance(error, NasError)}},
+    )
+
+
+def nfs_join_steps(facts: SmbSetupFacts, joining: Iterable[str]) -> LifecycleSteps:
+    """Return the steps that must precede the start of CTDB, which may give a node a floating address at once.
+
+    Raises InvalidInput if a node cannot serve the exports.
+    """
+    state = facts.state
     if state is None:
-        return joining
+        return LifecycleSteps()
+    require_reachable_servers(state)
+    if state.nfs.config is None:
+        return LifecycleSteps()
     steps: list[Step] = []
-    consequences = list(joining.consequences)
-    for step in joining.steps:
-        if step.command == start_step(step.node).command:
-            nfs = read_join_steps(state, nodes[step.node], job)
-            steps += nfs.steps
-            consequences += nfs.consequences
-        steps.append(step)
-    return joining._replace(steps=tuple(steps), consequences=tuple(consequences))
+    warnings: list[Consequence] = []
+    for name in joining:
+        if (candidate := facts.nfs_candidates.get(name)) is None:
+            raise InvalidInput(facts.errors[name], field="nodes")
+        steps += node_steps(state, candidate.server, candidate.facts, state.nfs.config)
+        warnings += node_warnings(candidate.facts)
+    return LifecycleSteps(tuple(steps), tuple(dict.fromkeys(warnings)))
 
 
 def with_nfs_removal(leaving: LifecycleSteps, state: ShareState | None, node: str) -> LifecycleSteps:

@@ -86,6 +86,10 @@ class NfsServer:
         responds: Whether Ganesha answers NFS requests.
         restarts: How often systemd has restarted Ganesha after it ended unexpectedly.
         served_ids: The exports that the running Ganesha has loaded.
+        unavailable_ids: The exports whose volume or directory CTDB's last check could not reach.
+        replaced_ids: The exports whose directory was replaced. Ganesha keeps the old one until it restarts.
+        has_mount_service: Whether rpcbind leads to the service with which NFS 3 clients mount.
+        caching_volumes: The volumes that have write-behind or quick-read turned on.
         has_foreign_server: Whether the kernel's server runs, or Ganesha has a configuration of its own.
         clients: The addresses that are connected to port 2049.
     """
@@ -99,12 +103,27 @@ class NfsServer:
     in_grace: bool = False
     restarts: int = 0
     served_ids: tuple[int, ...] = ()
+    unavailable_ids: tuple[int, ...] = ()
+    replaced_ids: tuple[int, ...] = ()
+    has_mount_service: bool = True
+    caching_volumes: tuple[str, ...] = ()
     has_foreign_server: bool = False
+    has_failed_foreign_server: bool = False
     foreign_exports: tuple[ForeignExport, ...] = ()
     clients: tuple[str, ...] = ()
 
+    @property
+    def fails_nfs3_mounts(self) -> bool:
+        exports = self.config.exports if self.config else ()
+        return not self.has_mount_service and any(3 in export.versions for export in exports)
+
+    @property
+    def needs_restart(self) -> bool:
+        return not self.responds or self.fails_nfs3_mounts or bool(self.replaced_ids)
+
     def serves(self, export: NfsExport) -> bool:
-        return self.responds and self.config is not None and export.id in self.served_ids
+        is_loaded = self.responds and self.config is not None and export.id in self.served_ids
+        return is_loaded and export.id not in (*self.unavailable_ids, *self.replaced_ids)
 
 
 @dataclass(frozen=True)
@@ -120,6 +139,12 @@ class NfsState:
     @property
     def exports(self) -> tuple[NfsExport, ...]:
         return self.config.exports if self.config else ()
+
+    @property
+    def unavailable_exports(self) -> tuple[NfsExport, ...]:
+        """The exports that no node can serve because their volume or directory is gone."""
+        ids = {export_id for server in self.servers for export_id in server.unavailable_ids}
+        return tuple(export for export in self.exports if export.id in ids and not self.serving_nodes(export))
 
     def server(self, node: str) -> NfsServer:
         return next((server for server in self.servers if server.node == node), NfsServer(node))

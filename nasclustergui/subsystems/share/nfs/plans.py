@@ -16,10 +16,15 @@ from nasclustergui.core.recipe import replannable
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.mounts import mount_point, mount_steps
-from nasclustergui.subsystems.share.nfs.consequences import clients_text, export_warnings, overwrite_warnings
+from nasclustergui.subsystems.share.nfs.consequences import (
+    clients_text,
+    export_warnings,
+    failover_text,
+    overwrite_warnings,
+)
 from nasclustergui.subsystems.share.nfs.model import NfsExport
 from nasclustergui.subsystems.share.nfs.servers import clustered_servers, require_config
-from nasclustergui.subsystems.share.nfs.steps import TOUCHES, config_step
+from nasclustergui.subsystems.share.nfs.steps import TOUCHES, config_step, requires_restart
 from nasclustergui.subsystems.share.nfs.validation import validate_export
 from nasclustergui.subsystems.share.nfs.version import require_offered
 from nasclustergui.subsystems.share.volume_options import (
@@ -96,6 +101,19 @@ def plan_delete_export(state: ShareState, name: str, cluster: str) -> Plan:
     return replace(plan, confirmation_name=export.name)
 
 
+def plan_set_volume_options(volume: str, node: str, cluster: str) -> Plan:
+    """Plan to restore the options that the creation of an export has set."""
+    return Plan(
+        title=_("Set the options for NFS on volume {volume}").format(volume=volume),
+        cluster=cluster,
+        steps=(volume_options_step(volume, node), no_quick_read_step(volume, node)),
+        consequences=(volume_options_consequence(volume),),
+        undo=_("Change the volume's options again."),
+        touches=(f"gluster/{volume}/settings",),
+        seconds=5.0,
+    )
+
+
 def _plan_exports(
     state: ShareState,
     exports: tuple[NfsExport, ...],
@@ -110,10 +128,14 @@ def _plan_exports(
     require_offered(exports, before.highest_version)
     config = replace(before, exports=exports, revision=before.revision + 1)
     servers = clustered_servers(state)
+    if requires_restart(before, config):
+        restart = Consequence(Severity.WARN, _("NFS-Ganesha restarts on all nodes"), failover_text())
+        consequences = (restart, *consequences)
+    steps = (config_step(server, config, optional=state.nfs.unavailable_exports) for server in servers)
     return Plan(
         title=title,
         cluster=cluster,
-        steps=in_parallel(title, (replace(config_step(server, config), risk=risk) for server in servers)),
+        steps=in_parallel(title, (replace(step, risk=risk) for step in steps)),
         consequences=(*overwrite_warnings(servers), *consequences),
         undo=undo,
         touches=TOUCHES,

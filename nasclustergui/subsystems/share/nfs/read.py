@@ -16,10 +16,10 @@ from nasclustergui.core.parallel import gather
 from nasclustergui.core.resources import compact_script
 from nasclustergui.machines.scripts import require_tagged_lines, shell, unexpected_output_error
 from nasclustergui.remote.node import Node
-from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, parse_config
+from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, EVENT_SCRIPT, parse_config
 from nasclustergui.subsystems.share.nfs.model import ForeignExport, NfsServer, NfsState
 
-_QUERIES = 3  # That read.sh makes in a row
+_QUERIES = 4  # That read.sh makes in a row
 _PSEUDO_ROOT_ID = 0
 
 
@@ -36,7 +36,8 @@ def read_nfs(nodes: Iterable[Node], previous: NfsState, job: Job, timeout: float
 
 
 def read_server(node: Node, job: Job, timeout: float = 15.0) -> NfsServer:
-    command = shell(compact_script("share", "nfs/read.sh"), CONFIG_FILE, f"{timeout:g}", timeout=_QUERIES * timeout)
+    script = compact_script("share", "nfs/read.sh")
+    command = shell(script, CONFIG_FILE, f"{timeout:g}", EVENT_SCRIPT, timeout=_QUERIES * timeout)
     return parse_server(node.name, node.run(replace(command, recorded=False, only_reads=True), job))
 
 
@@ -48,6 +49,8 @@ def parse_server(node: str, result: Result) -> NfsServer:
         entries = json.loads(tags["served"][0])["data"][1] if "served" in tags else []
         served = {int(entry[0]): str(entry[1]) for entry in entries if entry[0] != _PSEUDO_ROOT_ID}
         restarts = int(tags.get("NRestarts", ["0"])[0])
+        unavailable_ids = tuple(map(int, tags.get("unavailable", ())))
+        replaced_ids = tuple(map(int, tags.get("replaced", ())))
     except (ValueError, LookupError, TypeError) as error:
         raise unexpected_output_error(node, result) from error
     config = parse_config(node, text) if text else None
@@ -58,11 +61,16 @@ def parse_server(node: str, result: Result) -> NfsServer:
         node=node,
         config=config,
         config_text=text,
-        starts_at_boot=tags.get("UnitFileState") == ["enabled"],
+        starts_at_boot=tags.get("UnitFileState") == ["enabled"] and "event_script_disabled" not in tags,
         responds="responds" in tags,
         in_grace="grace" in tags,
         restarts=restarts,
         served_ids=tuple(sorted(served)),
+        unavailable_ids=unavailable_ids,
+        replaced_ids=replaced_ids,
+        has_mount_service="no_mount_service" not in tags,
+        caching_volumes=tuple(tags.get("caching_volume", ())),
+        has_failed_foreign_server="foreign_config" in tags and tags.get("ActiveState") == ["failed"],
         has_foreign_server="kernel_server" in tags or "foreign_config" in tags or bool(foreign and not config),
         foreign_exports=(*foreign, *_parse_kernel_exports(tags.get("kernel_export", ()))),
         clients=tuple(sorted(clients - {"127.0.0.1"})),

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from collections.abc import Collection
+
 from nasclustergui.core.command import Command
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import SHOW_STDIN, FileChange, Risk, Step
@@ -10,7 +12,7 @@ from nasclustergui.machines.files import file_has_content
 from nasclustergui.machines.postconditions import START_TIMEOUT
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, render_config
-from nasclustergui.subsystems.share.nfs.model import UNIT, NfsConfig, NfsServer
+from nasclustergui.subsystems.share.nfs.model import UNIT, NfsConfig, NfsExport, NfsServer
 
 TOUCHES = ("share/nfs",)
 _APPLY_CONFIG = """set -e
@@ -30,10 +32,20 @@ for id in $1; do is_served "$id" || fail "Export $id is not served."; done
 for id in $2; do ! is_served "$id" || fail "Export $id is still served."; done"""
 
 
-def config_step(server: NfsServer, config: NfsConfig, *, restart: bool = False) -> Step:
-    """Return the step that writes the configuration and makes Ganesha load it. Exports change without a restart."""
+def requires_restart(before: NfsConfig, after: NfsConfig) -> bool:
+    """Return whether a reload would miss a change. It does not offer an existing export to NFS 4 clients."""
+    had_nfs4 = {export.id: 4 in export.versions for export in before.exports}
+    return before.highest_version != after.highest_version or any(
+        had_nfs4[export.id] != (4 in export.versions) for export in after.exports if export.id in had_nfs4
+    )
+
+
+def config_step(
+    server: NfsServer, config: NfsConfig, *, restart: bool = False, optional: Collection[NfsExport] = ()
+) -> Step:
+    """Return the step that writes the configuration and makes Ganesha load it. `optional` exports may fail to load."""
     before = server.config
-    restart = restart or not server.responds or before is None or before.highest_version != config.highest_version
+    restart = restart or not server.responds or before is None or requires_restart(before, config)
     text = render_config(config)
     return Step(
         title=_("Configure and restart NFS-Ganesha") if restart else _("Update the exports"),
@@ -45,7 +57,7 @@ def config_step(server: NfsServer, config: NfsConfig, *, restart: bool = False) 
         undo=_apply_command(server.config_text, restart=restart) if before else None,
         args=SHOW_STDIN,
         file_change=FileChange(CONFIG_FILE, server.config_text.encode(), text.encode()),
-        postconditions=(file_has_content(CONFIG_FILE, text), _exports_are_served(server, config)),
+        postconditions=(file_has_content(CONFIG_FILE, text), _exports_are_served(server, config, optional)),
         undo_postconditions=(file_has_content(CONFIG_FILE, server.config_text),) if before else (),
     )
 
@@ -55,10 +67,11 @@ def _apply_command(text: str, *, restart: bool) -> Command:
     return shell(_APPLY_CONFIG, CONFIG_FILE, str(len(content)), "restart" if restart else "reload", UNIT, stdin=content)
 
 
-def _exports_are_served(server: NfsServer, config: NfsConfig) -> Postcondition:
+def _exports_are_served(server: NfsServer, config: NfsConfig, optional: Collection[NfsExport]) -> Postcondition:
     """Require all exports but those that already fail, so that a stopped volume does not block other changes."""
-    unchanged = server.config.exports if server.config and server.responds else ()
-    required = [export.id for export in config.exports if server.serves(export) or export not in unchanged]
+    earlier = server.config.exports if server.config and server.responds else ()
+    failing = [export for export in earlier if export.id not in server.served_ids]
+    required = [export.id for export in config.exports if export not in (*failing, *optional)]
     removed = sorted(set(server.served_ids) - {export.id for export in config.exports})
     command = shell(_SERVES, " ".join(map(str, required)), " ".join(map(str, removed)))
     return command_succeeds(_("NFS-Ganesha responds and serves the exports"), command, timeout=START_TIMEOUT)

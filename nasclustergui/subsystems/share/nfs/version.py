@@ -18,9 +18,14 @@ from nasclustergui.subsystems.share.nfs.servers import clustered_servers, requir
 from nasclustergui.subsystems.share.nfs.steps import TOUCHES, config_step
 
 
+def normalize_version(text: str) -> str:
+    """As for `mount`, "4" stands for the highest minor version."""
+    return NFS_VERSIONS[-1] if text.strip() == "4" else text.strip()
+
+
 def parse_version(text: str) -> str:
-    """Return one of `NFS_VERSIONS`. As for `mount`, "4" stands for the highest minor version."""
-    version = NFS_VERSIONS[-1] if text.strip() == "4" else text.strip()
+    """Return one of `NFS_VERSIONS`. Raises InvalidInput."""
+    version = normalize_version(text)
     if version not in NFS_VERSIONS:
         message = _("{title} must be one of {allowed}.")
         raise InvalidInput(message.format(title=NFS_VERSION_KEY, allowed=", ".join(NFS_VERSIONS)))
@@ -51,7 +56,7 @@ def plan_set_nfs_version(state: ShareState, version: str, cluster: str) -> Plan:
     return Plan(
         title=_("Offer NFS up to version {version}").format(version=version),
         cluster=cluster,
-        steps=tuple(config_step(server, config) for server in servers),
+        steps=tuple(config_step(server, config, optional=state.nfs.unavailable_exports) for server in servers),
         consequences=tuple(consequences),
         undo=_("Restore the previous value and enforce it."),
         touches=TOUCHES,

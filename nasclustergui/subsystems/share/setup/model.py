@@ -11,6 +11,7 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.machines.firewall.model import FirewallFacts
 from nasclustergui.machines.packages import PackageFacts
 from nasclustergui.subsystems.share.model import LocalGroup, LocalUser, ShareNode, ShareState
+from nasclustergui.subsystems.share.nfs.facts import NfsCandidate
 
 DEFAULT_NAME = "NAS"
 DEFAULT_WORKGROUP = "WORKGROUP"
@@ -136,6 +137,7 @@ class SmbSetupFacts:
         errors: Why each of the other nodes could not be read.
         central_name: The NetBIOS name in the central configuration, like `central_workgroup`.
         state: The shares and accounts of the existing CTDB cluster.
+        nfs_candidates: The nodes outside that cluster, if it serves NFS.
     """
 
     profile: Profile
@@ -144,6 +146,7 @@ class SmbSetupFacts:
     central_name: str = ""
     central_workgroup: str = ""
     state: ShareState | None = None
+    nfs_candidates: Mapping[str, NfsCandidate] = field(default_factory=dict)
 
     @property
     def members(self) -> tuple[SmbNodeFacts, ...]:

@@ -15,6 +15,7 @@ from nasclustergui.machines.packages import install_step
 from nasclustergui.machines.service_catalog import SAMBA
 from nasclustergui.subsystem import LifecycleSteps
 from nasclustergui.subsystems.share.mounts import mount_steps, unmount_command
+from nasclustergui.subsystems.share.nfs.membership import nfs_join_steps
 from nasclustergui.subsystems.share.setup import steps, validation
 from nasclustergui.subsystems.share.setup.consequences import setup_consequences
 from nasclustergui.subsystems.share.setup.model import BACKUP, SmbClusterSpec, SmbNodeFacts, SmbSetupFacts
@@ -58,11 +59,17 @@ def smb_setup_steps(facts: SmbSetupFacts, requested: SmbClusterSpec) -> Lifecycl
     validation.check_spec(facts, spec)
     for node in joining:
         validation.check_node(node, spec)
-    consequences = list(setup_consequences(facts, spec, joining))
+    nfs = nfs_join_steps(facts, (node.name for node in joining))
+    consequences = [*setup_consequences(facts, spec, joining), *nfs.consequences]
     for node in all_nodes:
         consequences += firewall_warnings(node.name, node.firewall, _port_rules(node, all_nodes))
     return LifecycleSteps(
-        steps=(*_preparation_steps(facts, spec, joining), *_cluster_steps(facts, spec, joining), *profile_steps),
+        steps=(
+            *_preparation_steps(facts, spec, joining),
+            *nfs.steps,
+            *_cluster_steps(facts, spec, joining),
+            *profile_steps,
+        ),
         consequences=tuple(sorted(consequences, key=lambda consequence: -consequence.severity)),
     )
 

@@ -22,6 +22,7 @@ from nasclustergui.remote.node import Node, run_checked
 from nasclustergui.session.session import Session
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.share.model import LocalGroup, LocalUser
+from nasclustergui.subsystems.share.nfs.membership import read_nfs_facts
 from nasclustergui.subsystems.share.read import READ_TIMEOUT, SambaReader
 from nasclustergui.subsystems.share.setup.model import (
     UNFINISHED_BACKUP,
@@ -61,7 +62,8 @@ def read_smb_facts(cluster: Cluster, job: Job) -> SmbSetupFacts:
     if not facts.members:
         return facts
     profile = with_service_nodes(cluster.profile, NodeService.SHARE, [node.name for node in facts.members])
-    return replace(facts, state=SambaReader(cluster.nodes).read(profile, job, READ_TIMEOUT))
+    state = SambaReader(cluster.nodes).read(profile, job, READ_TIMEOUT)
+    return read_nfs_facts(replace(facts, state=state), cluster.nodes, job)
 
 
 def _read_node(node: Node, job: Job) -> SmbNodeFacts:

@@ -1,0 +1,105 @@
+"""Read what the setup of NFS needs to know about the nodes."""
+
+from __future__ import annotations
+
+import re
+from dataclasses import dataclass
+from functools import partial
+
+from nasclustergui.core.job import Job
+from nasclustergui.core.parallel import gather_or_raise
+from nasclustergui.core.resources import resource_text
+from nasclustergui.keyvalue.central_config import NFS_VERSION_KEY, read_central_config
+from nasclustergui.machines.files import files_checksum
+from nasclustergui.machines.firewall.facts import read_firewall
+from nasclustergui.machines.firewall.model import FirewallFacts
+from nasclustergui.machines.packages import PackageFacts, read_packages
+from nasclustergui.machines.scripts import require_tagged_lines, shell
+from nasclustergui.remote.node import Node
+from nasclustergui.subsystem import Cluster
+from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.subsystems.share.nfs.config import EVENT_SCRIPT
+from nasclustergui.subsystems.share.nfs.model import UNIT, NfsServer
+from nasclustergui.subsystems.share.nfs.read import read_server
+from nasclustergui.subsystems.share.nfs.servers import require_reachable_servers
+
+PACKAGES = ("nfs-ganesha", "nfs-ganesha-gluster")
+_UNIT_FILE = f"/etc/systemd/system/{UNIT}.service"
+# Their GlusterFS back end crashes whenever it releases the handle of a file.
+CRASHING_RELEASES = r"[56]\."
+_READ_FACTS = """. /etc/os-release
+echo "@codename $VERSION_CODENAME"
+echo "@checksum $(cat -- "$@" | sha256sum | cut -c1-64)"
+ss -Hltnp 'sport = :2049' | grep -qv ganesha.nfsd && echo @port_in_use
+systemctl -q is-enabled nfs-server && echo @port_in_use
+echo @end"""
+
+
+@dataclass(frozen=True)
+class NfsNodeFacts:
+    """What the setup needs to know about a node. `codename` is that of its distribution, such as "trixie"."""
+
+    node: str
+    packages: PackageFacts
+    firewall: FirewallFacts
+    codename: str = ""
+    has_current_files: bool = False
+    is_port_in_use: bool = False
+
+    @property
+    def has_crashing_release(self) -> bool:
+        return bool(re.match(CRASHING_RELEASES, self.packages.installed.get("nfs-ganesha", "")))
+
+    @property
+    def needs_packages(self) -> bool:
+        return self.has_crashing_release or bool(self.packages.missing(PACKAGES))
+
+    @property
+    def needs_backports(self) -> bool:
+        return self.needs_packages and self.codename == "trixie"
+
+
+@dataclass(frozen=True)
+class NfsSetupFacts:
+    """The facts of all CTDB nodes, and the NFS version in the central configuration ("" if it has none)."""
+
+    nodes: tuple[NfsNodeFacts, ...]
+    central_version: str = ""
+
+
+@dataclass(frozen=True)
+class NfsCandidate:
+    """A node that may be added to a CTDB cluster that serves NFS."""
+
+    server: NfsServer
+    facts: NfsNodeFacts
+
+
+def read_setup_facts(cluster: Cluster, state: ShareState, job: Job) -> NfsSetupFacts:
+    nodes = [cluster.nodes[server.node] for server in require_reachable_servers(state)]
+    facts = gather_or_raise({node.name: partial(_read_node_facts, node) for node in nodes}, job)
+    version = read_central_config(cluster, job).value(NFS_VERSION_KEY)
+    return NfsSetupFacts(tuple(facts.values()), central_version=version)
+
+
+def _read_node_facts(node: Node, job: Job) -> NfsNodeFacts:
+    tags = require_tagged_lines(node.name, node.run(shell(_READ_FACTS, *service_files()).as_read_only(), job))
+    return NfsNodeFacts(
+        node=node.name,
+        packages=read_packages(node, PACKAGES, job),
+        firewall=read_firewall(node, job),
+        codename=tags["codename"][0],
+        has_current_files=tags["checksum"] == [files_checksum(service_files())],
+        is_port_in_use="port_in_use" in tags,
+    )
+
+
+def service_files() -> dict[str, str]:
+    return {
+        _UNIT_FILE: resource_text("share", "nfs", "nfs-ganesha.service"),
+        EVENT_SCRIPT: resource_text("share", "nfs", "events.sh"),
+    }
+
+
+def read_candidate(node: Node, job: Job) -> NfsCandidate:
+    return NfsCandidate(read_server(node, job), _read_node_facts(node, job))
