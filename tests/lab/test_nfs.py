@@ -10,7 +10,7 @@ from pathlib import Path
 import pytest
 
 from nasclustergui.console.exit_codes import Exit
-from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE
+from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, EVENT_SCRIPT
 from tests.lab.backports import add_backports
 from tests.lab.cluster import Lab
 from tests.lab.docker_cli import CommandLine
@@ -46,6 +46,12 @@ def wait_until_served(run: CommandLine, name: str, nodes: list[str] = ALL_NODES)
         return next(export for export in run.data("share nfs list")["exports"] if export["name"] == name)["served_by"]
 
     assert wait_until(lambda: serving_nodes() == nodes, 180, pause=2), run("share nfs list --json")
+
+
+def check_exports(cluster: Lab) -> None:
+    """Run CTDB's periodic check of the exports now."""
+    for n in cluster.spec.numbers:
+        cluster.exec(n, "flock", "/run/nascluster-nfs/check_exports.lock", EVENT_SCRIPT, "check_exports")
 
 
 def test_nfs_and_smb_see_the_same_files_on_every_node(cluster: Lab, run: CommandLine, tmp_path: Path) -> None:
@@ -129,6 +135,24 @@ def test_central_nfs_version_reaches_the_running_ganesha(cluster: Lab, run: Comm
     run("drift --enforce share/nfs/version --yes")
     cluster.sh(2, f"rpcinfo -t localhost nfs 4 && grep 'Minor_Versions = 0, 1;' {CONFIG_FILE}")
     run("share nfs edit team --versions 3,4 --yes")
+    NfsClient(ADDRESS, "/team", version=4).close()
+
+
+@pytest.mark.long
+def test_lost_directory_is_reported_and_its_replacement_is_exported(cluster: Lab, run: CommandLine) -> None:
+    directory = f"{MOUNT_POINT}/old scans"
+    run("share nfs create scans --volume files --directory 'old scans' --ro 10.77.0.1 --yes")
+    check_exports(cluster)
+    cluster.exec(1, "rmdir", directory)
+    check_exports(cluster)
+    wait_until_served(run, "scans", [])
+    cluster.exec(1, "mkdir", directory)
+    check_exports(cluster)
+    wait_until_served(run, "scans", [])
+    run("share nfs setup --yes")
+    wait_until_served(run, "scans")
+    NfsClient(ADDRESS, "/scans").close()
+    run("share nfs delete scans --yes")
 
 
 @pytest.mark.long
@@ -136,6 +160,7 @@ def test_crashed_server_restarts_and_loads_an_export_when_its_volume_returns(clu
     cluster.sh(1, "gluster volume create spare node1:/bricks/d1/spare && gluster volume start spare")
     run("share nfs create spare --volume spare --ro 10.77.0.1 --yes")
     cluster.exec(1, "gluster", "--mode=script", "volume", "stop", "spare")
+    wait_until_served(run, "spare", [])
     cluster.exec(2, "systemctl", "kill", "--signal=KILL", "nfs-ganesha")
     wait_until_served(run, "team")
     listing = run.data("share nfs list")

@@ -19,6 +19,7 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition, command_succeeds
 from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.keyvalue.central_config import (
+    CONFIG_PREFIX,
     NETBIOS_NAME_KEY,
     TIMEZONE_KEY,
     WORKGROUP_KEY,
@@ -76,6 +77,7 @@ def read_node_drift(session: Session, job: Job) -> Iterator[Drift]:
     machines = {name: answer for name, answer in results.items() if isinstance(answer, NodeSettings)}
     if machines:
         yield from _timezone_drift(machines, config)
+        yield from _unknown_timezone_drift(machines, config.value(TIMEZONE_KEY))
         yield from _version_drift(machines)
     if config.value(WORKGROUP_KEY) or config.value(NETBIOS_NAME_KEY):
         yield from _read_samba_drift(session, machines, config, job)
@@ -131,6 +133,15 @@ def _timezone_drift(machines: Mapping[str, NodeSettings], config: CentralConfig)
                 enforce=partial(plan_set_timezone, node, zone, machine.timezone),
                 adopt=config.adopt_planner(TIMEZONE_KEY, machine.timezone),
             )
+
+
+def _unknown_timezone_drift(machines: Mapping[str, NodeSettings], zone: str) -> Iterator[Drift]:
+    """Report a central zone that nodes lack. They can then only be compared with each other."""
+    nodes = [node for node, machine in machines.items() if not machine.desired_timezone_checksum]
+    if zone and nodes:
+        message = _("Time zone “{zone}” does not exist on {nodes}.").format(zone=zone, nodes=summarize_names(nodes))
+        hint = _("Correct the key, or install tzdata or tzdata-legacy.")
+        yield not_compared_drift(TIMEZONE_KEY.removeprefix(CONFIG_PREFIX), NasError(message, hint=hint))
 
 
 def plan_set_timezone(node: str, zone: str, before: str, cluster: str) -> Plan:

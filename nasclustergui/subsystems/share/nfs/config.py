@@ -6,6 +6,8 @@ import json
 from ipaddress import ip_network
 
 from nasclustergui.core.codec import to_plain
+from nasclustergui.core.errors import UnexpectedOutput
+from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.machines.files import parse_settings
 from nasclustergui.subsystems.share.nfs.model import ALL_CLIENTS, NFS_VERSIONS, NfsConfig, NfsExport, NfsServer, Squash
 
@@ -53,7 +55,11 @@ NFSv4 {{
 def parse_config(node: str, text: str) -> NfsConfig:
     """Return the settings in the file's last comment. Raises UnexpectedOutput."""
     settings = text.rpartition(f"\n{_SETTINGS_PREFIX}")[2].partition("\n")[0]
-    return parse_settings(NfsConfig, settings, node=node, path=CONFIG_FILE)
+    try:
+        return parse_settings(NfsConfig, settings, node=node, path=CONFIG_FILE)
+    except UnexpectedOutput as error:
+        message = join_sentences(str(error), _("Copy the file from another node."))
+        raise UnexpectedOutput(message, details=error.details) from error
 
 
 def is_edited_by_hand(server: NfsServer) -> bool:

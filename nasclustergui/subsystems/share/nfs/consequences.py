@@ -62,3 +62,8 @@ def export_warnings(state: ShareState, export: NfsExport) -> Iterator[Consequenc
         yield Consequence(Severity.INFO, title, text)
     if 3 in export.versions:
         yield Consequence(Severity.INFO, _("NFS 3 clients cannot lock files, and must mount with “nolock”"))
+
+
+def listing_note() -> Consequence:
+    title = _("Listing a directory can fail while other clients change it")
+    return Consequence(Severity.INFO, title, _("The error is “Invalid argument”. Backup jobs should try again."))

@@ -20,6 +20,7 @@ from nasclustergui.subsystems.share.nfs.consequences import (
     clients_text,
     export_warnings,
     failover_text,
+    listing_note,
     overwrite_warnings,
 )
 from nasclustergui.subsystems.share.nfs.model import NfsExport
@@ -56,7 +57,7 @@ def plan_create_export(state: ShareState, export: NfsExport, cluster: str) -> Pl
         (*config.exports, export),
         cluster,
         title=_("Create export {name}").format(name=export.name),
-        consequences=(*export_warnings(state, export), volume_options_consequence(export.volume)),
+        consequences=(*export_warnings(state, export), listing_note(), volume_options_consequence(export.volume)),
         undo=_("Delete the export. Its files are kept."),
         risk=Risk.SAFE,
     )

@@ -21,7 +21,7 @@ from nasclustergui.machines.postconditions import unit_is_stopped
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.config import CONFIG_FILE, EVENT_SCRIPT, MOUNT_PORT, NFS_PORT, render_config
-from nasclustergui.subsystems.share.nfs.consequences import failover_note, overwrite_warnings
+from nasclustergui.subsystems.share.nfs.consequences import failover_note, listing_note, overwrite_warnings
 from nasclustergui.subsystems.share.nfs.facts import (
     CRASHING_RELEASES,
     PACKAGES,
@@ -64,7 +64,7 @@ def plan_setup_nfs(state: ShareState, facts: NfsSetupFacts, cluster: str) -> Pla
         title=title,
         cluster=cluster,
         steps=tuple(steps) if config.exports else in_parallel(title, steps),
-        consequences=(*overwrite_warnings(servers), *warnings, failover_note()),
+        consequences=(*overwrite_warnings(servers), *warnings, failover_note(), listing_note()),
         undo=_("Only exports give clients access to files. Delete them to end it."),
         touches=TOUCHES,
         seconds=60.0,

@@ -1,20 +1,33 @@
 """Plans, problems and parsers of NFS exports."""
 
 from dataclasses import replace
+from unittest.mock import Mock
 
 import pytest
 
 from nasclustergui.core.command import Result
 from nasclustergui.core.errors import InvalidInput, NameTaken, UnexpectedOutput
 from nasclustergui.core.impact import FailureScenario, Harm
+from nasclustergui.subsystems.share.nfs import drift
 from nasclustergui.subsystems.share.nfs.config import parse_config
+from nasclustergui.subsystems.share.nfs.facts import NfsCandidate
 from nasclustergui.subsystems.share.nfs.health import nfs_problems
-from nasclustergui.subsystems.share.nfs.impact import nfs_boot_effects, nfs_impact, pending_exports
-from nasclustergui.subsystems.share.nfs.model import ForeignExport
-from nasclustergui.subsystems.share.nfs.plans import plan_create_export, plan_delete_export
+from nasclustergui.subsystems.share.nfs.impact import (
+    nfs_boot_effects,
+    nfs_impact,
+    nfs_takeover_effects,
+    pending_exports,
+)
+from nasclustergui.subsystems.share.nfs.model import ForeignExport, NfsServer
+from nasclustergui.subsystems.share.nfs.plans import plan_change_export, plan_create_export, plan_delete_export
 from nasclustergui.subsystems.share.nfs.read import parse_server
 from nasclustergui.subsystems.share.nfs.setup import plan_setup_nfs
-from tests.support.nfs import BUILDS, NOT_SET_UP, SERVING, TROUBLES, setup_facts, with_servers
+from nasclustergui.subsystems.share.setup.membership import join_steps
+from nasclustergui.subsystems.share.setup.model import SmbClusterSpec, SmbSetupFacts
+from nasclustergui.subsystems.share.setup.plans import plan_set_up_smb
+from nasclustergui.subsystems.share.topology import topology_rows
+from tests.plans.smb_setup import TWO_MEMBERS
+from tests.support.nfs import BUILDS, NOT_SET_UP, SERVING, SERVING_NFS3, TROUBLES, setup_facts, with_servers
 
 NEW = replace(BUILDS, name="new")
 
@@ -74,3 +87,56 @@ def test_reboot_check() -> None:
     assert [effect.harm for effect in nfs_impact(alone, scenario)] == [Harm.OUTAGE]
     assert [effect.harm for effect in nfs_boot_effects(alone, ["node1", "node2"])] == [Harm.OUTAGE]
     assert list(pending_exports(alone, "node2")) == ["NFS export /builds"]
+
+
+@pytest.mark.parametrize("changes", [{"config_text": "EXPORT {"}, {"config": None, "error": "Cannot be parsed."}])
+def test_reboot_with_an_edited_file_is_unknown(changes: dict[str, str | None]) -> None:
+    state = with_servers(SERVING, "node2", **changes).nfs
+    assert [effect.harm for effect in nfs_boot_effects(state, ["node1", "node2"])] == [Harm.UNKNOWN]
+
+
+@pytest.mark.parametrize(("node", "harms"), [("node1", [Harm.OUTAGE]), ("node2", [])])
+def test_address_must_not_move_to_a_node_without_the_export(node: str, harms: list[Harm]) -> None:
+    state = with_servers(SERVING, "node2", served_ids=())
+    assert [effect.harm for effect in nfs_takeover_effects(state, FailureScenario(nodes=frozenset({node})))] == harms
+
+
+def test_adding_nfs4_restarts_but_adding_nfs3_reloads() -> None:
+    for state, verb in ((SERVING_NFS3, "restart"), (SERVING, "reload")):
+        plan = plan_change_export(state, "builds", {"versions": (3, 4)}, "lab")
+        assert {step.command.argv[-2] for step in plan.steps} == {verb}
+
+
+def test_plan_names_the_exports_that_a_reload_removes() -> None:
+    state = with_servers(SERVING, "node2", foreign_exports=(ForeignExport("/scans"),))
+    assert "node2 are removed: /scans" in plan_create_export(state, NEW, "lab").consequences[0].title
+
+
+def test_caching_volume_and_invalid_central_version_are_drift(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setattr(drift, "read_central_config", lambda *_args: Mock(value=lambda _key: "v4"))
+    state = with_servers(SERVING, "node2", caching_volumes=("files", "media"))
+    keys = [found.key for found in drift.drifts(state, None, Mock(), Mock())]
+    assert keys == ["share/nfs/volume/files", "share/nfs/version"]
+
+
+def test_topology_counts_the_working_servers() -> None:
+    state = with_servers(SERVING, "node2", responds=False)
+    *_others, row = topology_rows(state, FailureScenario(nodes=frozenset({"node1"})))
+    assert (row.kind, row.status_text) == ("1 export", "1 of 3 online")
+
+
+def facts_with_candidate(server: NfsServer) -> SmbSetupFacts:
+    return replace(TWO_MEMBERS, state=SERVING, nfs_candidates={"node3": NfsCandidate(server, setup_facts().nodes[2])})
+
+
+def test_added_node_serves_nfs_before_ctdb_starts() -> None:
+    facts = facts_with_candidate(NfsServer("node3"))
+    for addition in (plan_set_up_smb(facts, SmbClusterSpec(nodes=("node3",))), join_steps(facts, "node3")):
+        titles = [step.title for step in addition.steps if step.node == "node3"]
+        assert titles.index("Configure and restart NFS-Ganesha") < titles.index("Start and enable ctdb")
+
+
+def test_node_with_its_own_nfs_server_stays_out_of_ctdb() -> None:
+    joining = join_steps(facts_with_candidate(NfsServer("node3", has_foreign_server=True)), "node3")
+    assert not joining.steps
+    assert "already has an NFS server" in joining.consequences[0].text
