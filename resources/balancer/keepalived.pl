@@ -1,10 +1,11 @@
-# keepalived's effective configuration, and where it dumps its state. Follows service.pl.
+# Read keepalived's configuration files, and locate its state dump. Appended to service.pl.
 
 my ($MAX_KEEPALIVED_BYTES, $MAX_KEEPALIVED_FILES, $MAX_INCLUDE_DEPTH) = (4 << 20, 1000, 10);
 my ($BEGIN_INCLUDE, $END_INCLUDE) = ("#>>> included file ", "#<<< end of included file\n");
 my $INCLUDE = qr/^[ \t]*include[rmwba]?[ \t]+"?([^"\s]+)/;
 
-# The file with the included ones between markers behind their include lines. Dies with the limit that was passed.
+# The text of a file, with each included file between two markers after its include line.
+# Dies with "depth" or "size" if that limit is exceeded.
 sub with_includes {
     my ($path, $found, $depth) = @_;
     die "depth\n" if $depth > $MAX_INCLUDE_DEPTH;
@@ -12,7 +13,7 @@ sub with_includes {
     $found->{size} += -s _;
     die "size\n" if $found->{size} > $MAX_KEEPALIVED_BYTES || push(@{ $found->{files} }, $path) > $MAX_KEEPALIVED_FILES;
     my $text = "";
-    for my $line (split /^/, text $path) {
+    for my $line (split /^/, read_file $path) {
         $text .= $line;
         my ($pattern) = $line =~ $INCLUDE or next;
         $pattern = $path =~ s{[^/]*$}{$pattern}r unless $pattern =~ m{^/};
@@ -27,17 +28,18 @@ sub with_includes {
     $text;
 }
 
+# Add the configuration to a result of unit_command or running_command. `limit` names an exceeded limit, if any.
 sub with_configuration {
     my ($command) = @_;
-    my $path = option($command, "-f", "--use-file") || "/etc/keepalived/keepalived.conf";
+    my $path = option_value($command, "-f", "--use-file") || "/etc/keepalived/keepalived.conf";
     $path = "/$path" unless $path =~ m{^/};
-    my $id = option($command, "-i", "--config-id") || text("/proc/sys/kernel/hostname") =~ s/[.\n].*//sr;
+    my $id = option_value($command, "-i", "--config-id") || read_file("/proc/sys/kernel/hostname") =~ s/[.\n].*//sr;
     my %found = (files => []);
     my $text = eval { with_includes $path, \%found, 0 };
     return { %$command, path => $path, id => $id, files => $found{files}, text => $text, limit => $@ =~ s/\n//r };
 }
 
-# keepalived as it runs, or else as it would be started.
+# The command line and configuration of the running keepalived, or else those of its next start.
 sub keepalived {
     my $unit = unit_command "keepalived";
     with_configuration running_command("keepalived", $unit) || $unit;

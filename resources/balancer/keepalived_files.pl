@@ -1,32 +1,33 @@
-# Checks and replaces keepalived's files: $ARGV[0] says what to do. Follows keepalived.pl.
+# Check and replace keepalived's configuration files. Appended to service.pl and keepalived.pl.
+# $ARGV[0] names one of the actions at the end.
 
 my $keepalived = $ARGV[0] eq "boot" ? with_configuration unit_command "keepalived" : keepalived;
-my $main = $keepalived->{path};
-refuse 1, "$main is too large, or its includes are nested too deeply" if $keepalived->{limit};
+my $main_path = $keepalived->{path};
+fail 1, "$main_path is too large, or its includes are nested too deeply" if $keepalived->{limit};
 
 # The reverse of with_includes: path => content.
 sub split_files {
     my ($text) = @_;
-    my @open = ([ $main, "" ]);
+    my @open = ([ $main_path, "" ]);
     my %contents;
     for my $line (split /^/, $text) {
         if ($line =~ /^\Q$BEGIN_INCLUDE\E(.*)/) {
             push @open, [ $1, "" ];
         } elsif ($line eq $END_INCLUDE && @open > 1) {
             my ($path, $content) = @{ pop @open };
-            refuse 1, "$path is included twice" if exists $contents{$path} && $contents{$path} ne $content;
+            fail 1, "$path is included twice" if exists $contents{$path} && $contents{$path} ne $content;
             $contents{$path} = $content;
         } else {
             $open[-1][1] .= $line;
         }
     }
-    return (%contents, $main => $open[0][1]);
+    return (%contents, $main_path => $open[0][1]);
 }
 
-# Hidden, so that no include pattern matches it.
-sub beside {
+# The path for a temporary or backup copy. Except for the main file's backup it is hidden, so that no include matches it.
+sub sibling_path {
     my ($path, $suffix) = @_;
-    $path eq $main && $suffix eq "old" ? "$path.old" : target($path) =~ s{([^/]*)$}{.$1.$suffix}r;
+    $path eq $main_path && $suffix eq "old" ? "$path.old" : resolve_links($path) =~ s{([^/]*)$}{.$1.$suffix}r;
 }
 
 # Replace the files that differ from this text. Each is written in full before the first is replaced.
@@ -35,23 +36,24 @@ sub install {
     my %old = split_files $keepalived->{text};
     my @changed = grep $new{$_} ne $old{$_}, sort keys %new;
     for my $path (@changed) {
-        next if exists $old{$path} && write_like(beside($path, "new"), $path, $new{$path})
-            && system("cp", "-p", $path, beside $path, "old") == 0;
-        unlink map beside($_, "new"), @changed;
-        refuse 1, "cannot write $path";
+        next if exists $old{$path} && write_replacement(sibling_path($path, "new"), $path, $new{$path})
+            && system("cp", "-p", $path, sibling_path $path, "old") == 0;
+        unlink map sibling_path($_, "new"), @changed;
+        fail 1, "cannot write $path";
     }
-    rename beside($_, "new"), target $_ for @changed;
+    rename sibling_path($_, "new"), resolve_links $_ for @changed;
     print "$_\n" for @changed;
 }
 
-# What keepalived says against this text, without line numbers. With a script's user other than root 2.2.7 ends instead.
-sub faults {
+# The errors that keepalived finds in this text, without line numbers.
+# Script users are replaced with root, because 2.2.7 aborts the check otherwise.
+sub config_errors {
     my ($text) = @_;
-    my $path = beside $main, "test$$";
+    my $path = sibling_path $main_path, "test$$";
     umask 077;
-    open my $out, ">", $path or refuse 1, "cannot write $path";
+    open my $out, ">", $path or fail 1, "cannot write $path";
     print $out map s/^(\s*(?:script_)?user)\s.*/$1 root/r, grep $_ !~ $INCLUDE, split /^/, $text;
-    close $out or unlink($path), refuse 1, "cannot write $path";
+    close $out or unlink($path), fail 1, "cannot write $path";
     my @command = ("keepalived", "--config-test", "--use-file=$path", "--config-id=$keepalived->{id}");
     open my $output, "-|", "sh", "-c", 'exec "$@" 2>&1', "sh", @command;
     my @lines = <$output>;
@@ -60,30 +62,31 @@ sub faults {
     $accepted ? () : grep !/^SECURITY VIOLATION/, map s/^\([^)]*Line \d+\) //r, @lines;
 }
 
-sub print_new_faults {
-    my %known = map { $_ => 1 } faults $keepalived->{text};
-    print grep !$known{$_}++, faults $_[0];
+sub print_new_errors {
+    my %known = map { $_ => 1 } config_errors $keepalived->{text};
+    print grep !$known{$_}++, config_errors $_[0];
 }
 
-# keepalived starts in spite of most faults. So those of files that it has started with are none at the next boot.
+# Check the files for the next start, and print the config ID and their text.
+# keepalived starts despite most errors, so files that are unchanged since its start are not checked.
 sub check_boot {
     my $running = keepalived;
     if ($running->{pid}) {
-        my ($booted) = text("/proc/stat") =~ /^btime (\d+)/m;
-        my $ticks = (split / /, text("/proc/$running->{pid}/stat") =~ s/.*\) //sr)[19];
-        my $unchanged = $running->{path} eq $main && modified(@{ $keepalived->{files} }) < int($booted + $ticks / 100);
-        my @faults = $unchanged || $keepalived->{text} !~ /\S/ ? () : faults $keepalived->{text};
-        refuse 5, join "", @faults if @faults;
+        my ($booted) = read_file("/proc/stat") =~ /^btime (\d+)/m;
+        my $ticks = (split / /, read_file("/proc/$running->{pid}/stat") =~ s/.*\) //sr)[19];
+        my $unchanged = $running->{path} eq $main_path && newest_mtime(@{ $keepalived->{files} }) < int($booted + $ticks / 100);
+        my @errors = $unchanged || $keepalived->{text} !~ /\S/ ? () : config_errors $keepalived->{text};
+        fail 5, join "", @errors if @errors;
     }
     print "$keepalived->{id}\n$keepalived->{text}";
 }
 
 my %actions = (
-    path    => sub { print $main },
+    path    => sub { print $main_path },
     print   => sub { print $keepalived->{text} },
-    faults  => sub { print_new_faults text $ARGV[1] },
-    install => sub { install text $ARGV[1] },
-    restore => sub { rename beside($_, "old"), target $_ for split /\n/, $ARGV[1] },
+    errors  => sub { print_new_errors read_file $ARGV[1] },
+    install => sub { install read_file $ARGV[1] },
+    restore => sub { rename sibling_path($_, "old"), resolve_links $_ for split /\n/, $ARGV[1] },
     expire  => sub { unlink dump_paths $keepalived if $keepalived->{pid} },
     boot    => \&check_boot,
 );

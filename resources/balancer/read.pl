@@ -1,74 +1,83 @@
-# What HAProxy and keepalived on this machine say, in one process: parts of "@NAME BYTES\n" and so many bytes, then a line end.
-# Follows talk.pl and keepalived.pl. $ARGV[0]: the stamp of the last answer; what rarely changes is only sent where that is
-# another one, or a minute old. $ARGV[1]: keepalived has to answer now.
-my ($known, $fresh) = @ARGV;
-my $home = "/var/lib/nascluster/haproxy";
+# Print the state of HAProxy and keepalived on this node. Appended to service.pl, haproxy.pl and keepalived.pl.
+# Each part of the output is a line "@NAME LENGTH", LENGTH bytes and a newline; see parse.py.
+# $ARGV[0]: the "stamp" part of the previous output. Parts that rarely change are omitted while the stamp is the same,
+# which it is for a minute at most.
+# $ARGV[1]: if set, keepalived must dump its state now.
+my ($previous_stamp, $fresh) = @ARGV;
+my $state_dir = "/var/lib/nascluster/haproxy";
 my $MAX_CERTIFICATES = 500;
-sub part { print "\@$_[0] ", length "$_[1]", "\n", $_[1], "\n" }
+sub print_part { print "\@$_[0] ", length "$_[1]", "\n", $_[1], "\n" }
 
-# keepalived writes down its state when it gets that signal, which takes a moment and is logged: so once a minute.
+# keepalived dumps its state as JSON on signal 36, if it handles that signal.
+# This takes a moment and is logged, so a dump is reused for a minute.
 my $keepalived = keepalived;
 my $pid = $keepalived->{pid};
-my $dumps = $pid && text("/proc/$pid/status") =~ /^Sig(?:Blk|Cgt):\s*\w*[89a-f]\w{8}$/m;
-my @dump_paths = $dumps ? dump_paths $keepalived : ();
-my $configured = modified @{ $keepalived->{files} };
-sub dumped { grep { my @stat = lstat; @stat && !$stat[4] && $stat[9] > $_[0] } @dump_paths }
-if ($dumps && ($fresh || !dumped $configured > time - 60 ? $configured : time - 60)) {
+my $can_dump = $pid && read_file("/proc/$pid/status") =~ /^Sig(?:Blk|Cgt):\s*\w*[89a-f]\w{8}$/m;
+my @dump_paths = $can_dump ? dump_paths $keepalived : ();
+my $keepalived_mtime = newest_mtime @{ $keepalived->{files} };
+# Only files that belong to root count, because anybody can write to /tmp.
+sub dumps_newer_than { grep { my @stat = lstat; @stat && !$stat[4] && $stat[9] > $_[0] } @dump_paths }
+if ($can_dump && ($fresh || !dumps_newer_than $keepalived_mtime > time - 60 ? $keepalived_mtime : time - 60)) {
     unlink @dump_paths;
     kill 36, $pid;
 }
 
 my $haproxy = haproxy;
-my $said = talk "show info;show stat -1 7 -1";
+my $statistics = send_command "show info;show stat -1 7 -1";
+# Device, inode, size, mtime and ctime of each file.
 my @stats = map [ (stat)[ 0, 1, 7, 9, 10 ] ], @{ $haproxy->{files} };
 my $signature = 0;
 $signature = ($signature * 31 + $_ % 1000000007) % 1000000007 for map @$_, @stats;
-my $stamp = join ".", $signature, $said =~ /^Pid: (\d+)/m, $configured, length $keepalived->{text}, int time / 60;
-part "stamp", $stamp;
-part "written", modified(@{ $haproxy->{files} }) || 0;
-part "oversized", "" if $haproxy->{too_large};
-if ($stamp ne $known || grep time - $_->[4] < 3, @stats) {    # a file could change within that second
-    part "file", $haproxy->{text};
-    part "paths", join "\n", @{ $haproxy->{files} };
+my $stamp = join ".", $signature, $statistics =~ /^Pid: (\d+)/m, $keepalived_mtime, length $keepalived->{text}, int time / 60;
+print_part "stamp", $stamp;
+print_part "written", newest_mtime(@{ $haproxy->{files} }) || 0;
+print_part "oversized", "" if $haproxy->{too_large};
+# A file that was just changed may change again without getting a new timestamp.
+if ($stamp ne $previous_stamp || grep time - $_->[4] < 3, @stats) {
+    print_part "file", $haproxy->{text};
+    print_part "paths", join "\n", @{ $haproxy->{files} };
 
     # Only variables that are part of an address leave the node.
-    my $variables = variables $haproxy->{text};
+    my $variables = config_variables $haproxy->{text};
     my @addresses = $haproxy->{text} =~ /^[ \t]*(?:bind|server[ \t]+\S+|server-template[ \t]+\S+[ \t]+\S+)[ \t]+(\S+)/mg;
     my %used = map { $_ => 1 } grep exists $variables->{$_}, map /\$\{?(\w+)/g, @addresses;
-    part "variables", join "\n", map "$_=$variables->{$_}", sort keys %used;
-    part "listening", scalar `ss -Hltn 2>/dev/null`;
-    my @certificates = $said ? grep /^[^#*\s;][^\s;]*$/, split /\n/, talk "show ssl cert" : ();
+    print_part "variables", join "\n", map "$_=$variables->{$_}", sort keys %used;
+    print_part "listening", scalar `ss -Hltn 2>/dev/null`;
+    my @certificates = $statistics ? grep /^[^#*\s;][^\s;]*$/, split /\n/, send_command "show ssl cert" : ();
     splice @certificates, $MAX_CERTIFICATES if @certificates > $MAX_CERTIFICATES;
-    my $details = talk_all map "show ssl cert $_", @certificates;
-    part "certificates", join "", $details =~ /^((?:Filename|Status|notAfter|Subject): .*\n)/mg;
+    my $details = send_commands map "show ssl cert $_", @certificates;
+    print_part "certificates", join "", $details =~ /^((?:Filename|Status|notAfter|Subject): .*\n)/mg;
 }
-for (qw(trial reverted)) { part $_, text "$home/$_" if -e "$home/$_" && -M _ < 1 }    # what went back is news for a day
+# The configuration that is pending confirmation ("trial") and the last automatic rollback, for one day.
+for (qw(trial reverted)) { print_part $_, read_file "$state_dir/$_" if -e "$state_dir/$_" && -M _ < 1 }
 my @followers = map {
     my $report = "/run/nascluster-follow/$_";
-    my @fields = (s/\.json$//r, text("/etc/nascluster-follow/$_"), time - (stat $report)[9] < 30 ? text($report) : "");
+    my @fields = (s/\.json$//r, read_file("/etc/nascluster-follow/$_"), time - (stat $report)[9] < 30 ? read_file($report) : "");
     join "\t", map s/[^ -~]/ /gr, @fields;
-} grep /\.json$/, entries "/etc/nascluster-follow";
-part "followers", join "\n", @followers if @followers;
-if ($said) {
-    part "said", $said;
-    part "readonly", "" unless $socket_used->{admin};
+} grep /\.json$/, list_folder "/etc/nascluster-follow";
+print_part "followers", join "\n", @followers if @followers;
+if ($statistics) {
+    print_part "said", $statistics;
+    print_part "readonly", "" unless $socket_used->{admin};
 } else {
     my ($program) = grep -x, grep(/haproxy[^\/]*$/, $haproxy->{arguments}[0]), "/usr/sbin/haproxy";
-    if ($program && open my $version, "-|", $program, "-v") { part "version", join "", <$version> }
-    part "silent", "" if $haproxy->{pid};
+    if ($program && open my $version, "-|", $program, "-v") { print_part "version", join "", <$version> }
+    # HAProxy is running, but its stats socket did not reply.
+    print_part "silent", "" if $haproxy->{pid};
 }
 
-part "links", scalar `ip -j addr` if $pid || $keepalived->{text} || $stamp ne $known;
-part "vrrp", $keepalived->{text};
-part "vrrp_id", $keepalived->{id};
-part "vrrp_limit", $keepalived->{limit} if $keepalived->{limit};
-part "vrrp_runs", "" if $pid;
-if ($dumps) {
+print_part "links", scalar `ip -j addr` if $pid || $keepalived->{text} || $stamp ne $previous_stamp;
+print_part "vrrp", $keepalived->{text};
+print_part "vrrp_id", $keepalived->{id};
+print_part "vrrp_limit", $keepalived->{limit} if $keepalived->{limit};
+print_part "vrrp_runs", "" if $pid;
+if ($can_dump) {
+    # Wait until the dump is complete, that is, until its brackets are balanced.
     my $dump;
     for (1 .. ($keepalived->{text} !~ /vrrp_instance/ ? 3 : $fresh ? 100 : 25)) {
-        ($dump) = map text($_), dumped 0;
+        ($dump) = map read_file($_), dumps_newer_than 0;
         last if $dump =~ /[\]}]\s*$/ && ($dump =~ tr/[{//) == ($dump =~ tr/]}//);
         select undef, undef, undef, 0.02;
     }
-    part "routers", $dump;
+    print_part "routers", $dump;
 }

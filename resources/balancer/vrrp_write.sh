@@ -1,29 +1,29 @@
-# Puts its input in the place of keepalived's files, if their sha256 still begins with $1 and that of the input with $2, and if
-# keepalived has nothing new against it. $3 $4 $5 as for `becomes`: else the old files come back. $3 "check": looks only;
-# "free": nor may anybody have the address $4 yet. POSIX sh, coreutils, iproute2, perl-base, systemd.
-# $files is service.pl, keepalived.pl and keepalived_files.pl.
+# Replace keepalived's configuration with standard input, unless it was changed meanwhile or has new errors.
+# The old files are restored unless the address reaches the state that the mode requires.
+# Arguments: OLD_CHECKSUM NEW_CHECKSUM MODE ADDRESS SECONDS. For the modes, see `WriteMode` in vrrp_nodes.py, which also
+# prepends $perl_files (keepalived_files.pl with its libraries). Needs POSIX sh, coreutils, iproute2, perl-base and systemd.
 # shellcheck shell=sh disable=SC2154
 
-no() {
+fail() {
     printf '%s\n' "$*" >&2
     exit 1
 }
 
-config() { perl -e "$files" "$@"; }
-begins() { sha256sum | grep -q "^$1"; }
-is() { config print | begins "$1"; }
-holds() { [ "$(ip -o addr show to "$1")" ]; }
+config() { perl -e "$perl_files" "$@"; }
+has_checksum() { sha256sum | grep -q "^$1"; }
+config_has_checksum() { config print | has_checksum "$1"; }
+holds_address() { [ "$(ip -o addr show to "$1")" ]; }
 
-# Whether another machine in the network answers for that address: the kernel asks for it by ARP.
-taken() {
+# Whether another host has the address. Sending a UDP packet to it triggers an ARP request.
+address_is_in_use() {
     ip neigh flush to "$1"
     perl -MSocket -e 'socket(S, AF_INET, SOCK_DGRAM, 0); send(S, "", 0, sockaddr_in(9, inet_aton(shift)))' "$1"
     sleep 0.5
     ip neigh show to "$1" | grep -q lladdr
 } 2>/dev/null
 
-# HAProxy doesn't start with an address that the node has not, unless it is told that this is meant so.
-prepare() {
+# Without this, HAProxy does not start while a virtual IP that it binds is on another node.
+allow_nonlocal_bind() {
     for family in ipv4 ipv6; do
         [ -w "/proc/sys/net/$family/ip_nonlocal_bind" ] || continue
         echo 1 >"/proc/sys/net/$family/ip_nonlocal_bind"
@@ -31,22 +31,23 @@ prepare() {
     done >/etc/sysctl.d/60-virtual-address.conf
 }
 
-# $1: "take", "stay" away from or "drop" the address $2 within $3 seconds.
-becomes() {
-    for _fifth in $(seq $(($3 * 5))); do
+# Arguments: MODE ADDRESS SECONDS. In that time, the node must get the address ("take"), release it ("drop"),
+# or never claim it ("stay").
+wait_for_address() {
+    for _attempt in $(seq $(($3 * 5))); do
         sleep 0.2
         case $1 in
-            take) ! holds "$2" || return 0 ;;
-            drop) holds "$2" || return 0 ;;
-            *) ! holds "$2" || return 1 ;;
+            take) ! holds_address "$2" || return 0 ;;
+            drop) holds_address "$2" || return 0 ;;
+            *) ! holds_address "$2" || return 1 ;;
         esac
     done
     [ "$1" = stay ]
 }
 
-run() {
+reload_or_stop() {
     if [ -s "$conf" ]; then
-        prepare
+        allow_nonlocal_bind
         systemctl enable --quiet keepalived 2>/dev/null
         systemctl reload-or-restart keepalived
     else
@@ -54,30 +55,37 @@ run() {
     fi
 }
 
+old_checksum=$1
+new_checksum=$2
+mode=$3
+address=$4
+seconds=$5
+
 umask 077
-trap '' HUP PIPE # whole or not at all: whoever asked may be gone
-command -v keepalived >/dev/null || no "keepalived is not installed: use Add service, or nasclustergui add-service keepalived"
+trap '' HUP PIPE # finish even if the SSH connection is lost
+command -v keepalived >/dev/null || fail "keepalived is not installed: use Add service, or nasclustergui add-service keepalived"
 conf=$(config path) || exit 1
 mkdir -p "${conf%/*}"
 [ -e "$conf" ] || : >"$conf"
 input=$(mktemp /run/nascluster-keepalived.XXXXXX) || exit 1
 trap 'rm -f "$input"' EXIT
 cat >"$input"
-begins "$2" <"$input" || no "cannot write $input"
-is "$1" || is "$2" || no "$conf was changed meanwhile: look at it, then plan again"
-new=$(config faults "$input") || exit 1
-[ -z "$new" ] || no "keepalived refuses the new configuration: $(printf %s "$new" | tr '\n' ' ')"
-if [ "$3" = check ] || [ "$3" = free ]; then
-    [ "$3" = check ] || ! taken "$4" || no "somebody in the network has the address $4 already"
+has_checksum "$new_checksum" <"$input" || fail "cannot write $input"
+config_has_checksum "$old_checksum" || config_has_checksum "$new_checksum" || fail "$conf was changed meanwhile: look at it, then plan again"
+new_errors=$(config errors "$input") || exit 1
+[ -z "$new_errors" ] || fail "keepalived refuses the new configuration: $(printf %s "$new_errors" | tr '\n' ' ')"
+if [ "$mode" = check ] || [ "$mode" = free ]; then
+    [ "$mode" = check ] || ! address_is_in_use "$address" || fail "somebody in the network has the address $address already"
     exit 0
 fi
 changed=$(config install "$input") || exit 1
-run && { [ -z "$3" ] || becomes "$3" "$4" "$5"; } && config expire && exit # its state is another one now
-is "$2" || exit 1 # taken back by somebody else meanwhile
+# On success, delete keepalived's state dump, which is now outdated.
+reload_or_stop && { [ -z "$mode" ] || wait_for_address "$mode" "$address" "$seconds"; } && config expire && exit
+config_has_checksum "$new_checksum" || exit 1 # somebody else has already replaced the new configuration
 config restore "$changed"
-run
-case $3 in
-    stay) no "it took the address $4 although another node has it: does a firewall stop VRRP (IP protocol 112)?" ;;
-    take) no "it did not get the address $4: see journalctl -u keepalived" ;;
-    *) no "keepalived does not run with the new configuration: see journalctl -u keepalived" ;;
+reload_or_stop
+case $mode in
+    stay) fail "this node took the address $address although another node has it: does a firewall stop VRRP (IP protocol 112)?" ;;
+    take) fail "this node did not get the address $address: see journalctl -u keepalived" ;;
+    *) fail "keepalived does not run with the new configuration: see journalctl -u keepalived" ;;
 esac

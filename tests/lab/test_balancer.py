@@ -110,7 +110,7 @@ def test_confirmed_configuration_persists(cluster: Lab, session: Session) -> Non
     with pytest.raises(CommandFailed, match="is pending confirmation"):
         run_on_node1(session, commands.apply("Another one", 9))
     run_on_node1(session, commands.confirm())
-    assert wait_until(lambda: "Takes haproxy.cfg back" not in cluster.exec(1, "systemctl", "list-units").stdout, 9)
+    assert wait_until(lambda: "Rolls back haproxy.cfg" not in cluster.exec(1, "systemctl", "list-units").stdout, 9)
     assert "nascluster" not in cluster.exec(1, "find", "/etc/systemd").stdout
     host = first_host(session)
     assert (host.text, host.pending_config, host.rollback_message) == (old + b"# gr\xfc\xdfe\r\n", None, "")

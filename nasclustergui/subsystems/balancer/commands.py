@@ -22,15 +22,15 @@ _ALERT_PATTERN = (
     r"\[ALERT\][^:]*: (?:config ?: )?(?:parsing |Binding )?(?:\[([^\]]*?):(\d+)\] ?:? ?)?(?:for proxy \S+: )?(.+)"
 )
 _SEND_SCRIPT = """\
-my $said = talk_all @ARGV;
-$said =~ /\\S/ or exit 0;
-print STDERR $said;
+my $reply = send_commands @ARGV;
+$reply =~ /\\S/ or exit 0;
+print STDERR $reply;
 exit 1;
 """
 
 
 CHECKSUM_DIGITS = 12
-_STATE_DIR = "/var/lib/nascluster/haproxy"  # must match script.sh
+_STATE_DIR = "/var/lib/nascluster/haproxy"  # must match haproxy_config.sh
 # Exit statuses of the scripts in resources/balancer; `rejection_error` explains all of them.
 EXIT_REFUSED = 5
 EXIT_OTHER_FILES = 13
@@ -38,7 +38,7 @@ _PROBE_SCRIPT = """\
 for (@ARGV) {
     local $SIG{ALRM} = sub { die };
     alarm 2;
-    print "$_\\n" if eval { connection $_ };
+    print "$_\\n" if eval { connect_to $_ };
     alarm 0;
 }
 """
@@ -56,13 +56,19 @@ def checksum(raw: bytes) -> str:
 
 def _socket_script(*names: str) -> str:
     """Return the named Perl scripts, preceded by the helpers that talk to HAProxy's stats socket."""
-    return perl_source("service.pl", "talk.pl", *names)
+    return perl_source("service.pl", "haproxy.pl", *names)
 
 
 def _run_change_script(*args: str, stdin: bytes = b"") -> Command:
-    sources = {"talk": _socket_script(), "files": perl_source("files.pl"), "hand_over": perl_source("hand_over.pl")}
+    sources = {
+        "perl_library": _socket_script(),
+        "perl_files": perl_source("haproxy_files.pl"),
+        "perl_restore_states": perl_source("restore_server_states.pl"),
+    }
     assignments = "".join(f"{name}={quote(source)}\n" for name, source in sources.items())
-    return shell(assignments + resource_text("balancer", "script.sh"), *args, timeout=CHANGE_TIMEOUT, stdin=stdin)
+    return shell(
+        assignments + resource_text("balancer", "haproxy_config.sh"), *args, timeout=CHANGE_TIMEOUT, stdin=stdin
+    )
 
 
 def stage(raw: bytes, old_checksum: str) -> Command:
@@ -84,7 +90,7 @@ def check_boot() -> Command:
     The exit status is `EXIT_REFUSED` if HAProxy would not start, and `EXIT_OTHER_FILES` if it would load different
     files.
     """
-    return Command(("perl", "-e", _socket_script("files.pl"), "boot"), recorded=False, only_reads=True)
+    return Command(("perl", "-e", _socket_script("haproxy_files.pl"), "boot"), recorded=False, only_reads=True)
 
 
 def probe(*addresses: str) -> Command:

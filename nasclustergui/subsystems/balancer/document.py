@@ -18,7 +18,7 @@ SECTION_KEYWORDS = re.compile(
     "log-forward|log-profile|crt-store|traces|acme|namespace_list"
 )
 FILE_MARKER = ".file"  # starts each additional file if HAProxy loads several
-MAX_CONFIG_BYTES = 8 << 20  # for all files together; must match talk.pl
+MAX_CONFIG_BYTES = 8 << 20  # for all files together; must match haproxy.pl
 MAX_NESTING = 50  # for `.if` and for `defaults … from`
 _VARIABLE_PATTERN = re.compile(r"\$\{(\w+)(?:-([^}$]*))?\}|\$(\w+)")
 _SPACE = r"[ \t\r\v\f]"

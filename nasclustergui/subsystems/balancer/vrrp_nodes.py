@@ -43,7 +43,7 @@ def write_config(new: bytes, old: bytes, mode: WriteMode, address: str = "", sec
     The old file is restored unless `address` is in the state that `mode` requires within `seconds`.
     """
     args = (text_checksum(old), text_checksum(new), mode.value, address.partition("/")[0], str(seconds))
-    script = f"files={quote(perl_source(*_FILE_SCRIPTS))}\n{resource_text('balancer', 'vrrp_write.sh')}"
+    script = f"perl_files={quote(perl_source(*_FILE_SCRIPTS))}\n{resource_text('balancer', 'vrrp_write.sh')}"
     return shell(script, *args, timeout=30.0 + seconds, stdin=without_config_id(new))
 
 

@@ -14,7 +14,7 @@ from nasclustergui.subsystems.balancer.following.model import FollowSettings
 PROGRAM_FOLDER = "/usr/local/lib/nascluster-follow"
 UNIT_FILE = "nascluster-follow@.service"
 _MODULES = ("follower.py", "haproxy_backend.py", "health_checks.py", "instances.py")
-_PRINT_SOCKET_ADDRESS = 'talk "show cli level";\nprint $socket_used->{address};\n'
+_PRINT_SOCKET_ADDRESS = 'send_command "show cli level";\nprint $socket_used->{address};\n'
 
 _START = """set -e
 mkdir -p /etc/nascluster-follow
@@ -38,7 +38,7 @@ def program_files() -> dict[str, str]:
     return {
         **{f"{PROGRAM_FOLDER}/{name}": resource_text("services", name) for name in _MODULES},
         f"{PROGRAM_FOLDER}/cluster_store.py": resource_text("cluster_store", "cluster_store.py"),
-        f"{PROGRAM_FOLDER}/find_socket.pl": perl_source("service.pl", "talk.pl") + _PRINT_SOCKET_ADDRESS,
+        f"{PROGRAM_FOLDER}/find_socket.pl": perl_source("service.pl", "haproxy.pl") + _PRINT_SOCKET_ADDRESS,
         f"/etc/systemd/system/{UNIT_FILE}": resource_text("services", UNIT_FILE),
     }
 

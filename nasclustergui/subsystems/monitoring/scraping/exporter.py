@@ -21,9 +21,17 @@ UNIT = "nascluster-exporter"
 _START = 'systemctl enable -q "$1" && systemctl restart "$1" && echo "$2" | install -m 644 /dev/stdin "$3/started"'
 
 
+# Checksum of the current files → that of an earlier release's files which behave the same, and so need no update.
+_EQUIVALENT_CHECKSUMS = {
+    "bc85f07bc79a09acc557067a6c77b8693b7ceb44f577d0b473e67883f1213bc7": (
+        "d12cb69d82971d45968baf34965211acd55810304f3fd83f4c8e80df5f204ddf"
+    )
+}
+
+
 def exporter_files() -> dict[str, str]:
     endpoints = [endpoint._asdict() for subsystem in subsystems() for endpoint in subsystem.metrics_endpoints()]
-    read_haproxy = compact_script("balancer", "service.pl", "talk.pl") + 'print talk "show stat -1 3 -1";\n'
+    read_haproxy = compact_script("balancer", "service.pl", "haproxy.pl") + 'print send_command "show stat -1 3 -1";\n'
     return {
         f"{EXPORTER_FOLDER}/exporter.py": resource_text("monitoring", "exporter.py"),
         f"{EXPORTER_FOLDER}/haproxy.pl": read_haproxy,
@@ -37,7 +45,8 @@ def exporter_steps(node_state: MonitoringNode) -> Iterator[Step]:
     node = node_state.node
     files = exporter_files()
     checksum = files_checksum(files)
-    if node_state.scraping is None or node_state.scraping.exporter_checksum == checksum:
+    up_to_date_checksums = (checksum, _EQUIVALENT_CHECKSUMS.get(checksum))
+    if node_state.scraping is None or node_state.scraping.exporter_checksum in up_to_date_checksums:
         return
     if not node_state.scraping.has_python:
         yield install_step(node, ["python3"])

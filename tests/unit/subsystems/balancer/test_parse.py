@@ -166,9 +166,12 @@ def test_port_in_use_error_has_advice() -> None:
 @pytest.mark.parametrize("logged", ["[WARNING] (7) : Loading failure!", "[NOTICE] (7) : Failed to load worker!"])
 def test_failed_reload_is_detected_in_journal_before_and_after_haproxy_3_1(logged: str) -> None:
     """If the failure were missed, the stubbed hand-over would wait for the new worker until the test times out."""
-    function = re.search(r"^reload\(\) \{.*?^\}", resource_text("balancer", "script.sh"), re.MULTILINE | re.DOTALL)
+    function = re.search(
+        r"^reload\(\) \{.*?^\}", resource_text("balancer", "haproxy_config.sh"), re.MULTILINE | re.DOTALL
+    )
     stand_ins = (
-        'ask() { :; }; journalctl() { :; }; systemctl() { :; }; perl() { exec sleep 300; }; said() { echo "$0"; }'
+        "query_haproxy() { :; }; journalctl() { :; }; systemctl() { :; }; perl() { exec sleep 300; }; "
+        'log_since_reload() { echo "$0"; }'
     )
     assert function
     assert subprocess.run(["sh", "-c", f"{stand_ins}\n{function[0]}\nreload", logged], timeout=120).returncode == 143

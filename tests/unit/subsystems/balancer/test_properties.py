@@ -184,7 +184,7 @@ def test_haproxy_files_follow_its_arguments(tmp_path: Path) -> None:
     for name in ("d/b.cfg", "d/B.cfg", "d/a.cfg.bak", "d/.hidden.cfg", "main", "last"):
         (tmp_path / name).write_text(name)
     arguments = ("-Ws", "-C", tmp_path, "-f", "main", "-p", "/run/x.pid", "-f", f"{tmp_path}/d/", "--", "last")
-    joined = perl(("talk.pl",), "print joined_files haproxy_files @ARGV", *arguments)
+    joined = perl(("haproxy.pl",), "print joined_files haproxy_files @ARGV", *arguments)
     assert (
         joined.replace(str(tmp_path), "") == "main\n.file /d/B.cfg\nd/B.cfg\n.file /d/b.cfg\nd/b.cfg\n.file /last\nlast"
     )

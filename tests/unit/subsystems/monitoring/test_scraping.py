@@ -14,6 +14,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.resources import resource
 from nasclustergui.subsystems.monitoring.model import MonitoringNode, MonitoringState, ScrapingFacts
 from nasclustergui.subsystems.monitoring.scraping.access import access_drift, access_steps, parse_sources
+from nasclustergui.subsystems.monitoring.scraping.exporter import exporter_steps
 
 EXPORTER = runpy.run_path(str(resource("monitoring", "exporter.py")))
 FACTS = ScrapingFacts(("10.0.0.1",), allowed_nodes=("10.0.0.1", "10.0.0.2"))
@@ -64,3 +65,10 @@ def test_endpoint_of_a_subsystem_is_filtered(tmp_path: Path) -> None:
         endpoint = MetricsEndpoint("toy", process="toyd", port=server.server_port, metric_prefixes=("toy_",))
         listener = EXPORTER["Listener"]("toyd", pid=1, host="*", port=server.server_port)
         assert EXPORTER["read_endpoint"](json.loads(json.dumps(endpoint._asdict())), listener) == ["toy_up 1"]
+
+
+def test_released_exporter_that_differs_only_in_names_needs_no_update() -> None:
+    """This holds until the exporter's behaviour changes; `_EQUIVALENT_CHECKSUMS` is obsolete from then on."""
+    released = FACTS._replace(exporter_checksum="d12cb69d82971d45968baf34965211acd55810304f3fd83f4c8e80df5f204ddf")
+    assert not list(exporter_steps(MonitoringNode("node1", scraping=released)))
+    assert list(exporter_steps(MonitoringNode("node1", scraping=released._replace(exporter_checksum="other"))))

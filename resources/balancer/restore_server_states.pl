@@ -1,9 +1,11 @@
-# Carries the servers' states over a reload. Its input: "show info;show servers state" from before. Follows talk.pl.
+# Wait for the new worker after a reload, and restore the servers' runtime states. Appended to service.pl and haproxy.pl.
+# Standard input is the old worker's reply to "show info;show servers state".
 
 $SIG{TERM} = "DEFAULT";
+# Bits of the columns srv_admin_state and srv_check_state.
 my ($FORCED_MAINT, $CONFIGURED_MAINT, $FORCED_DRAIN, $CHECK_ENABLED) = (1, 4, 8, 4);
 
-sub server_states {
+sub parse_server_states {
     my %servers;
     for (split /\n/, $_[0]) {
         my @fields = split / /;
@@ -17,7 +19,7 @@ sub server_states {
 
 my $input = join "", <STDIN>;
 my ($old_pid) = $input =~ /^Pid: (\d+)/m;
-my $before = server_states $input;
+my $before = parse_server_states $input;
 my (@commands, %marked_down);
 for my $name (sort keys %$before) {
     my $admin = $before->{$name}{admin};
@@ -33,16 +35,16 @@ for my $name (sort keys %$before) {
     $marked_down{$name} = 1;
 }
 
-# The first commands go with the question, so that the new worker has them as soon as it answers.
-my $question = join ";", "show info", splice @commands, 0, 50;
+# The first commands are sent with every poll for the new worker, so that it gets them as early as possible.
+my $first_batch = join ";", "show info", splice @commands, 0, 50;
 my $tries = 3000;
-until (talk($question) =~ /^Pid: (\d+)/m && $1 != $old_pid) {
+until (send_command($first_batch) =~ /^Pid: (\d+)/m && $1 != $old_pid) {
     exit 1 unless --$tries;
     select undef, undef, undef, 0.005;
 }
-talk_all @commands;
+send_commands @commands;
 
-my $after = server_states talk "show servers state";
+my $after = parse_server_states send_command "show servers state";
 my @corrections;
 for my $name (grep $after->{$_}, sort keys %$before) {
     my ($old, $new) = ($before->{$name}, $after->{$name});
@@ -51,4 +53,4 @@ for my $name (grep $after->{$_}, sort keys %$before) {
     next if $old->{configured_weight} != $new->{configured_weight} || $old->{weight} == $new->{weight};
     push @corrections, "set server $name weight $old->{weight}";
 }
-talk_all @corrections;
+send_commands @corrections;
