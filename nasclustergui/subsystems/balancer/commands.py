@@ -32,8 +32,19 @@ exit 1;
 CHECKSUM_DIGITS = 12
 _STATE_DIR = "/var/lib/nascluster/haproxy"  # must match haproxy_config.sh
 # Exit statuses of the scripts in resources/balancer; `rejection_error` explains all of them.
-EXIT_REFUSED = 5
+EXIT_CHANGED_SINCE_PLANNING = 3
+EXIT_WRITE_FAILED = 4
+EXIT_INVALID_CONFIG = 5
+EXIT_RELOAD_FAILED = 6
+EXIT_NOTHING_PENDING = 7
+EXIT_ALREADY_PENDING = 8
+EXIT_LOCKED = 9
+EXIT_NOT_STAGED = 10
+EXIT_NO_STATS_SOCKET = 11
+EXIT_CHANGED_WHILE_PENDING = 12
 EXIT_OTHER_FILES = 13
+EXIT_BIND_FAILED = 14
+EXIT_START_FAILED = 15
 _PROBE_SCRIPT = """\
 for (@ARGV) {
     local $SIG{ALRM} = sub { die };
@@ -87,8 +98,8 @@ def validate(raw: bytes) -> Command:
 def check_boot() -> Command:
     """Check the configuration for the next start.
 
-    The exit status is `EXIT_REFUSED` if HAProxy would not start, and `EXIT_OTHER_FILES` if it would load different
-    files.
+    The exit status is `EXIT_INVALID_CONFIG` if HAProxy would not start, and `EXIT_OTHER_FILES` if it would load
+    different files.
     """
     return Command(("perl", "-e", _socket_script("haproxy_files.pl"), "boot"), recorded=False, only_reads=True)
 
@@ -103,7 +114,7 @@ def start() -> Command:
     """Start HAProxy. If that fails, print the alerts that it logged."""
     script = (
         "systemctl reset-failed haproxy 2>/dev/null; systemctl start haproxy && exit; "
-        "journalctl -u haproxy -o cat --since=-30s | grep ALERT >&2; exit 15"
+        f"journalctl -u haproxy -o cat --since=-30s | grep ALERT >&2; exit {EXIT_START_FAILED}"
     )
     return shell(script, timeout=CHANGE_TIMEOUT)
 
@@ -195,35 +206,53 @@ def socket_hint() -> str:
 def rejection_error(node: str, command: Command, result: Result) -> CommandFailed:
     """Build the error for a rejected change. The old configuration is still in place in that case."""
     messages = {
-        3: (
+        EXIT_CHANGED_SINCE_PLANNING: (
             _("Someone else has changed haproxy.cfg in the meantime."),
             _("Review the file, then plan the change again."),
         ),
-        4: (_("The new configuration could not be written."), _("Check whether the disk is full.")),
-        5: (_("HAProxy rejected the new configuration: {reason}"), _("The old configuration is still active.")),
-        6: (
+        EXIT_WRITE_FAILED: (_("The new configuration could not be written."), _("Check whether the disk is full.")),
+        EXIT_INVALID_CONFIG: (
+            _("HAProxy rejected the new configuration: {reason}"),
+            _("The old configuration is still active."),
+        ),
+        EXIT_RELOAD_FAILED: (
             _("HAProxy did not start with the new configuration: {reason}"),
             _("The old configuration has been restored."),
         ),
-        7: (_("No configuration is pending confirmation."), _("It has already been confirmed or rolled back.")),
-        8: (_("Another configuration is pending confirmation."), _("Confirm it or roll it back first.")),
-        9: (_("Another change to HAProxy is in progress."), _("Try again when it has finished.")),
-        10: (_("The new configuration has not been checked on this node yet."), _("Plan the change again.")),
-        11: (_("The new configuration has no “stats socket”, so HAProxy could no longer be queried."), socket_hint()),
-        12: (
+        EXIT_NOTHING_PENDING: (
+            _("No configuration is pending confirmation."),
+            _("It has already been confirmed or rolled back."),
+        ),
+        EXIT_ALREADY_PENDING: (
+            _("Another configuration is pending confirmation."),
+            _("Confirm it or roll it back first."),
+        ),
+        EXIT_LOCKED: (_("Another change to HAProxy is in progress."), _("Try again when it has finished.")),
+        EXIT_NOT_STAGED: (
+            _("The new configuration has not been checked on this node yet."),
+            _("Plan the change again."),
+        ),
+        EXIT_NO_STATS_SOCKET: (
+            _("The new configuration has no “stats socket”, so HAProxy could no longer be queried."),
+            socket_hint(),
+        ),
+        EXIT_CHANGED_WHILE_PENDING: (
             _("Someone else changed haproxy.cfg while it was pending confirmation."),
             _("Confirm it, or restore an earlier version."),
         ),
         # The files that HAProxy loads ({reason}) are not those that the new configuration names in its ".file" lines.
-        13: (
+        EXIT_OTHER_FILES: (
             _("HAProxy loads different files on this node: {reason}"),
             _("The “.file” lines must name every file except the first."),
         ),
-        14: (
+        EXIT_BIND_FAILED: (
             _("HAProxy would not be able to bind its addresses with the new configuration: {reason}"),
             _("The old configuration is still active."),
         ),
-        15: (_("HAProxy did not start: {reason}"), _("Its log may show the reason: journalctl -u haproxy")),
+        EXIT_START_FAILED: (
+            _("HAProxy did not start: {reason}"),
+            _("Its log may show the reason: journalctl -u haproxy"),
+        ),
     }
     message, hint = messages.get(result.status, ("", ""))
     if "Address already in use" in result.stderr:

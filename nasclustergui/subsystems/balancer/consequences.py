@@ -49,7 +49,10 @@ def shared_port_warnings(old: bytes, new: bytes) -> Iterator[Consequence]:
     by_port: dict[int, list[Listener]] = defaultdict(list)
     ranges: list[Listener] = []
     for listener in configured_listeners(new):
-        (by_port[listener.ports.start] if len(listener.ports) == 1 else ranges).append(listener)
+        if len(listener.ports) == 1:
+            by_port[listener.ports.start].append(listener)
+        else:
+            ranges.append(listener)
     for listener in _added_listeners(old, new):
         candidates = [*ranges, *(other for port in listener.ports for other in by_port.get(port, ()))]
         if other := first_overlap(listener, (other for other in candidates if other.owner != listener.owner)):

@@ -48,7 +48,7 @@ def setting_lines(spec: BalancerSpec, is_frontend: bool, is_backend: bool) -> di
             balance = ("balance source", "hash-type consistent")
         cookie = ("cookie SERVER insert indirect nocache httponly",) if spec.sticky == "cookie" else ()
         lines |= {("balance", "hash-type"): balance, ("cookie",): cookie, **_timeout_lines(spec, is_frontend=False)}
-        lines["option redispatch",] = ("option redispatch",) if spec.redispatch else ()
+        lines[("option redispatch",)] = ("option redispatch",) if spec.redispatch else ()
     return lines
 
 
@@ -95,13 +95,15 @@ def with_option(line: ConfigLine, option: str, value: str | bool) -> ConfigLine:
 
     True adds an option without a value; False or "" removes the option.
     """
-    first = 3 if line.words[0] == "server" else 2
-    positions = [index for index, word in enumerate(line.words) if index >= first and word == option]
+    first_option_index = 3 if line.words[0] == "server" else 2  # after "server NAME ADDRESS" or "bind ADDRESS"
+    positions = [index for index, word in enumerate(line.words) if index >= first_option_index and word == option]
     if positions and value:
         return line if value is True else line.with_word(positions[0] + 1, value)
     for index in reversed(positions):
         line = line.without_words(index, 2 if option in _OPTIONS_WITH_VALUE else 1)
-    return line.with_appended(option if value is True else f"{option} {value}") if value else line
+    if not value:
+        return line
+    return line.with_appended(option if value is True else f"{option} {value}")
 
 
 def route_line(name: str, path: str) -> str:

@@ -149,28 +149,30 @@ class HaproxyConfig(TextFile):
 
     @cached_property
     def sections(self) -> tuple[ConfigSection, ...]:
-        heads = [at for at, line in enumerate(self.active_lines) if SECTION_KEYWORDS.fullmatch(line.words[0])]
+        header_indexes = [
+            index for index, line in enumerate(self.active_lines) if SECTION_KEYWORDS.fullmatch(line.words[0])
+        ]
         sections: list[ConfigSection] = []
         defaults: dict[str, ConfigSection] = {}  # by name; "" is the most recent
-        for start, end in pairwise([*heads, len(self.active_lines)]):
-            head, *body = self.active_lines[start:end]
-            name = "".join(head.words[1:2])
-            origin = head.word_after("from")
-            base = defaults.get(origin) if origin or head.words[0] != "defaults" else None
+        for start, end in pairwise([*header_indexes, len(self.active_lines)]):
+            header, *body = self.active_lines[start:end]
+            name = "".join(header.words[1:2])
+            defaults_name = header.word_after("from")
+            base = defaults.get(defaults_name) if defaults_name or header.words[0] != "defaults" else None
             name = "" if name == "from" else name
             sections.append(
                 ConfigSection(
-                    kind=head.words[0],
+                    kind=header.words[0],
                     name=name,
-                    header=head,
+                    header=header,
                     body=tuple(body),
                     defaults_section=base,
-                    has_explicit_defaults=bool(origin),
+                    has_explicit_defaults=bool(defaults_name),
                 )
             )
             if sections[-1].inheritance_depth > MAX_NESTING:
-                raise _nesting_error(head)
-            if head.words[0] == "defaults":
+                raise _nesting_error(header)
+            if header.words[0] == "defaults":
                 defaults[name] = defaults[""] = sections[-1]
         return tuple(sections)
 

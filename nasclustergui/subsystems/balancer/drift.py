@@ -122,15 +122,17 @@ def _vrrp_setting_drift(state: BalancerState) -> Iterator[Drift]:
 
     `_vip_drift` compares the addresses themselves.
     """
-    for address in state.virtual_ips:
-        first = next((router.node for router in address.routers if router.state), "")
-        for node, keywords in disagreements(state, address, first, state.keepalived_configs.get(first, b"")):
+    for vip in state.virtual_ips:
+        reference_node = next((router.node for router in vip.routers if router.state), "")
+        for node, keywords in disagreements(
+            state, vip, reference_node, state.keepalived_configs.get(reference_node, b"")
+        ):
             if others := [keyword for keyword in keywords if keyword != "virtual_ipaddress"]:
                 yield Drift(
-                    f"balancer/vrrp/{address.name}/{node}",
-                    _("Virtual IP {name}").format(name=address.name),
+                    f"balancer/vrrp/{vip.name}/{node}",
+                    _("Virtual IP {name}").format(name=vip.name),
                     node,
-                    desired_value=_("same as on {node}").format(node=first),
+                    desired_value=_("same as on {node}").format(node=reference_node),
                     file_value=_("differs in: {keywords}").format(keywords=", ".join(others)),
                     explanation=_("The nodes ignore each other's VRRP advertisements, so both claim the virtual IP."),
                 )
@@ -166,4 +168,5 @@ def _vip_drift(state: BalancerState) -> Iterator[Drift]:
 
 
 def _vip_change_planner(state: BalancerState, name: str, identity: VipIdentity) -> partial[Plan]:
-    return partial(plan_set_vip, state, replace(read_vip_spec(state, name), address=identity[0], router_id=identity[1]))
+    address, router_id = identity
+    return partial(plan_set_vip, state, replace(read_vip_spec(state, name), address=address, router_id=router_id))

@@ -38,7 +38,7 @@ def wait_until_serving(read: Callable[[Job], BalancerState], step: Step, job: Jo
             raise NasError(reason, hint=_("The other HAProxy nodes keep the old configuration."))
 
 
-def check_reached(step: Step) -> None:
+def require_reachable(step: Step) -> None:
     """Require that this workstation reaches the virtual IP; otherwise the failover test could not measure an
     outage.
     """
@@ -66,6 +66,6 @@ def measure_failover(read: Callable[[Job], BalancerState], step: Step, job: Job)
 
 
 # The preconditions that are checked just before a step runs, selected by `Step.check`.
-CHECKS = {"reached": check_reached}
+CHECKS = {"reached": require_reachable}
 # The functions that wait for the work that a step has started, selected by `Step.follow`.
 FOLLOWS = {"serves": wait_until_serving, "drill": measure_failover}

@@ -201,19 +201,23 @@ def _section_head(document: HaproxyConfig, spec: BalancerSpec) -> str:
 
     It names the `defaults` if other sections do, as HAProxy warns about mixing both styles.
     """
-    last = [*document.sections_of("defaults")][-1:]
-    named = any(section.has_explicit_defaults and section.defaults_section in last for section in document.sections)
-    return f"{'backend' if spec.path else 'listen'} {spec.name}" + (f" from {last[0].name}" if named else "")
+    last_defaults = [*document.sections_of("defaults")][-1:]
+    names_defaults = any(
+        section.has_explicit_defaults and section.defaults_section in last_defaults for section in document.sections
+    )
+    return f"{'backend' if spec.path else 'listen'} {spec.name}" + (
+        f" from {last_defaults[0].name}" if names_defaults else ""
+    )
 
 
 def _section_body(document: HaproxyConfig, spec: BalancerSpec) -> Iterable[str]:
     yield from (directives.bind_line(spec, address) for address in spec.binds)
     for lines in directives.setting_lines(spec, is_frontend=not spec.path, is_backend=True).values():
         yield from lines
-    base = [*document.sections_of("defaults")][-1:]
-    if spec.mode == "tcp" and any(line.starts_with("option httplog") for item in base for line in item.lines):
+    last_defaults = [*document.sections_of("defaults")][-1:]
+    if spec.mode == "tcp" and any(line.starts_with("option httplog") for item in last_defaults for line in item.lines):
         yield "option tcplog"
-    if not spec.check and any(map(proxies.checks_by_default, base)):
+    if not spec.check and any(map(proxies.checks_by_default, last_defaults)):
         yield "default-server no-check"
     yield from directives.check_lines(spec)
     yield from (directives.server_line(spec, item) for item in spec.servers)
@@ -269,16 +273,16 @@ class _BalancerEditor:
         self.backend = proxies.backend_section(self.draft.file, spec.name)
         self.frontends = proxies.frontend_sections(self.draft.file, self.backend)
         _reject_conditional(self.backend, *self.frontends)
-        for differs, step in (
-            (True, self._update_settings),
-            ((before.check, before.expect) != (spec.check, spec.expect), self._update_check),
-            ((before.binds, before.certificate) != (spec.binds, spec.certificate), self._update_binds),
-            ((before.frontend, before.path) != (spec.frontend, spec.path), self._update_route),
-            (before.comment != spec.comment, self._update_comment),
-            (True, self._update_servers),
-        ):
-            if differs:
-                step()
+        self._update_settings()
+        if (before.check, before.expect) != (spec.check, spec.expect):
+            self._update_check()
+        if (before.binds, before.certificate) != (spec.binds, spec.certificate):
+            self._update_binds()
+        if (before.frontend, before.path) != (spec.frontend, spec.path):
+            self._update_route()
+        if before.comment != spec.comment:
+            self._update_comment()
+        self._update_servers()
 
     def _update_settings(self) -> None:
         for section in dict.fromkeys((self.backend, *self.frontends)):  # a `listen` is both
@@ -307,14 +311,14 @@ class _BalancerEditor:
         lines = [line for line in self.backend.body if proxies.is_check_directive(line)]
         paths = [line for line in lines if old in line.words and old[:1] == new[:1] == "/"]
         if old != new and not paths:
-            return self._replace_directives(self.backend, lines, directives.check_lines(self.spec))
+            self._replace_directives(self.backend, lines, directives.check_lines(self.spec))
+            return
         for line in paths:
             self.draft.replace_line(line.line_index, line.with_word(line.words.index(old), new).text)
         if self.before.expect != self.spec.expect:
             self._replace_directives(
                 self.backend, self.backend.own_directives("http-check expect"), directives.expect_lines(self.spec)
             )
-        return None
 
     def _update_binds(self) -> None:
         """Update the binds. An address that replaces another one inherits its options."""
@@ -399,9 +403,10 @@ class _BalancerEditor:
         same ones.
         """
         if not siblings:
-            return _insert_directives(
+            _insert_directives(
                 self.draft, self.backend, _last_line_index(self.backend), directives.server_line(self.spec, server)
             )
+            return
         last_sibling = siblings[-1]
         line = line_for_new_server(server, siblings)
         cookie = server.name if "cookie" in line.words[3:] else ""
@@ -412,4 +417,5 @@ class _BalancerEditor:
         )
         if self.spec.check and not last_sibling.check:
             line = directives.with_option(line, "check", value=True)
-        return self.draft.insert_after(last_sibling.line.line_index, line.text[: line.spans[-1][1]])
+        _start, end_of_last_word = line.spans[-1]  # the sibling's comment is not copied
+        self.draft.insert_after(last_sibling.line.line_index, line.text[:end_of_last_word])

@@ -15,7 +15,7 @@ EventFields = tuple[Severity, str, str, str]  # severity, title, text, subject
 
 def changes(before: BalancerState, state: BalancerState) -> tuple[Event, ...]:
     timestamp = wall_time()
-    parts = (_server_changes, _host_changes, _address_changes)
+    parts = (_server_changes, _host_changes, _vip_changes)
     return tuple(Event(timestamp, *change) for part in parts for change in part(before, state))
 
 
@@ -55,15 +55,15 @@ def _host_changes(before: BalancerState, state: BalancerState) -> Iterator[Event
             yield Severity.WARN, title, host.rollback_message, host.node
 
 
-def _address_changes(before: BalancerState, state: BalancerState) -> Iterator[EventFields]:
-    old = {address.name: holders(address) for address in before.virtual_ips}
-    for address in state.virtual_ips:
-        holder_nodes = holders(address)
-        previous = old.get(address.name)
+def _vip_changes(before: BalancerState, state: BalancerState) -> Iterator[EventFields]:
+    old = {vip.name: holders(vip) for vip in before.virtual_ips}
+    for vip in state.virtual_ips:
+        holder_nodes = holders(vip)
+        previous = old.get(vip.name)
         if holder_nodes and previous is not None and holder_nodes != previous:
             title = ngettext(
                 "Virtual IP {ip} moved to {node}", "Virtual IP {ip} is now active on {node}", len(holder_nodes)
             )
-            title = title.format(node=", ".join(holder_nodes), ip=", ".join(address.addresses))
+            title = title.format(node=", ".join(holder_nodes), ip=", ".join(vip.addresses))
             text = _("It was on {node} before.").format(node=", ".join(previous)) if previous else ""
             yield Severity.INFO if len(holder_nodes) == 1 else Severity.CRITICAL, title, text, holder_nodes[0]

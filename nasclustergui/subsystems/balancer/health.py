@@ -30,8 +30,8 @@ def problems(state: BalancerState) -> tuple[Problem, ...]:
     """Return all problems, most severe first."""
     result = [*shared_problems(state), *following_problems(state)]
     result += [problem for balancer in state.balancers for problem in _balancer_problems(state, balancer)]
-    result += [problem for address in state.virtual_ips for problem in _holder_problems(state, address)]
-    result += [problem for address in state.virtual_ips for problem in _failover_problems(state, address)]
+    result += [problem for vip in state.virtual_ips for problem in _holder_problems(state, vip)]
+    result += [problem for vip in state.virtual_ips for problem in _failover_problems(state, vip)]
     result += [
         _unassigned_ip_problem(balancer, unassigned)
         for balancer in state.balancers
@@ -56,7 +56,7 @@ def is_down_anywhere(server: BackendServer) -> bool:
 
 
 def describe_check(check: str) -> str:
-    """Describe a failed health check: "L7STS 503" becomes "HTTP 503"."""
+    """Describe a failed health check: "L7STS 503" becomes "status 503"."""
     code, _blank, status = check.partition(" ")
     texts = {
         "L4CON": _("connection refused"),
@@ -139,9 +139,7 @@ def _unassigned_ip_problem(balancer: Balancer, unassigned: str) -> Problem:
 def _host_problems(state: BalancerState) -> Iterator[Problem]:
     """Yield the problems of HAProxy nodes. A node that cannot be read is treated as if it were down."""
     running_nodes = [host.node for host in state.hosts if host.running]
-    holders_without_haproxy = {
-        node for address in state.virtual_ips for node in _holders_without_haproxy(state, address)
-    }
+    holders_without_haproxy = {node for vip in state.virtual_ips for node in _holders_without_haproxy(state, vip)}
     for host in state.hosts:
         if host.running and not host.error:
             continue
@@ -250,17 +248,17 @@ def _configuration_problems(state: BalancerState) -> Iterator[Problem]:
         )
 
 
-def holders(address: VirtualIp) -> tuple[str, ...]:
+def holders(vip: VirtualIp) -> tuple[str, ...]:
     """Return the nodes that currently have the virtual IP; normally exactly one."""
-    return tuple(router.node for router in address.routers if router.holds_address)
+    return tuple(router.node for router in vip.routers if router.holds_address)
 
 
-def successor_without_haproxy(address: VirtualIp, node: str) -> str:
+def successor_without_haproxy(vip: VirtualIp, node: str) -> str:
     """Return the node that takes over the virtual IP when the holder's tracked checks fail; "" if it would
     not move.
     """
-    holder = next(router for router in address.routers if router.node == node)
-    backups = [router for router in address.routers if router.state == "backup" and not router.mismatched]
+    holder = next(router for router in vip.routers if router.node == node)
+    backups = [router for router in vip.routers if router.state == "backup" and not router.mismatched]
     if holder.failure_drop != FAULT:
         reduced_priority = max(holder.priority, holder.base_priority) - holder.failure_drop
         backups = [
@@ -271,19 +269,19 @@ def successor_without_haproxy(address: VirtualIp, node: str) -> str:
     return max(backups, key=lambda router: router.priority).node if backups else ""
 
 
-def _holders_without_haproxy(state: BalancerState, address: VirtualIp) -> list[str]:
+def _holders_without_haproxy(state: BalancerState, vip: VirtualIp) -> list[str]:
     """Return the nodes that hold a load-balanced virtual IP but are not running HAProxy."""
-    stopped = [host.node for host in state.responding_hosts if not host.running and host.node in holders(address)]
-    return stopped if stopped and is_balanced(state, address) else []
+    stopped = [host.node for host in state.responding_hosts if not host.running and host.node in holders(vip)]
+    return stopped if stopped and is_balanced(state, vip) else []
 
 
-def _failover_problems(state: BalancerState, address: VirtualIp) -> Iterator[Problem]:
+def _failover_problems(state: BalancerState, vip: VirtualIp) -> Iterator[Problem]:
     """Yield a problem if no HAProxy is behind the virtual IP, now or after a failure."""
-    ip = ", ".join(address.addresses)
-    holder_nodes = holders(address)
-    name = address.name
+    ip = ", ".join(vip.addresses)
+    holder_nodes = holders(vip)
+    name = vip.name
     show = Action("balancer.address", name, _("Open virtual IP"))
-    if without_haproxy := _holders_without_haproxy(state, address):
+    if without_haproxy := _holders_without_haproxy(state, vip):
         title = _("No HAProxy is running behind virtual IP {ip}").format(ip=ip)
         text = _("{node} holds the virtual IP, but HAProxy is not running there.").format(node=without_haproxy[0])
         advice = _(
@@ -301,7 +299,7 @@ def _failover_problems(state: BalancerState, address: VirtualIp) -> Iterator[Pro
             urgency=Urgency.SERVICE_OUTAGE,
             caused_by_problems=(f"balancer/host/{without_haproxy[0]}",),
         )
-    elif mismatched := [router.node for router in address.routers if router.mismatched]:
+    elif mismatched := [router.node for router in vip.routers if router.mismatched]:
         title = _("Virtual IP {ip} is configured inconsistently").format(ip=ip)
         text = _("keepalived on {nodes} uses a different router ID or different addresses.").format(
             nodes=", ".join(mismatched)
@@ -316,7 +314,7 @@ def _failover_problems(state: BalancerState, address: VirtualIp) -> Iterator[Pro
             action=show,
             subject=name,
         )
-    elif len(holder_nodes) == 1 and address.standby_nodes and not successor_without_haproxy(address, holder_nodes[0]):
+    elif len(holder_nodes) == 1 and vip.standby_nodes and not successor_without_haproxy(vip, holder_nodes[0]):
         title = _("Virtual IP {ip} does not fail over when HAProxy stops").format(ip=ip)
         text = _("If HAProxy stops on {node}, the virtual IP stays there and its clients get no response.")
         advice = _("Configure keepalived to track HAProxy with a script that has no weight.")
@@ -329,7 +327,7 @@ def _failover_problems(state: BalancerState, address: VirtualIp) -> Iterator[Pro
             action=show,
             subject=name,
         )
-        if is_balanced(state, address):
+        if is_balanced(state, vip):
             yield problem
 
 
@@ -355,17 +353,17 @@ def _unreadable_nodes(state: BalancerState) -> tuple[str, ...]:
     return tuple(dict.fromkeys((*state.vrrp_errors, *(host.node for host in state.hosts if host.error))))
 
 
-def _missing_router_nodes(state: BalancerState, address: VirtualIp) -> tuple[str, ...]:
+def _missing_router_nodes(state: BalancerState, vip: VirtualIp) -> tuple[str, ...]:
     """Return the nodes that may be configured for the virtual IP but neither hold it nor stand by."""
-    inactive = [router.node for router in address.routers if not router.holds_address and router.state != "backup"]
+    inactive = [router.node for router in vip.routers if not router.holds_address and router.state != "backup"]
     return tuple(dict.fromkeys((*_unreadable_nodes(state), *inactive)))
 
 
-def _holder_problems(state: BalancerState, address: VirtualIp) -> Iterator[Problem]:
-    holder_nodes = holders(address)
-    ip = ", ".join(address.addresses)
+def _holder_problems(state: BalancerState, vip: VirtualIp) -> Iterator[Problem]:
+    holder_nodes = holders(vip)
+    ip = ", ".join(vip.addresses)
     start = _("Start keepalived on the other nodes of this virtual IP.")
-    if len(holder_nodes) == 1 and any(router.state == "backup" for router in address.routers):
+    if len(holder_nodes) == 1 and any(router.state == "backup" for router in vip.routers):
         return
     title = _("No node holds virtual IP {ip}")
     text = _("Clients that use it get no response.")
@@ -384,17 +382,17 @@ def _holder_problems(state: BalancerState, address: VirtualIp) -> Iterator[Probl
         title = _("It is unknown whether a node holds virtual IP {ip}")
         text = _("None of the nodes that could be read has it. Not read: {nodes}.").format(nodes=", ".join(unreadable))
         advice = _("Check keepalived on {node}.").format(node=", ".join(unreadable))
-    show = Action("balancer.address", address.name, _("Open virtual IP"))
+    show = Action("balancer.address", vip.name, _("Open virtual IP"))
     severity = WARN if len(holder_nodes) == 1 else CRITICAL
     title = title.format(ip=ip, nodes=", ".join(holder_nodes))
     yield Problem(
-        key=f"balancer/address/{address.name}",
+        key=f"balancer/address/{vip.name}",
         severity=severity,
         title=title,
         text=text,
         todo=(advice,),
         action=show,
-        subject=address.name,
+        subject=vip.name,
         urgency=Urgency.CAUSES_OTHER_PROBLEMS,
-        caused_by_nodes=_missing_router_nodes(state, address) if len(holder_nodes) <= 1 else (),
+        caused_by_nodes=_missing_router_nodes(state, vip) if len(holder_nodes) <= 1 else (),
     )

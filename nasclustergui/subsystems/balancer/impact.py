@@ -17,8 +17,8 @@ def impact(state: BalancerState, scenario: FailureScenario) -> Iterator[Effect]:
     for node, reason in state.vrrp_errors.items():
         if node in scenario.nodes:
             yield Effect(Harm.UNKNOWN, _("The virtual IPs of {node} are unknown").format(node=node), reason)
-    for address in state.virtual_ips:
-        yield from _vip_effects(state, address, scenario)
+    for vip in state.virtual_ips:
+        yield from _vip_effects(state, vip, scenario)
     still_served: list[str] = []
     for balancer in state.balancers:
         if effect := _balancer_effect(state, balancer, scenario):
@@ -108,19 +108,19 @@ def _host_effects(state: BalancerState, scenario: FailureScenario) -> Iterator[E
         )
 
 
-def _vip_effects(state: BalancerState, address: VirtualIp, scenario: FailureScenario) -> Iterator[Effect]:
-    if not any(router.node in scenario.nodes for router in address.routers):
+def _vip_effects(state: BalancerState, vip: VirtualIp, scenario: FailureScenario) -> Iterator[Effect]:
+    if not any(router.node in scenario.nodes for router in vip.routers):
         return
-    ip = ", ".join(address.addresses)
-    remaining_holders = set(holders(address)) - scenario.offline_nodes
-    priorities = {router.node: router.priority for router in address.routers}
+    ip = ", ".join(vip.addresses)
+    remaining_holders = set(holders(vip)) - scenario.offline_nodes
+    priorities = {router.node: router.priority for router in vip.routers}
     standby = sorted(
-        (node for node in address.standby_nodes if node not in scenario.offline_nodes),
+        (node for node in vip.standby_nodes if node not in scenario.offline_nodes),
         key=lambda node: -priorities[node],
     )
-    if any(router.mismatched and router.holds_address for router in address.routers):
+    if any(router.mismatched and router.holds_address for router in vip.routers):
         yield Effect(Harm.UNKNOWN, _("Virtual IP {ip} is configured inconsistently").format(ip=ip))
-    elif not remaining_holders and standby and not state.runs_on(standby[0]) and is_balanced(state, address):
+    elif not remaining_holders and standby and not state.runs_on(standby[0]) and is_balanced(state, vip):
         title = _("{node} would take over virtual IP {ip}, but is not running HAProxy").format(node=standby[0], ip=ip)
         advice = _("Start HAProxy on {node} first.").format(node=standby[0])
         yield Effect(Harm.OUTAGE, title, _("Clients that use it would get no response."), advice)
@@ -146,11 +146,11 @@ def _vip_effects(state: BalancerState, address: VirtualIp, scenario: FailureScen
 def critical_node_sets(state: BalancerState, losses: int) -> Iterator[frozenset[str]]:
     """Yield the sets of at most `losses` nodes whose joint failure causes an outage."""
     groups = {frozenset(host.node for host in state.hosts if host.running and not host.error)}
-    for address in state.virtual_ips:
-        candidates = frozenset((*holders(address), *address.standby_nodes))
-        if is_balanced(state, address):
-            candidates = frozenset(node for node in candidates if node in holders(address) or state.runs_on(node))
-        groups |= {candidates} if candidates else {frozenset({router.node}) for router in address.routers}
+    for vip in state.virtual_ips:
+        candidates = frozenset((*holders(vip), *vip.standby_nodes))
+        if is_balanced(state, vip):
+            candidates = frozenset(node for node in candidates if node in holders(vip) or state.runs_on(node))
+        groups |= {candidates} if candidates else {frozenset({router.node}) for router in vip.routers}
     for balancer in (balancer for balancer in state.balancers if balancer.is_loaded):
         servers_by_host = serving_by_host(state, balancer).values()
         groups |= {

@@ -100,9 +100,9 @@ def _leave_blockers(state: BalancerState, node: str) -> Iterator[Problem]:
         if balancer.servers and all(server.node == node for server in balancer.servers):
             title = _("{node} is the only server of load balancer {name}").format(node=node, name=balancer.name)
             yield _blocker(title, _("Add another server first, or delete the load balancer."))
-    for address in state.virtual_ips:
-        if any(router.node == node for router in address.routers):
-            title = _("{node} is assigned to virtual IP {ip}").format(node=node, ip=", ".join(address.addresses))
+    for vip in state.virtual_ips:
+        if any(router.node == node for router in vip.routers):
+            title = _("{node} is assigned to virtual IP {ip}").format(node=node, ip=", ".join(vip.addresses))
             yield _blocker(title, _("Assign other nodes to that virtual IP first."))
     if reason := state.vrrp_errors.get(node):
         yield _blocker(_("The virtual IPs of {node} are unknown").format(node=node), reason)

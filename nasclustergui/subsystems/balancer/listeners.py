@@ -125,9 +125,9 @@ def first_overlap(listener: Listener, others: Iterable[Listener]) -> Listener | 
     return next((other for other in others if listener.overlaps(other)), None)
 
 
-def is_balanced(state: BalancerState, address: VirtualIp) -> bool:
+def is_balanced(state: BalancerState, vip: VirtualIp) -> bool:
     """Return whether HAProxy is configured to accept clients on the virtual IP."""
     binds = {bind for balancer in state.balancers for bind in balancer.binds}
     binds |= {bind for frontend in state.frontends for bind in frontend.binds}
-    ips = [canonical_ip(ip) for ip in address.ips]
+    ips = [canonical_ip(ip) for ip in vip.ips]
     return any(listener and listener.covers(ip) for listener in map(parse_listener, binds) for ip in ips)

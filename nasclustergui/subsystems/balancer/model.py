@@ -421,6 +421,7 @@ class BalancerState:
             for ip in addresses
         }
         all_known = bool(assigned) and self.interface_addresses.keys() >= {host.node for host in self.hosts}
+        # Explicit IPv4 addresses, except for wildcard and loopback ones.
         ips = dict.fromkeys(re.findall(r"(?<![^\s])(?!0|127\.)[\d.]+(?=:)", " ".join(binds)))
         return tuple(ip for ip in ips if all_known and ip not in assigned)
 

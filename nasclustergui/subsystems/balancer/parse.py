@@ -133,7 +133,11 @@ def _parse_frontend_stats(stat: str) -> tuple[Frontend, ...]:
     for row in csv.DictReader([head, *(line for line in lines if ",FRONTEND," in line)]):
         numbers = {name: int(row.get(column) or 0) for name, column in _FRONTEND_COLUMNS.items()}
         numbers["requests"] = int(row.get("req_tot" if row.get("mode") == "http" else "stot") or 0)
-        result.append(Frontend(row.get("pxname") or "", (), row.get("mode") or "", row.get("status") or "", **numbers))
+        result.append(
+            Frontend(
+                row.get("pxname") or "", binds=(), mode=row.get("mode") or "", status=row.get("status") or "", **numbers
+            )
+        )
     return tuple(result)
 
 
@@ -187,13 +191,13 @@ def _parse_host(node: str, text: bytes, sections: Mapping[str, str], info: str, 
     load = (int(facts.get(name, 0)) for name in ("CurrConns", "Maxconn", "ConnRate", "Idle_pct"))
     return HaproxyNode(
         node,
-        version[0] if version else "",
-        bool(facts),
-        float(facts["Uptime_sec"]) if "Uptime_sec" in facts else None,
+        version=version[0] if version else "",
+        running=bool(facts),
+        uptime=float(facts["Uptime_sec"]) if "Uptime_sec" in facts else None,
         text=text,
         stale=0 < float(facts.get("Start_time_sec", 0)) < float(sections.get("written", 0)),
         pending_config=_parse_pending(sections.get("trial", "")),
-        rollback_message=_rollback_reason(*sections.get("reverted", "").strip().partition("\n")),
+        rollback_message=_rollback_reason(sections.get("reverted", "")),
         load=HaproxyLoad(session_rate, *load) if facts else None,
         files=tuple(sections.get("paths", "").splitlines()),
         variables=dict(line.split("=", 1) for line in sections.get("variables", "").splitlines() if "=" in line),
@@ -223,7 +227,9 @@ def _parse_pending(text: str) -> PendingConfig | None:
     return PendingConfig(title, float(since), float(expires_at))
 
 
-def _rollback_reason(reason: str, _end: str, title: str) -> str:
+def _rollback_reason(report: str) -> str:
+    """Describe the two lines that the watchdog in haproxy_config.sh writes: its reason, and the change's title."""
+    reason, _newline, title = report.strip().partition("\n")
     kind, _blank, names = reason.partition(" ")
     text = {
         "late": _("“{title}” was rolled back: it was not confirmed in time."),

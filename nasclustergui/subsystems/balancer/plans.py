@@ -85,8 +85,8 @@ def plan_config(state: BalancerState, new_config: bytes, title: str, cluster: st
         *consequences.smb_warnings(old, new_config),
         *effects,
     )
-    risk = Risk.CAUTION if any(line.severity >= WARN for line in effects) else Risk.SAFE
-    notes = sorted((*effects, *_config_consequences(state, new_config)), key=lambda line: -line.severity)
+    risk = Risk.CAUTION if any(note.severity >= WARN for note in effects) else Risk.SAFE
+    notes = sorted((*effects, *_config_consequences(state, new_config)), key=lambda note: -note.severity)
     undo = _("Use “Roll back now” while it is pending confirmation; after that, restore the previous version.")
     steps = config_steps(state, new_config, title, risk)
     return Plan(
@@ -305,13 +305,18 @@ def plan_add_node(state: BalancerState, balancer: str, name: str, profile: Profi
 
 @replannable
 def plan_remove_server(state: BalancerState, balancer: str, server: str, cluster: str) -> Plan:
-    target = require_server(state, balancer, server)
-    if target[1].is_discovered and state.follow_settings(balancer):
+    parent, current = require_server(state, balancer, server)
+    if current.is_discovered and state.follow_settings(balancer):
         raise InvalidInput(_("This server is an instance of a service. Deregister that instance instead."))
     new = edits.remove_server(common_config(state), balancer, server)
     title = _("Remove {server} from {balancer}").format(server=server, balancer=balancer)
     return plan_config(
-        state, new, title, cluster, *last_server_warnings([target]), *_open_connections_note(target[1].sessions)
+        state,
+        new,
+        title,
+        cluster,
+        *last_server_warnings([(parent, current)]),
+        *_open_connections_note(current.sessions),
     )
 
 
@@ -372,8 +377,9 @@ def _end_pending_plan(state: BalancerState, cluster: str, title: str, steps: tup
 def plan_server_state(state: BalancerState, balancer: str, server: str, admin_state_name: str, cluster: str) -> Plan:
     """Plan setting a server to ready, drain or maint. The target is given as the value of an `AdminState`."""
     target_state = AdminState(admin_state_name)
-    servers = [require_server(state, balancer, server)]
-    if servers[0][1].status is ServerStatus.NOT_LOADED and any(host.running for host in state.usable_hosts):
+    parent, current = require_server(state, balancer, server)
+    servers = [(parent, current)]
+    if current.status is ServerStatus.NOT_LOADED and any(host.running for host in state.usable_hosts):
         raise InvalidInput(_("The running HAProxy has not loaded this server."), field="server")
     title = {
         AdminState.DRAIN: _("Drain {server} in {balancer}"),

@@ -21,6 +21,7 @@ _FILE_SERVICE_TIMEOUTS = (("connect", "5s"), ("client", "12h"), ("server", "12h"
 _WEB = BalancerSpec(
     "web-ui", balance="leastconn", check="/health", expect="200-399", sticky="cookie", timeouts=_HTTP_TIMEOUTS
 )
+# Kind → the service's port and the settings.
 PRESETS = {
     "web": (8080, _WEB),
     "api": (8080, replace(_WEB, name="api", path="/api", frontend="web-ui", sticky="", timeouts=(("server", "1m"),))),
@@ -46,12 +47,12 @@ def preset(
     spec = replace(spec, servers=servers, redispatch=True)
     if spec.path:
         return spec, _limitations(kind)
-    free = _free_port(state, address, port) if state else port
+    free_port = _free_port(state, address, port) if state else port
     notes = _limitations(kind)
-    if free != port:
+    if free_port != port:
         text = _("Port {port} is in use on an HAProxy node, so port {free} is proposed for clients.")
-        notes = (text.format(port=port, free=free), *notes)
-    return replace(spec, binds=(join_host_port(address, free),)), notes
+        notes = (text.format(port=port, free=free_port), *notes)
+    return replace(spec, binds=(join_host_port(address, free_port),)), notes
 
 
 def _free_port(state: BalancerState, address: str, preferred: int) -> int:
@@ -70,7 +71,7 @@ def _free_port(state: BalancerState, address: str, preferred: int) -> int:
 
 def free_router_id(state: BalancerState) -> int:
     """Return an unused virtual router ID, starting at 51 like keepalived's own examples."""
-    used_ids = {address.router_id for address in state.virtual_ips}
+    used_ids = {vip.router_id for vip in state.virtual_ips}
     return next((n for n in (*range(51, 256), *range(1, 51)) if n not in used_ids), 51)
 
 

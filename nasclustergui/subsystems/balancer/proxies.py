@@ -76,7 +76,7 @@ def _build_balancer(section: ConfigSection, incoming: Sequence[BackendRoute]) ->
     return Balancer(
         name=section.name,
         frontend=frontends[0].name if frontends else "",
-        binds=tuple(bind for front in frontends for bind in front.binds),
+        binds=tuple(bind for frontend in frontends for bind in frontend.binds),
         path=incoming[0].path if incoming and all(route.path for route in incoming) else "",
         mode=section.setting("mode") or "tcp",
         balance=section.setting("balance"),
@@ -169,19 +169,21 @@ def routes(document: HaproxyConfig) -> tuple[BackendRoute, ...]:
     """Return all rules that route from a `frontend` or `listen` to a backend, in the order in which HAProxy
     tries them.
     """
-    return tuple(route for front in document.sections_of("frontend", "listen") for route in _frontend_routes(front))
+    return tuple(
+        route for frontend in document.sections_of("frontend", "listen") for route in _frontend_routes(frontend)
+    )
 
 
-def _frontend_routes(front: ConfigSection) -> Iterator[BackendRoute]:
+def _frontend_routes(frontend: ConfigSection) -> Iterator[BackendRoute]:
     acl_paths: dict[str, list[str]] = defaultdict(list)  # ACL → the paths that it tests
-    for line in front.own_directives("acl"):
+    for line in frontend.own_directives("acl"):
         acl_paths["".join(line.words[1:2])] += _tested_paths(line.words[2:])
-    for line in front.own_directives("use_backend"):
+    for line in frontend.own_directives("use_backend"):
         if len(line.words) > 1:
-            yield BackendRoute(front, line.words[1], line, _required_prefix(line.words[2:], acl_paths))
-    if default := front.setting("default_backend"):
+            yield BackendRoute(frontend, line.words[1], line, _required_prefix(line.words[2:], acl_paths))
+    if default := frontend.setting("default_backend"):
         yield BackendRoute(
-            front, default.split()[0], next(reversed(front.own_directives("default_backend")), None), default=True
+            frontend, default.split()[0], next(reversed(frontend.own_directives("default_backend")), None), default=True
         )
 
 
@@ -225,7 +227,7 @@ def read_spec(raw: bytes, name: str) -> BalancerSpec:
     return BalancerSpec(
         name=name,
         mode=backend.setting("mode") or "tcp",
-        binds=tuple(bind for front in frontends for bind in front.binds),
+        binds=tuple(bind for frontend in frontends for bind in frontend.binds),
         servers=tuple(
             ServerSpec(server.name, server.address, server.weight, server.backup)
             for server in configured_servers(backend)

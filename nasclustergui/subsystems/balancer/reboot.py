@@ -11,6 +11,7 @@ from nasclustergui.core.impact import Effect, FailureScenario, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.balancer import commands, nonlocal_bind, vrrp_nodes
+from nasclustergui.subsystems.balancer.health import is_down_anywhere
 from nasclustergui.subsystems.balancer.impact import impact, serving_by_host
 from nasclustergui.subsystems.balancer.manager import BalancerManager
 from nasclustergui.subsystems.balancer.model import BalancerState, HaproxyNode, ServerStatus, VirtualIp
@@ -67,7 +68,7 @@ def _haproxy_at_boot(state: BalancerState, host: HaproxyNode, cluster: Cluster, 
     if not host.running:
         return
     result = cluster.nodes[host.node].run(commands.check_boot(), job)
-    if result.status == commands.EXIT_REFUSED:
+    if result.status == commands.EXIT_INVALID_CONFIG:
         title = _("HAProxy would not start on {node} after the reboot").format(node=host.node)
         text = _("It rejects the configuration on disk: {reason}").format(reason=commands.first_alert(result.stderr))
         yield _bad_configuration(state, host, cluster, title, text=text)
@@ -126,16 +127,12 @@ def _binds_at_boot(state: BalancerState, host: HaproxyNode, cluster: Cluster, jo
 
 
 def _keepalived_at_boot(state: BalancerState, node: str, cluster: Cluster, job: Job) -> Iterator[Effect]:
-    running = [
-        address
-        for address in state.virtual_ips
-        if any(router.node == node and router.state for router in address.routers)
-    ]
+    running = [vip for vip in state.virtual_ips if any(router.node == node and router.state for router in vip.routers)]
     if not running:
         return
     result = cluster.nodes[node].run(vrrp_nodes.check_boot(), job)
     advice = _("Correct the configuration first.")
-    if result.status == commands.EXIT_REFUSED:
+    if result.status == commands.EXIT_INVALID_CONFIG:
         title = _("keepalived would not start properly on {node} after the reboot").format(node=node)
         text = _("It rejects the configuration on disk: {reason}").format(
             reason=result.stderr.strip().partition("\n")[0]
@@ -145,7 +142,7 @@ def _keepalived_at_boot(state: BalancerState, node: str, cluster: Cluster, job: 
         yield _unknown_effect("keepalived", node, result)
     else:
         at_boot = {(ip, instance.router_id) for instance in vrrp_nodes.parse_boot(result.stdout) for ip in instance.ips}
-        if missing := [ip for address in running for ip in address.ips if (ip, address.router_id) not in at_boot]:
+        if missing := [ip for vip in running for ip in vip.ips if (ip, vip.router_id) not in at_boot]:
             title = _("{node} would not be a standby for {ip} after the reboot").format(
                 node=node, ip=summarize_names(missing)
             )
@@ -154,16 +151,16 @@ def _keepalived_at_boot(state: BalancerState, node: str, cluster: Cluster, job: 
             )
         config_id, _newline, written = result.stdout.partition("\n")
         on_disk = with_config_id(written.encode("utf-8", "surrogateescape"), config_id)
-        for address in running:
-            yield from _dual_master_effects(state, address, node, on_disk)
+        for vip in running:
+            yield from _dual_master_effects(state, vip, node, on_disk)
 
 
-def _dual_master_effects(state: BalancerState, address: VirtualIp, node: str, on_disk: bytes) -> Iterator[Effect]:
-    for other, keywords in disagreements(state, address, node, on_disk):
+def _dual_master_effects(state: BalancerState, vip: VirtualIp, node: str, on_disk: bytes) -> Iterator[Effect]:
+    for other, keywords in disagreements(state, vip, node, on_disk):
         title = _("{node} and {other} could both claim {ip} after the reboot")
         text = _("Their keepalived files differ in: {keywords}.").format(keywords=", ".join(keywords))
         advice = _("Use the same settings on all nodes, then reload keepalived.")
-        yield Effect(Harm.OUTAGE, title.format(node=node, other=other, ip=summarize_names(address.ips)), text, advice)
+        yield Effect(Harm.OUTAGE, title.format(node=node, other=other, ip=summarize_names(vip.ips)), text, advice)
 
 
 def _unknown_effect(service: str, node: str, result: Result) -> Effect:
@@ -193,10 +190,10 @@ def _available_vips(state: BalancerState, node: str, *, configured: bool = False
     configured for.
     """
     return {
-        ", ".join(address.ips)
-        for address in state.virtual_ips
-        for router in address.routers
-        if router.node == node and (configured or router.holds_address or node in address.standby_nodes)
+        ", ".join(vip.ips)
+        for vip in state.virtual_ips
+        for router in vip.routers
+        if router.node == node and (configured or router.holds_address or node in vip.standby_nodes)
     }
 
 
@@ -206,5 +203,5 @@ def _down_servers(state: BalancerState, node: str) -> set[str]:
         f"{balancer.name}/{server.name}"
         for balancer in state.balancers
         for server in balancer.servers
-        if server.node == node and ServerStatus.DOWN in (server.status, *server.differing_statuses.values())
+        if server.node == node and is_down_anywhere(server)
     }

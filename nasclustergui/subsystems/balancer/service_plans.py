@@ -31,7 +31,7 @@ def plan_start(state: BalancerState, node: str, cluster: str) -> Plan:
         node,
         commands.start(),
         DRIVER,
-        risk=Risk.CAUTION if any(line.severity >= Severity.WARN for line in consequences) else Risk.SAFE,
+        risk=Risk.CAUTION if any(consequence.severity >= Severity.WARN for consequence in consequences) else Risk.SAFE,
         postconditions=(haproxy_runs(node, running=True),),
     )
     return Plan(
@@ -60,10 +60,10 @@ def _start_consequences(state: BalancerState, host: HaproxyNode) -> Iterator[Con
             title,
             _("A newly started HAProxy does not know which servers are drained or in maintenance."),
         )
-    for address in state.virtual_ips:
-        preferred = max(address.routers, key=lambda router: router.base_priority, default=None)
+    for vip in state.virtual_ips:
+        preferred = max(vip.routers, key=lambda router: router.base_priority, default=None)
         if preferred and preferred.node == host.node and preferred.state == "backup" and not preferred.nopreempt:
-            title = _("{node} takes over virtual IP {ip}").format(node=host.node, ip=", ".join(address.addresses))
+            title = _("{node} takes over virtual IP {ip}").format(node=host.node, ip=", ".join(vip.addresses))
             yield Consequence(Severity.WARN, title, _("Open connections are dropped once."))
     yield Consequence(Severity.INFO, _("{node} accepts clients again").format(node=host.node))
 
@@ -89,7 +89,7 @@ def plan_stop(state: BalancerState, node: str, cluster: str) -> Plan:
         postconditions=(haproxy_runs(node, running=False),),
         undo_postconditions=(haproxy_runs(node, running=True),),
     )
-    consequences = tuple(sorted(_stop_consequences(state, node), key=lambda line: -line.severity))
+    consequences = tuple(sorted(_stop_consequences(state, node), key=lambda consequence: -consequence.severity))
     undo = _("Start it again. It also starts at the next boot if its systemd unit is enabled.")
     return Plan(title, cluster, (step,), consequences, undo=undo, touches=TOUCHES, seconds=2.0, icon="circle-stop")
 
@@ -101,11 +101,11 @@ def _stop_consequences(state: BalancerState, node: str) -> Iterator[Consequence]
         )
     if reason := state.vrrp_errors.get(node):
         yield Consequence(Severity.WARN, _("The virtual IPs of {node} are unknown").format(node=node), reason)
-    for address in state.virtual_ips:
-        if node not in holders(address) or not is_balanced(state, address):
+    for vip in state.virtual_ips:
+        if node not in holders(vip) or not is_balanced(state, vip):
             continue
-        ip = ", ".join(address.addresses)
-        successor = successor_without_haproxy(address, node)
+        ip = ", ".join(vip.addresses)
+        successor = successor_without_haproxy(vip, node)
         if successor and state.runs_on(successor):
             title = _("{node} takes over virtual IP {ip}").format(node=successor, ip=ip)
             yield Consequence(Severity.WARN, title, _("Until then, its clients get no response."))

@@ -76,11 +76,11 @@ class BalancerSubsystem(Subsystem[BalancerState, "BalancerManager"]):
             for server in balancer.servers
             if server.node
         )
-        for address in state.virtual_ips:
-            for node in health.holders(address):
-                ip = ", ".join(address.addresses)
+        for vip in state.virtual_ips:
+            for node in health.holders(vip):
+                ip = ", ".join(vip.addresses)
                 row = ("ok", _("Active here"), "")
-                yield NodeComponent(node, name=ip, icon="globe", key=f"vip/{address.name}", row=row, virtual_ip=True)
+                yield NodeComponent(node, name=ip, icon="globe", key=f"vip/{vip.name}", row=row, virtual_ip=True)
 
     def charts(self) -> Mapping[str, tuple[Chart, ...]]:
         def errors(state: BalancerState) -> dict[str, float]:
@@ -120,9 +120,9 @@ class BalancerSubsystem(Subsystem[BalancerState, "BalancerManager"]):
         )
         unit = _("of {total} healthy")
         worst = next(iter(health.problems(state)), None)
-        footer, tone = (worst.title, worst.severity.name.lower()) if worst else (_idle_servers_text(state), "ok")
+        footer, tile_state = (worst.title, worst.severity.name.lower()) if worst else (_idle_servers_text(state), "ok")
         tile = tile._replace(value=str(healthy), unit=unit.format(total=len(state.balancers)), footer=footer)
-        return (tile._replace(state="stale" if error else tone),)
+        return (tile._replace(state="stale" if error else tile_state),)
 
     def health_summary(self, state: BalancerState) -> str:
         text = ngettext("{n} load balancer online", "{n} load balancers online", len(state.balancers))

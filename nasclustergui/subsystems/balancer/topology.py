@@ -22,8 +22,8 @@ from nasclustergui.subsystems.balancer.model import (
 
 def topology_rows(state: BalancerState, scenario: FailureScenario) -> Iterator[TopologyRow]:
     """Yield the rows in the order in which a client's request passes them."""
-    for address in state.virtual_ips:
-        yield _virtual_ip_row(state, address, scenario)
+    for vip in state.virtual_ips:
+        yield _virtual_ip_row(state, vip, scenario)
     remaining = [host for host in state.hosts if host.node not in scenario.offline_nodes]
     if state.hosts:
         yield _haproxy_row(state, running=sum(state.runs_on(host.node) for host in remaining))
@@ -33,45 +33,43 @@ def topology_rows(state: BalancerState, scenario: FailureScenario) -> Iterator[T
         yield row if state.responding_hosts else row.as_stale()
 
 
-def _virtual_ip_row(state: BalancerState, address: VirtualIp, scenario: FailureScenario) -> TopologyRow:
-    masters = [node for node in holders(address) if node not in scenario.offline_nodes]
-    priorities = {router.node: router.priority for router in address.routers}
-    standby = [node for node in address.standby_nodes if node not in scenario.offline_nodes]
+def _virtual_ip_row(state: BalancerState, vip: VirtualIp, scenario: FailureScenario) -> TopologyRow:
+    masters = [node for node in holders(vip) if node not in scenario.offline_nodes]
+    priorities = {router.node: router.priority for router in vip.routers}
+    standby = [node for node in vip.standby_nodes if node not in scenario.offline_nodes]
     successor = ""
-    if holders(address) and not masters and standby:
+    if holders(vip) and not masters and standby:
         successor = max(standby, key=lambda node: priorities[node])
         masters = [successor]
         standby.remove(successor)
-    row_state, status_text = _virtual_ip_status(state, address, masters, has_standby=bool(standby))
+    row_state, status_text = _virtual_ip_status(state, vip, masters, has_standby=bool(standby))
     return TopologyRow(
-        key=f"balancer/vip/{address.name}",
+        key=f"balancer/vip/{vip.name}",
         layer=Layer.CLIENT_ACCESS,
-        name=", ".join(address.ips) or address.name,
-        members=tuple(_router_member(state, router, successor) for router in address.routers),
+        name=", ".join(vip.ips) or vip.name,
+        members=tuple(_router_member(state, router, successor) for router in vip.routers),
         kind=_("virtual IP"),
         icon="globe",
         state=row_state,
         status_text=status_text,
-        action=f"balancer.open-vip:{next(iter(address.ips), address.name)}",
+        action=f"balancer.open-vip:{next(iter(vip.ips), vip.name)}",
     )
 
 
 def _virtual_ip_status(
-    state: BalancerState, address: VirtualIp, masters: list[str], *, has_standby: bool
+    state: BalancerState, vip: VirtualIp, masters: list[str], *, has_standby: bool
 ) -> tuple[str, str]:
     if len(masters) > 1:
         return "critical", _("Several masters")
     if not masters:
         is_incomplete = state.vrrp_errors or len(state.responding_hosts) < len(state.hosts)
-        return (
-            ("unknown", _("Master unknown")) if is_incomplete and not holders(address) else ("critical", _("No master"))
-        )
+        return ("unknown", _("Master unknown")) if is_incomplete and not holders(vip) else ("critical", _("No master"))
     host = state.host(masters[0])
-    if host is not None and not host.error and not host.running and is_balanced(state, address):
+    if host is not None and not host.error and not host.running and is_balanced(state, vip):
         return "critical", _("HAProxy down")
-    if not has_standby and len(address.routers) > 1:
+    if not has_standby and len(vip.routers) > 1:
         return "warn", _("No backup node")
-    return ("ok", "") if masters[0] in holders(address) else ("warn", _("Fails over"))
+    return ("ok", "") if masters[0] in holders(vip) else ("warn", _("Fails over"))
 
 
 def _router_member(state: BalancerState, router: VrrpRouter, successor: str) -> TopologyMember:

@@ -346,5 +346,6 @@ def _append_lines(draft: LineEdits[TextFile], block: KeepalivedBlock, *new: str)
 def _delete_lines(draft: LineEdits[TextFile], block: KeepalivedBlock) -> None:
     """Delete the lines of an option or block, and one of the two blank lines around it."""
     between_blank_lines = draft.text(block.first_line - 1).isspace() and not draft.text(block.last_line + 1).strip()
-    for index in range(block.first_line - between_blank_lines, block.last_line + 1):
+    first_line = block.first_line - 1 if between_blank_lines else block.first_line
+    for index in range(first_line, block.last_line + 1):
         draft.replace_line(index)

@@ -16,14 +16,14 @@ from nasclustergui.subsystems.balancer.model import BalancerState, VirtualIp
 _PASSWORD_LENGTH = 8  # keepalived ignores the rest
 
 
-def disagreements(state: BalancerState, address: VirtualIp, node: str, text: bytes) -> Iterator[tuple[str, list[str]]]:
+def disagreements(state: BalancerState, vip: VirtualIp, node: str, text: bytes) -> Iterator[tuple[str, list[str]]]:
     """Yield each other running router whose file disagrees with `text`, with the differing keywords but never their
     values. `text` is the keepalived.conf of `node`.
     """
-    own_settings = _shared_settings(text, address)
-    for router in address.routers:
+    own_settings = _shared_settings(text, vip)
+    for router in vip.routers:
         if own_settings and router.node != node and router.state:
-            peer_settings = _shared_settings(state.keepalived_configs.get(router.node, b""), address)
+            peer_settings = _shared_settings(state.keepalived_configs.get(router.node, b""), vip)
             if keywords := [
                 keyword
                 for keyword in own_settings
@@ -32,12 +32,12 @@ def disagreements(state: BalancerState, address: VirtualIp, node: str, text: byt
                 yield router.node, keywords
 
 
-def _shared_settings(text: bytes, address: VirtualIp) -> dict[str, object]:
+def _shared_settings(text: bytes, vip: VirtualIp) -> dict[str, object]:
     """Return the shared settings by keyword; empty if the file has no instance for the virtual IP."""
     with suppress(InvalidInput):
         for instance in vrrp.instances(text):
             block = vrrp.instance_block(text, instance.name)
-            if block and instance.router_id == address.router_id and set(instance.ips) & set(address.ips):
+            if block and instance.router_id == vip.router_id and set(instance.ips) & set(vip.ips):
                 return _settings_of(block, vrrp.parse(text).child("global_defs"))
     return {}
 

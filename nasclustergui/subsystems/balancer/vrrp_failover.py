@@ -15,7 +15,7 @@ from nasclustergui.core.units import duration
 from nasclustergui.subsystems.balancer import vrrp
 from nasclustergui.subsystems.balancer.health import holders
 from nasclustergui.subsystems.balancer.model import BalancerState, VirtualIp
-from nasclustergui.subsystems.balancer.vrrp_plans import TOUCHES, require_vip, runs_haproxy, strip_prefix_length
+from nasclustergui.subsystems.balancer.vrrp_plans import TOUCHES, require_vip, strip_prefix_length
 
 # requests are also measured for this long before and after the failure
 LEAD_SECONDS = 2
@@ -45,7 +45,7 @@ def plan_failover_test(state: BalancerState, name: str, cluster: str) -> Plan:
     node = holder_nodes[0]
     moving_vips = [vip for vip in state.virtual_ips if holder_nodes[0] in holders(vip)]
     if without_standby := [
-        vip.name for vip in moving_vips if not any(runs_haproxy(state, other) for other in vip.standby_nodes)
+        vip.name for vip in moving_vips if not any(state.runs_on(other) for other in vip.standby_nodes)
     ]:
         hint = _("Check whether keepalived and HAProxy are running on the other nodes.")
         raise InvalidInput(_("No other node is ready to take over {name}.").format(name=without_standby[0]), hint=hint)
@@ -108,14 +108,12 @@ def plan_failover_test(state: BalancerState, name: str, cluster: str) -> Plan:
 
 
 def _test_consequences(node: str, ips: str, target: str, is_nopreempt: bool) -> Iterator[Consequence]:
-    text = _(
-        "Another node then takes over. Open connections are dropped, and again when {node} reclaims the virtual IP."
-    )
-    text = (
-        _("Another node then takes over and keeps the virtual IP (nopreempt). Open connections are dropped.")
-        if is_nopreempt
-        else text
-    )
+    if is_nopreempt:
+        text = _("Another node then takes over and keeps the virtual IP (nopreempt). Open connections are dropped.")
+    else:
+        text = _(
+            "Another node then takes over. Open connections are dropped, and again when {node} reclaims the virtual IP."
+        )
     title = _("Clients of {ips} get no response for a few seconds").format(ips=ips)
     yield Consequence(Severity.WARN, title, text.format(node=node))
     text = _("The node does this by itself, even if the application is closed or loses its connection.")

@@ -54,7 +54,7 @@ def text_checksum(raw: bytes) -> str:
 def check_boot() -> Command:
     """Check the files for the next start; see `parse_boot`.
 
-    Exits with `EXIT_REFUSED` on errors in files changed since keepalived started.
+    Exits with `EXIT_INVALID_CONFIG` on errors in files changed since keepalived started.
     """
     return Command(("perl", "-e", perl_source(*_FILE_SCRIPTS), "boot"), recorded=False, only_reads=True)
 

@@ -46,31 +46,31 @@ def plan_set_vip(state: BalancerState, spec: VirtualIpSpec, cluster: str) -> Pla
         *_vip_consequences(spec),
         *_sync_group_warnings(state, existing),
     )
-    first = spec.nodes[0]
-    holder = first if runs_haproxy(state, first) and not _is_nopreempt(existing, first) else ""
+    preferred_node = spec.nodes[0]
+    holder = preferred_node if state.runs_on(preferred_node) and not _is_nopreempt(existing, preferred_node) else ""
     nodes = dict.fromkeys([*spec.nodes, *(router.node for router in (existing.routers if existing else ()))])
     return plan.verified_by(
         postconditions.address_is_held(map(strip_prefix_length, _split_addresses(spec.address)), nodes, holder)
     )
 
 
-def _is_nopreempt(address: VirtualIp | None, node: str) -> bool:
-    return address is not None and any(router.nopreempt for router in address.routers if router.node == node)
+def _is_nopreempt(vip: VirtualIp | None, node: str) -> bool:
+    return vip is not None and any(router.nopreempt for router in vip.routers if router.node == node)
 
 
-def _instance_name(address: VirtualIp | None, spec: VirtualIpSpec, node: str) -> str:
+def _instance_name(vip: VirtualIp | None, spec: VirtualIpSpec, node: str) -> str:
     """Return the name of the virtual IP's `vrrp_instance` on the node."""
-    return address.instance_on(node) if address else spec.name
+    return vip.instance_on(node) if vip else spec.name
 
 
-def _sync_group_peers(state: BalancerState, address: VirtualIp | None) -> list[VirtualIp]:
+def _sync_group_peers(state: BalancerState, vip: VirtualIp | None) -> list[VirtualIp]:
     """Return the other virtual IPs of the same sync group, which always move together."""
-    if address is None:
+    if vip is None:
         return []
     grouped = {
         (router.node, name)
-        for router in address.routers
-        for name in vrrp.sync_group(state.keepalived_configs[router.node], address.instance_on(router.node))[1]
+        for router in vip.routers
+        for name in vrrp.sync_group(state.keepalived_configs[router.node], vip.instance_on(router.node))[1]
     }
     return [
         other
@@ -79,21 +79,21 @@ def _sync_group_peers(state: BalancerState, address: VirtualIp | None) -> list[V
     ]
 
 
-def _sync_group_warnings(state: BalancerState, address: VirtualIp | None) -> Iterator[Consequence]:
-    if grouped := _sync_group_peers(state, address):
+def _sync_group_warnings(state: BalancerState, vip: VirtualIp | None) -> Iterator[Consequence]:
+    if grouped := _sync_group_peers(state, vip):
         title = _("{addresses} moves with it").format(
             addresses=", ".join(ip for other_vip in grouped for ip in other_vip.ips)
         )
         yield Consequence(Severity.WARN, title, _("They are in the same sync group."))
 
 
-def _reject_sync_group_member(state: BalancerState, address: VirtualIp) -> None:
-    for router in address.routers:
-        group, _others = vrrp.sync_group(state.keepalived_configs[router.node], address.instance_on(router.node))
+def _reject_sync_group_member(state: BalancerState, vip: VirtualIp) -> None:
+    for router in vip.routers:
+        group, _others = vrrp.sync_group(state.keepalived_configs[router.node], vip.instance_on(router.node))
         if group:
             text = _("{name} is in sync group {group} on {node}.")
             hint = _("Remove it from that group in the keepalived configuration first.")
-            raise InvalidInput(text.format(name=address.name, group=group, node=router.node), hint=hint)
+            raise InvalidInput(text.format(name=vip.name, group=group, node=router.node), hint=hint)
 
 
 def _require_known_vips(state: BalancerState) -> None:
@@ -103,12 +103,12 @@ def _require_known_vips(state: BalancerState) -> None:
 
 
 def _vip_consequences(spec: VirtualIpSpec) -> Iterator[Consequence]:
-    first, *others = spec.nodes
+    preferred_node, *others = spec.nodes
     failover_text = _("If that node or its HAProxy fails, another node takes over within seconds: {nodes}.")
     failover_text = (
         failover_text.format(nodes=", ".join(others)) if others else _("No other node takes over if it fails.")
     )
-    title = _("Clients reach {address} on {node}").format(address=spec.address, node=first)
+    title = _("Clients reach {address} on {node}").format(address=spec.address, node=preferred_node)
     yield Consequence(Severity.INFO if others else Severity.WARN, title, failover_text)
     text = _("Any firewall between them must allow VRRP (IP protocol 112). Otherwise the plan stops and rolls back.")
     yield Consequence(Severity.INFO, _("The nodes exchange VRRP advertisements"), text)
@@ -153,11 +153,11 @@ def plan_move_vip(state: BalancerState, name: str, node: str, cluster: str) -> P
         raise NotFound(_("{node} is not assigned to {name}.").format(node=node, name=name))
     if router.holds_address:
         raise AlreadyInEffect(_("{node} already holds {name}.").format(node=node, name=name))
-    if router.state != "backup" or not runs_haproxy(state, node):
+    if router.state != "backup" or not state.runs_on(node):
         hint = _("Check whether keepalived and HAProxy are running on the other nodes.")
         raise InvalidInput(_("{node} is not ready to hold the virtual IP.").format(node=node), hint=hint)
     moving = [old, *_sync_group_peers(state, old)]
-    if any(_is_nopreempt(address, node) for address in moving):
+    if any(_is_nopreempt(vip, node) for vip in moving):
         hint = _("Remove “nopreempt” from its keepalived.conf.")
         raise InvalidInput(
             _("{node} takes over the virtual IP only if another node fails.").format(node=node), hint=hint
@@ -175,7 +175,7 @@ def plan_move_vip(state: BalancerState, name: str, node: str, cluster: str) -> P
     plan = _vip_plan(
         state, title, cluster, steps, Consequence(Severity.WARN, summary), *_sync_group_warnings(state, old)
     )
-    ips = [ip for address in moving for ip in address.ips]
+    ips = [ip for vip in moving for ip in vip.ips]
     return plan.verified_by(postconditions.address_is_held(ips, spec.nodes, node))
 
 
@@ -187,7 +187,7 @@ def read_vip_spec(state: BalancerState, name: str) -> VirtualIpSpec:
 
 
 def _find_vip(state: BalancerState, name: str) -> VirtualIp | None:
-    return next((address for address in state.virtual_ips if address.name == name), None)
+    return next((vip for vip in state.virtual_ips if vip.name == name), None)
 
 
 def require_vip(state: BalancerState, name: str) -> VirtualIp:
@@ -231,7 +231,7 @@ def _change_steps(state: BalancerState, spec: VirtualIpSpec) -> Iterator[Step]:
     files = _new_configs(state, spec, old)
     current = dict(state.keepalived_configs)
     addresses = _split_addresses(spec.address)
-    first = spec.nodes[0]
+    preferred_node = spec.nodes[0]
     changed_nodes = [node for node in files if files[node] != current[node]]
     if not changed_nodes:
         raise AlreadyInEffect(_("{name} already has these settings.").format(name=spec.name))
@@ -242,7 +242,9 @@ def _change_steps(state: BalancerState, spec: VirtualIpSpec) -> Iterator[Step]:
         )
         yield Step(_("Check the new keepalived.conf on {node}").format(node=node), node, check_command, "balancer")
     routers = sorted(old.routers, key=attrgetter("holds_address")) if old else []
-    holder = next((router.node for router in routers if router.holds_address and router.node in spec.nodes), first)
+    holder = next(
+        (router.node for router in routers if router.holds_address and router.node in spec.nodes), preferred_node
+    )
     identity_changes = old is not None and (addresses, spec.router_id) != (old.addresses, old.router_id)
     for node in (router.node for router in routers):
         if node not in spec.nodes or (identity_changes and node != holder):
@@ -255,13 +257,12 @@ def _change_steps(state: BalancerState, spec: VirtualIpSpec) -> Iterator[Step]:
                 mode=WriteMode.DROP_ADDRESS,
                 address=old.addresses[0] if old else "",
             )
-    for node in sorted(spec.nodes, key=lambda node: (node != holder, node == first)):
+    for node in sorted(spec.nodes, key=lambda node: (node != holder, node == preferred_node)):
         joins = vrrp.instance_block(current[node], _instance_name(old, spec, node)) is None
-        takes_address = (
-            joins or identity_changes
-            if node == holder
-            else node == first and runs_haproxy(state, node) and not _is_nopreempt(old, node)
-        )
+        if node == holder:
+            takes_address = joins or identity_changes
+        else:  # Without HAProxy, a node's priority is too low to take over.
+            takes_address = node == preferred_node and state.runs_on(node) and not _is_nopreempt(old, node)
         if takes_address:
             mode = WriteMode.TAKE_ADDRESS
         elif joins:
@@ -276,14 +277,6 @@ def _change_steps(state: BalancerState, spec: VirtualIpSpec) -> Iterator[Step]:
                 mode=mode,
                 address=addresses[0],
             )
-
-
-def runs_haproxy(state: BalancerState, node: str) -> bool:
-    """Return whether HAProxy is running on the node.
-
-    Without it, the node's priority is too low to take over a virtual IP.
-    """
-    return any(host.node == node and host.running for host in state.hosts)
 
 
 def _write_step(node: str, new: bytes, old: bytes, mode: WriteMode, address: str) -> Step:

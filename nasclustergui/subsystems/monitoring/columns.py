@@ -13,7 +13,7 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.units import duration
 from nasclustergui.subsystems.monitoring.alerts.delivery import find_central_node, unloaded_rules
-from nasclustergui.subsystems.monitoring.alerts.rules import default_rules, prometheus_only_rules
+from nasclustergui.subsystems.monitoring.alerts.rules import builtin_rules, prometheus_only_rules
 from nasclustergui.subsystems.monitoring.alerts.status_text import condition_text, format_value
 from nasclustergui.subsystems.monitoring.alerts.suppression import silence_scope
 from nasclustergui.subsystems.monitoring.labels import describe_series
@@ -145,7 +145,7 @@ def rule_condition(rule: AlertRule) -> str:
     """Describe when a rule fires, without its note: "CPU above 90 % for 15 min", or a query with its threshold."""
     if rule.metric:
         return condition_text(rule)
-    builtin = (default_rules() | prometheus_only_rules()).get(rule.name)
+    builtin = builtin_rules().get(rule.name)
     if builtin is not None and rule.name in _BUILTIN_CONDITIONS and _comparison(rule) == _comparison(builtin):
         return _(_BUILTIN_CONDITIONS[rule.name]).format(time=duration(round(rule.for_seconds)))
     is_builtin_query = builtin is not None and builtin.query == rule.query and rule.name in _BUILTIN_MEASURES

@@ -44,7 +44,7 @@ def all_dashboards() -> tuple[GrafanaDashboard, ...]:
 
 def _metric_panels(query_suffix: str = "") -> Iterator[GrafanaPanel]:
     for metric in node_metrics().values():
-        query = metric.query.replace("$r", RATE_INTERVAL)
+        query = metric.query_with_interval(RATE_INTERVAL)
         yield GrafanaPanel(
             metric.title,
             f"({query}){query_suffix}" if query_suffix else query,

@@ -117,7 +117,7 @@ def _setup_drift(state: MonitoringState, central: MonitoringNode) -> Iterator[Dr
 def _setup_planner(state: MonitoringState, central: MonitoringNode) -> DriftPlanner:
     central_node = next(iter(alerting_pair(state)), central.node)
     return partial(
-        plan_setup, state, central_node, round(state.retention_days) or 15, retention_size=state.retention_size
+        plan_setup, state, central_node, state.retention_days_or_default, retention_size=state.retention_size
     )
 
 
@@ -137,9 +137,16 @@ def rules_drift(state: MonitoringState, node: str, file: Result, loaded_at: floa
     is_reload_pending = modified_at.isdigit() and loaded_at < int(modified_at)
     if in_file or is_reload_pending:
         reason = _("Prometheus evaluates different alert rules from those on the Metrics page.")
-        values = _("as configured"), in_file, _("an older version of the file") if is_reload_pending else ""
-        enforce = partial(plan_sync_rules, state, node)
-        yield Drift(f"monitoring/rules/{node}", _("Alert rules"), node, *values, reason, enforce=enforce)
+        yield Drift(
+            key=f"monitoring/rules/{node}",
+            setting=_("Alert rules"),
+            node=node,
+            desired_value=_("as configured"),
+            file_value=in_file,
+            running_value=_("an older version of the file") if is_reload_pending else "",
+            explanation=reason,
+            enforce=partial(plan_sync_rules, state, node),
+        )
 
 
 def silences_drift(state: MonitoringState, node_state: MonitoringNode) -> Iterator[Drift]:

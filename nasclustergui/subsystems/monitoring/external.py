@@ -99,7 +99,7 @@ class ExternalPrometheus:
 
 
 def check_server(profile: Profile, nodes: SshNodes, job: Job) -> tuple[bool, str]:
-    """See `Subsystem.check_server`."""
+    """Return whether the server has metrics of all nodes, and a sentence that describes the result."""
     prometheus = ExternalPrometheus(profile, nodes)
     series = prometheus.get("/api/v1/query", job, api.parse_series, {"query": "node_memory_MemTotal_bytes"})
     found = {prometheus.find_node(item.labels) for item in series}

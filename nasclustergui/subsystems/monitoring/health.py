@@ -192,18 +192,18 @@ def delivery_problems(state: MonitoringState) -> Iterator[Problem]:
             action=Action("terminal.open", running[0].node, _("Open terminal")),
             subject="monitoring",
         )
-    if changed := next(filter(readiness.delivery_doubt, running), None):
+    if changed := next(filter(readiness.describe_outside_change, running), None):
         yield Problem(
             key="monitoring/changed-alertmanager",
             severity=Severity.INFO,
             title=_("Notifications may not reach the receivers"),
-            text=readiness.delivery_doubt(changed),
+            text=readiness.describe_outside_change(changed),
             action=Action("terminal.open", changed.node, _("Open terminal")),
             subject="monitoring",
         )
     for index, node_state in enumerate(delivery.find_alerting_nodes(state)):
         for problem in _missed_changes(state, node_state, setup_action):
-            yield replace(problem, key=f"{problem.key}/standby") if index else problem
+            yield replace(problem, key=f"{problem.key}/standby") if index > 0 else problem
 
 
 def _missed_changes(state: MonitoringState, node_state: MonitoringNode, setup_action: Action) -> Iterator[Problem]:

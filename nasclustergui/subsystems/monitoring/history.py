@@ -24,7 +24,7 @@ from nasclustergui.recording.retention import cluster_recordings
 from nasclustergui.registry import configured_subsystems
 from nasclustergui.remote.procfs import parse_reading, to_sample
 from nasclustergui.subsystem import Cluster
-from nasclustergui.subsystems.monitoring.metrics import node_metrics
+from nasclustergui.subsystems.monitoring.metrics import is_subsystem_chart, node_metrics
 from nasclustergui.subsystems.monitoring.parse import QuerySeries, node_of
 from nasclustergui.subsystems.monitoring.recorded_charts import load_recorded_charts
 
@@ -62,17 +62,15 @@ class MetricHistory:
         series.
         If Prometheus cannot be queried and there is no other data, its NasError is raised.
         """
-        if "." in metric:  # A chart ID, such as "gluster.used"
+        if is_subsystem_chart(metric):
             return self._from_recorded_states(
                 chart=metric, names=nodes, since=since, until=until, points=points, job=job
             )
         step = max((until - since) / max(points, 1), 1.0)
         series, error = self._from_prometheus(metric, nodes, since, until, step=step, job=job)
-        incomplete = [
-            node
-            for node in nodes
-            if node not in series or series[node][0][0] > since + max(2 * step, MIN_RATE_INTERVAL)
-        ]
+        latest_start = since + max(2 * step, MIN_RATE_INTERVAL)
+        complete = {node for node, (times, _values) in series.items() if times[0] <= latest_start}
+        incomplete = [node for node in nodes if node not in complete]
         for node, recorded in self._from_recordings(
             metric, nodes=incomplete, since=since, until=until, step=step, job=job
         ).items():
@@ -85,7 +83,7 @@ class MetricHistory:
         self, metric: str, nodes: Sequence[str], since: float, until: float, step: float, job: Job
     ) -> tuple[dict[str, tuple[Times, Values]], NasError | None]:
         """Query the first Prometheus for all nodes, then each node's own Prometheus to fill the gaps."""
-        query = node_metrics()[metric].query.replace("$r", f"{math.ceil(max(step, MIN_RATE_INTERVAL))}s")
+        query = node_metrics()[metric].query_with_interval(f"{math.ceil(max(step, MIN_RATE_INTERVAL))}s")
         hosts = self._cluster.profile.hosts
         servers = () if self._cluster.playback else self._servers(job)
         series: dict[str, tuple[Times, Values]] = {}
@@ -117,8 +115,10 @@ class MetricHistory:
         key = tuple(nodes), since, until, step
         with self._lock:  # Charts request one metric after another, for a few time ranges at once
             if key not in self._sample_cache:
-                read = dict(self._samples_by_node(nodes, since, until, step, job=job))
-                self._sample_cache = {**dict([*self._sample_cache.items()][1 - CACHED_RANGES :]), key: read}
+                self._sample_cache[key] = dict(self._samples_by_node(nodes, since, until, step, job=job))
+                if len(self._sample_cache) > CACHED_RANGES:
+                    oldest_key = next(iter(self._sample_cache))
+                    del self._sample_cache[oldest_key]
             samples = self._sample_cache[key]
         value_of = node_metrics()[metric].value_of
         return {
@@ -132,11 +132,14 @@ class MetricHistory:
     def _from_recorded_states(
         self, chart: str, names: Collection[str], since: float, until: float, points: int, job: Job
     ) -> dict[str, tuple[Times, Values]]:
-        key = chart.partition(".")[0], since, until, points
+        subsystem_id = chart.partition(".")[0]
+        key = subsystem_id, since, until, points
         with self._lock:
             if key not in self._chart_cache:
                 subsystem = next(
-                    candidate for candidate in configured_subsystems(self._cluster.profile) if candidate.id == key[0]
+                    candidate
+                    for candidate in configured_subsystems(self._cluster.profile)
+                    if candidate.id == subsystem_id
                 )
                 with self._open_recordings(since) as files:
                     self._chart_cache = {
@@ -234,8 +237,8 @@ def _has_gaps(series: tuple[Times, Values], since: float, until: float, step: fl
 
 def _fill_gaps(primary: tuple[Times, Values], other: tuple[Times, Values], step: float) -> tuple[Times, Values]:
     """Fill the gaps in `primary` with values from `other`. Both are results of the same query."""
-    start = min(primary[0][0], other[0][0])
-    end = max(primary[0][-1], other[0][-1])
+    start = min(times[0] for times, _values in (primary, other))
+    end = max(times[-1] for times, _values in (primary, other))
     merged: Values = np.full(int(np.rint((end - start) / step)) + 1, np.nan, np.float32)
     for times, values in (other, primary):
         known = ~np.isnan(values)
@@ -245,5 +248,7 @@ def _fill_gaps(primary: tuple[Times, Values], other: tuple[Times, Values], step:
 
 def concatenate_series(before: tuple[Times, Values], after: tuple[Times, Values]) -> tuple[Times, Values]:
     """Concatenate two series, cutting off the first where the second begins."""
-    count = int(np.searchsorted(before[0], after[0][0])) if len(after[0]) else len(before[0])
-    return np.concatenate([before[0][:count], after[0]]), np.concatenate([before[1][:count], after[1]])
+    earlier_times, earlier_values = before
+    later_times, later_values = after
+    count = int(np.searchsorted(earlier_times, later_times[0])) if len(later_times) else len(earlier_times)
+    return np.concatenate([earlier_times[:count], later_times]), np.concatenate([earlier_values[:count], later_values])

@@ -38,8 +38,8 @@ from nasclustergui.subsystems.monitoring.alerts.delivery import alerting_pair
 from nasclustergui.subsystems.monitoring.alerts.notifications import NotificationWatch
 from nasclustergui.subsystems.monitoring.alerts.rules import (
     RulePreview,
+    builtin_rules,
     current_values,
-    default_rules,
     evaluate_rules,
     preview_on_history,
     prometheus_only_rules,
@@ -177,11 +177,14 @@ class MonitoringManager(Manager[MonitoringState]):
         settings = self._read_shared_settings(chain(*(snapshot.silences for snapshot in snapshots)), job)
         external = self._external.read(job, max_age=POLL_INTERVAL) if self._external else ExternalSnapshot()
         all_alerts = chain(
-            self._evaluate_rules(settings.rules, self._rule_server(central.node_state, external), bool(due), job),
+            self._evaluate_rules(
+                settings.rules, self._rule_server(central.node_state, external), requery=bool(due), job=job
+            ),
             external.alerts,
             *(snapshot.alerts for snapshot in snapshots),
         )
         alerts = {(alert.rule, alert.subject, alert.labels): alert for alert in all_alerts}
+        retention_days, retention_size = central.retention
         state = replace(
             settings,
             nodes=node_states,
@@ -192,8 +195,8 @@ class MonitoringManager(Manager[MonitoringState]):
                 )
             ),
             alerts=tuple(sorted(alerts.values(), key=lambda alert: (not alert.firing, alert.since))),
-            retention_days=central.retention[0],
-            retention_size=central.retention[1],
+            retention_days=retention_days,
+            retention_size=retention_size,
             used_bytes=max(snapshot.used_bytes for snapshot in snapshots),
             read_at=wall_time(),
             external_server=self._external_name,
@@ -359,6 +362,7 @@ class MonitoringManager(Manager[MonitoringState]):
         return snapshot._replace(node_state=node_state, targets=targets, alerts=alerts, retention=retention)
 
     def run(self, node: str, command: Command, job: Job) -> Result:
+        """Run a step that copies the receivers' secrets (`COPY_COMMAND SOURCE TARGET --yes`), or a Grafana step."""
         if command.argv[:-3] != secret_files.COPY_COMMAND:
             return self._grafana.run(node, command, job)
         source, target, _yes = command.argv[-3:]
@@ -395,7 +399,7 @@ class MonitoringManager(Manager[MonitoringState]):
             return replace(
                 state,
                 store_error=str(error),
-                rules=state.rules or tuple((default_rules() | prometheus_only_rules()).values()),
+                rules=state.rules or tuple(builtin_rules().values()),
             )
         rules, invalid_rules = shared_settings.parse(texts, "rules/", AlertRule)
         silences, invalid_silences = shared_settings.parse(texts, "silences/", Silence)
@@ -404,7 +408,7 @@ class MonitoringManager(Manager[MonitoringState]):
         silences |= {silence.id: silence for silence in server_silences}
         return replace(
             state,
-            rules=tuple((default_rules() | prometheus_only_rules() | rules).values()),
+            rules=tuple((builtin_rules() | rules).values()),
             silences=tuple(silences.values()),
             acknowledgements=tuple(acknowledgements.values()),
             receivers=webhooks.conceal_urls(receivers.get("alertmanager", NO_RECEIVERS)),

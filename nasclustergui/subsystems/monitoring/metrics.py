@@ -37,12 +37,20 @@ class NodeMetric(NamedTuple):
     value_of: Callable[[Sample], float]
     query: str
 
+    def query_with_interval(self, rate_interval: str) -> str:
+        return self.query.replace("$r", rate_interval)
+
+
+def is_subsystem_chart(chart_id: str) -> bool:
+    """Distinguish a subsystem's chart, such as "gluster.used", from a node metric, such as "cpu_percent"."""
+    return "." in chart_id
+
 
 def node_metrics() -> dict[str, NodeMetric]:
     """Return all metrics by ID, with titles in the active language. The IDs are those of `core.series.METRICS`."""
     size, free = (
-        f"max by ({NODE_LABEL}, instance, device) (node_filesystem_{x}_bytes{{{FILESYSTEM_FILTER}}})"
-        for x in ("size", "avail")
+        f"max by ({NODE_LABEL}, instance, device) (node_filesystem_{kind}_bytes{{{FILESYSTEM_FILTER}}})"
+        for kind in ("size", "avail")
     )
     idle = f'sum {_BY_NODE} (rate(node_cpu_seconds_total{{mode=~"idle|iowait"}}[$r]))'
     definitions = (

@@ -21,6 +21,7 @@ RULES_FILE = "/etc/prometheus/nascluster-prometheus/rules/nascluster.yml"  # Ale
 ALERTMANAGER_CONFIG_FILE = "/etc/prometheus/nascluster-prometheus-alertmanager/config.yml"  # Includes the receivers
 WEBHOOKS_DIR = "/etc/prometheus/nascluster-prometheus-alertmanager/webhooks"  # One file per secret URL
 SMTP_PASSWORD_FILE = ALERTMANAGER_CONFIG_FILE.replace(".yml", ".password")  # Readable only by Alertmanager
+DEFAULT_RETENTION_DAYS = 15
 GOSSIP_PORT = 9094  # Between the Alertmanagers of the central node and the standby node
 DEFAULT_RECEIVER = "people"  # Part of every Alertmanager configuration that the application writes
 REVISION_PREFIX = "nascluster-revision-"  # Of the unused Alertmanager receiver that identifies a configuration
@@ -149,8 +150,7 @@ class AlertRule:
         metric: ID of a `metrics.NodeMetric`; empty if the rule uses `query`.
         query: A PromQL expression. Requires Prometheus.
         fires_above: Whether the rule fires above `threshold` rather than below it.
-        threshold: The threshold.
-        clear_threshold: The clear threshold that the value must cross to resolve the alert; None to use `threshold`.
+        clear_threshold: The threshold that the value must cross to resolve the alert; None to use `threshold`.
         for_seconds: How long the condition must hold before the alert fires.
         nodes: The nodes it applies to; empty for all.
         note: An explanation that is included in notifications.
@@ -272,7 +272,6 @@ class Receivers(NamedTuple):
     """The receivers that Alertmanager notifies.
 
     Attributes:
-        email_addresses: Email addresses.
         smtp_server: The SMTP server, such as "mail.example.org:587".
         sender: The From address.
         smtp_user: The SMTP user; empty for no authentication.
@@ -365,6 +364,10 @@ class MonitoringState:
     external_error: str = ""
     store: StoreKind = StoreKind.ETCD
     has_unshared_settings: bool = False
+
+    @property
+    def retention_days_or_default(self) -> int:
+        return round(self.retention_days) or DEFAULT_RETENTION_DAYS
 
     @property
     def has_prometheus(self) -> bool:

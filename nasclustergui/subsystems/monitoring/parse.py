@@ -63,9 +63,14 @@ def parse_targets(data: Any, hosts: Mapping[str, str], server_node: str) -> tupl
             labels = target["labels"]
             up = {"up": True, "down": False}.get(target["health"])
             address = target["scrapeUrl"].partition("://")[2].partition("?")[0]
-            target_fields = labels["job"], address, node_of(labels, hosts, server_node)
             yield ScrapeTarget(
-                server_node, *target_fields, up, target["lastError"], parse_timestamp(target["lastScrape"])
+                scraped_by=server_node,
+                job=labels["job"],
+                address=address,
+                node=node_of(labels, hosts, server_node),
+                up=up,
+                error=target["lastError"],
+                scraped_at=parse_timestamp(target["lastScrape"]),
             )
 
     return tuple(parse_entries())

@@ -88,8 +88,8 @@ def plan_setup(
     if days < 1:
         raise InvalidInput(_("The retention must be at least one day."), field="days")
     _require_usable_central_node(state, central_node)
-    alerting = standby.choose_alerting_nodes(state, central_node, standby_node)
-    _require_managed_pair(state, alerting)
+    alerting_nodes = standby.choose_alerting_nodes(state, central_node, standby_node)
+    _require_managed_pair(state, alerting_nodes)
     sources = current_sources(state) if allowed_sources is None else allowed_sources
     usable = [
         node_state
@@ -103,22 +103,22 @@ def plan_setup(
         for step in _setup_steps(
             state,
             node_state,
-            alerting,
+            alerting_nodes,
             days=days,
             retention_size=retention_size,
-            is_shared=bool(sources),
+            allows_other_hosts=bool(sources),
         )
     ]
     steps += access_steps(state, members, sources)
     for node_state in usable:
-        if node_state.node in alerting:
+        if node_state.node in alerting_nodes:
             steps += _catch_up_steps(state, node_state, steps, is_central=node_state.node == central_node)
     if any(_can_move_urls(state, node_state) for node_state in usable if node_state.node == central_node):
         steps.append(store_receivers_step(state, state.receivers, cluster))
     # Only now, because the steps above may copy secrets from these nodes.
-    steps += [step for node_state in usable for step in _demotion_steps(node_state, alerting)]
-    steps += _federation_steps(state, alerting, members)
-    steps = standby.verify_connection(state, alerting, steps)
+    steps += [step for node_state in usable for step in _demotion_steps(node_state, alerting_nodes)]
+    steps += _federation_steps(state, alerting_nodes, members)
+    steps = standby.verify_connection(state, alerting_nodes, steps)
     if not steps:
         raise AlreadyInEffect(_("Prometheus is already set up on all reachable nodes."))
     return Plan(
@@ -126,7 +126,9 @@ def plan_setup(
         cluster=cluster,
         steps=tuple(steps),
         consequences=(
-            *_setup_consequences(state, alerting, days=days, retention_size=retention_size, node_count=len(members)),
+            *_setup_consequences(
+                state, alerting_nodes, days=days, retention_size=retention_size, node_count=len(members)
+            ),
             access_consequence(sources),
         ),
         undo=_("Remove Prometheus."),
@@ -183,29 +185,31 @@ def plan_remove_prometheus(state: MonitoringState, cluster: str) -> Plan:
 
 def lifecycle_steps(state: MonitoringState, node: str, event: LifecycleEvent) -> LifecycleSteps:
     """Return the steps for a node that joins or leaves the cluster; none unless the application manages Prometheus."""
-    alerting = _alerting_node_names(state)
+    alerting_nodes = _alerting_node_names(state)
     node_state = next((other for other in state.nodes if other.node == node), None)
-    if not alerting or node_state is None:
+    if not alerting_nodes or node_state is None:
         return LifecycleSteps()
     sources = current_sources(state)
-    days = round(state.retention_days) or 15
-    setup_steps = partial(_setup_steps, state, days=days, retention_size=state.retention_size, is_shared=bool(sources))
+    days = state.retention_days_or_default
+    setup_steps = partial(
+        _setup_steps, state, days=days, retention_size=state.retention_size, allows_other_hosts=bool(sources)
+    )
     if (
         event == LifecycleEvent.JOIN
         and not node_state.unreachable
         and not _is_unmanaged(node_state.component(PROMETHEUS_SERVER))
     ):
-        steps = setup_steps(node_state, alerting)
+        steps = setup_steps(node_state, alerting_nodes)
         access = access_steps(state, _managed_nodes(state) | {node}, sources)
-        federation = _federation_steps(state, alerting, _managed_nodes(state) | {node})
-        return LifecycleSteps((*steps, *access, *_demotion_steps(node_state, alerting), *federation))
+        federation = _federation_steps(state, alerting_nodes, _managed_nodes(state) | {node})
+        return LifecycleSteps((*steps, *access, *_demotion_steps(node_state, alerting_nodes), *federation))
     if event == LifecycleEvent.LEAVE:
         # The central node keeps the metrics
         steps = iter(()) if node_state.unreachable else _removal_steps(node_state, Risk.CAUTION)
         steps = chain(steps, access_steps(state, _managed_nodes(state), sources, leaving=node))
         members = _managed_nodes(state) - {node}
-        if node not in alerting:
-            return LifecycleSteps((*_federation_steps(state, alerting, members), *steps))
+        if node not in alerting_nodes:
+            return LifecycleSteps((*_federation_steps(state, alerting_nodes, members), *steps))
         for peer in find_alerting_nodes(state):
             if peer.node != node and not peer.unreachable:
                 alone = (peer.node,)
@@ -234,10 +238,10 @@ def _require_usable_central_node(state: MonitoringState, central_node: str) -> N
         raise InvalidInput(text, hint=_("It is left unchanged. Select another node."), field="central_node")
 
 
-def _require_managed_pair(state: MonitoringState, alerting: Sequence[str]) -> None:
+def _require_managed_pair(state: MonitoringState, alerting_nodes: Sequence[str]) -> None:
     for node_state in state.nodes:
         servers = (node_state.component(PROMETHEUS_SERVER), node_state.component(ALERTMANAGER))
-        if len(alerting) > 1 and node_state.node in alerting and any(map(_is_unmanaged, servers)):
+        if len(alerting_nodes) > 1 and node_state.node in alerting_nodes and any(map(_is_unmanaged, servers)):
             text = _("A standby node requires that the application manages Prometheus and Alertmanager on {node}.")
             raise InvalidInput(text.format(node=node_state.node), field="standby_node")
 
@@ -275,28 +279,34 @@ def default_central_node(state: MonitoringState) -> str:
 def _setup_steps(
     state: MonitoringState,
     node_state: MonitoringNode,
-    alerting: Sequence[str],
+    alerting_nodes: Sequence[str],
     days: int,
     retention_size: int,
     *,
-    is_shared: bool,
+    allows_other_hosts: bool,
 ) -> Iterator[Step]:
     """Yield the steps for whatever is missing on the node.
 
-    `alerting` is the central node and any standby node. With `is_shared`, others may query the central server.
+    `alerting_nodes` are the central node and any standby node. `allows_other_hosts` opens the central server's port.
     """
     node = node_state.node
-    is_alerting = node in alerting
-    peer = next((other for other in state.nodes if is_alerting and other.node in alerting and other.node != node), None)
+    is_alerting = node in alerting_nodes
+    peer = next(
+        (other for other in state.nodes if is_alerting and other.node in alerting_nodes and other.node != node), None
+    )
     # "on": Prometheus was already running before the first setup, so it keeps its data directory.
     keep_data = commands.original_state(node_state.component(PROMETHEUS_SERVER)) == "on"
     settings = {
         PROMETHEUS_SERVER: commands.prometheus_settings(
-            node, days, retention_size, listen_publicly=is_shared or bool(peer) or not is_alerting, keep_data=keep_data
+            node,
+            days,
+            retention_size,
+            listen_publicly=allows_other_hosts or bool(peer) or not is_alerting,
+            keep_data=keep_data,
         )
     }
     if peer:
-        settings[PROMETHEUS_SERVER] = commands.with_peer(settings[PROMETHEUS_SERVER], alerting, peer)
+        settings[PROMETHEUS_SERVER] = commands.with_peer(settings[PROMETHEUS_SERVER], alerting_nodes, peer)
     if is_alerting:
         public_hooks = tuple(hook for hook in state.receivers.webhooks if webhooks.mask_url(hook) == hook)
         config = receivers_file(state.receivers._replace(webhooks=public_hooks, named=()))
@@ -330,7 +340,7 @@ def _setup_steps(
         ):
             yield from load_rules_steps(node, state.rules)
         if is_alerting and outdated and component.name == ALERTMANAGER and not state.store_error:
-            yield from _fill_alertmanager_steps(state, node_state, is_central=node == alerting[0])
+            yield from _fill_alertmanager_steps(state, node_state, is_central=node == alerting_nodes[0])
     yield from exporter_steps(node_state)
     if is_alerting and not peer and node_state.component(PROMETHEUS_SERVER).alerting_pair:
         yield standby.remove_restriction_step(node)
@@ -347,9 +357,9 @@ def _fill_alertmanager_steps(state: MonitoringState, node_state: MonitoringNode,
             yield from add_silence_steps(silence, [node_state], silence if was_managed else None)
 
 
-def _demotion_steps(node_state: MonitoringNode, alerting: Collection[str]) -> Iterator[Step]:
+def _demotion_steps(node_state: MonitoringNode, alerting_nodes: Collection[str]) -> Iterator[Step]:
     """Remove the rules and Alertmanager from a former central or standby node."""
-    if node_state.node not in alerting and node_state.component(ALERTMANAGER).managed:
+    if node_state.node not in alerting_nodes and node_state.component(ALERTMANAGER).managed:
         yield from load_rules_steps(node_state.node, ())
         yield _remove_step(node_state.node, [ALERTMANAGER])
 
@@ -435,15 +445,17 @@ def _remove_step(node: str, names: Collection[str], risk: Risk = Risk.CAUTION) -
     return step.verified_by(postconditions.components_are_removed(names))
 
 
-def _federation_steps(state: MonitoringState, alerting: Collection[str], members: Collection[str]) -> Iterator[Step]:
-    """Yield steps so that the `alerting` nodes federate exactly `members`, and no other managed server any node."""
+def _federation_steps(
+    state: MonitoringState, alerting_nodes: Collection[str], members: Collection[str]
+) -> Iterator[Step]:
+    """Yield steps so that the `alerting_nodes` federate exactly `members`, and no other managed server any node."""
     for node_state in state.nodes:
-        if node_state.unreachable or node_state.node not in {*alerting, *_managed_nodes(state)}:
+        if node_state.unreachable or node_state.node not in {*alerting_nodes, *_managed_nodes(state)}:
             continue
         hosts = {
             other.node: other.host
             for other in state.nodes
-            if node_state.node in alerting and other.node != node_state.node and other.node in members
+            if node_state.node in alerting_nodes and other.node != node_state.node and other.node in members
         }
         current_targets = {
             other.address
@@ -467,9 +479,9 @@ def _verify_targets(step: Step, hosts: Collection[str], node_state: MonitoringNo
 
 
 def _setup_consequences(
-    state: MonitoringState, alerting: Sequence[str], days: int, retention_size: int, node_count: int
+    state: MonitoringState, alerting_nodes: Sequence[str], days: int, retention_size: int, node_count: int
 ) -> Iterator[Consequence]:
-    central_node = alerting[0]
+    central_node = alerting_nodes[0]
     if unreachable := unreachable_central_nodes(state):
         title = _("{node} becomes the central node; the previous one is unreachable ({nodes})")
         text = _(
@@ -481,7 +493,7 @@ def _setup_consequences(
         yield Consequence(WARN, _("Metrics beyond the new retention are deleted"))
     for node_state in state.nodes:
         if (
-            node_state.node in alerting
+            node_state.node in alerting_nodes
             and not node_state.unreachable
             and not _is_unmanaged(node_state.component(ALERTMANAGER))
         ):
@@ -516,7 +528,7 @@ def _setup_consequences(
         text = _("Enter the receivers again.")
         yield Consequence(WARN, _("{node} does not have the SMTP password").format(node=central_node), text)
     if node_count > 1:
-        yield standby.standby_consequence(alerting)
+        yield standby.standby_consequence(alerting_nodes)
     text = _("About {size} on {node}, which stores the metrics of all nodes.").format(
         node=central_node, size=size(METRIC_BYTES_PER_DAY * days * node_count)
     )

@@ -30,14 +30,14 @@ def load_recorded_charts(
     charts = [*chain(*subsystem.charts().values())]
     state_class = _state_class(subsystem)
     rows_by_chart: dict[str, dict[str, Values]] = {chart.id: {} for chart in charts}
-    last = -1.0
+    decoded_record_time = -1.0
     values: dict[str, dict[str, float]] = {}
     for index, at in enumerate(times.tolist()):
         job.check()
         if (record := _recorded_state_at(files, subsystem.id, at)) is None:
             continue
-        if record.since != last:
-            last = record.since
+        if record.since != decoded_record_time:
+            decoded_record_time = record.since
             values = {}
             # Skip a state that a release with a different format recorded.
             with suppress(TypeError, KeyError, ValueError, AttributeError):

@@ -88,6 +88,9 @@ def drift(session: Session, options: Namespace) -> Exit:
         "stale": [host.node for host in state.usable_hosts if host.stale],
     }
     code = Exit.FAILED if any(data.values()) else Exit.OK
+    unchecked = [host for host in state.hosts if not state.runs_on(host.node)]
+    for host in unchecked:
+        print_note(host.error or _("HAProxy is not running on {node}.").format(node=host.node))
     if options.json:
         print_json(data)
         return code
@@ -100,7 +103,7 @@ def drift(session: Session, options: Namespace) -> Exit:
                 nodes=", ".join(data["stale"])
             )
         )
-    if code is Exit.OK:
+    if code is Exit.OK and not unchecked:
         print_line(_("All HAProxy nodes have the same configuration and have loaded it."))
     return code
 
@@ -125,21 +128,25 @@ def run_planner(session: Session, options: Namespace, planner: Callable[..., Pla
     return code
 
 
-def _plan_handler(planner: Callable[..., Plan], names: str = "") -> Callable[[Session, Namespace], Exit]:
-    """Return a handler that passes options to `planner`. `names` lists them, separated by spaces."""
-    return lambda session, options: run_planner(session, options, planner, *pick_fields(options, names).values())
+def _plan_handler(planner: Callable[..., Plan], *option_names: str) -> Callable[[Session, Namespace], Exit]:
+    """Return a handler that passes the values of the named options to `planner`."""
+
+    def handler(session: Session, options: Namespace) -> Exit:
+        return run_planner(session, options, planner, *(getattr(options, name) for name in option_names))
+
+    return handler
 
 
 delete = _plan_handler(plans.plan_delete, "name")
-remove_server = _plan_handler(plans.plan_remove_server, "name server")
+remove_server = _plan_handler(plans.plan_remove_server, "name", "server")
 # `kind` is the name of the subcommand: drain, maint or ready.
-set_server_state = _plan_handler(plans.plan_server_state, "name server kind")
-set_weight = _plan_handler(plans.plan_weight, "name server weight")
+set_server_state = _plan_handler(plans.plan_server_state, "name", "server", "kind")
+set_weight = _plan_handler(plans.plan_weight, "name", "server", "weight")
 confirm = _plan_handler(plans.plan_confirm)
 rollback = _plan_handler(plans.plan_revert)
 delete_vip = _plan_handler(vrrp_plans.plan_delete_vip, "name")
 failover_test = _plan_handler(vrrp_failover.plan_failover_test, "name")
-move_vip = _plan_handler(vrrp_plans.plan_move_vip, "name node")
+move_vip = _plan_handler(vrrp_plans.plan_move_vip, "name", "node")
 start = _plan_handler(service_plans.plan_start, "node")
 stop = _plan_handler(service_plans.plan_stop, "node")
 

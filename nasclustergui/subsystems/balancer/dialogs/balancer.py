@@ -65,9 +65,9 @@ class BalancerDialog(FormDialog):
         self.preset_combo.currentIndexChanged.connect(self._apply_preset)
         existing_names = {balancer.name for balancer in state.balancers}
         unused_presets = (
-            n
-            for n in range(self.preset_combo.count())
-            if self._preset(self.preset_combo.itemData(n))[0].name not in existing_names
+            index
+            for index in range(self.preset_combo.count())
+            if self._preset(self.preset_combo.itemData(index))[0].name not in existing_names
         )
         self.preset_combo.setCurrentIndex(next(unused_presets))
         self._apply_preset()
@@ -75,10 +75,12 @@ class BalancerDialog(FormDialog):
     def _make_editors(self) -> None:
         kinds = {"web": _("Web interface"), "api": _("API"), "smb": _("SMB shares"), "nfs": _("NFS shares")}
         self.preset_combo = combo([*((text, kind) for kind, text in kinds.items()), (_("Custom"), _CUSTOM)])
-        fronts = dict.fromkeys(item.frontend for item in self._state.balancers if item.mode == "http" and item.frontend)
+        frontends = dict.fromkeys(
+            item.frontend for item in self._state.balancers if item.mode == "http" and item.frontend
+        )
         self.combos = {
             "mode": combo([(_("HTTP"), "http"), (_("TCP"), "tcp")]),
-            "frontend": combo([(_("None (own address)"), ""), *((front, front) for front in fronts)]),
+            "frontend": combo([(_("None (own address)"), ""), *((frontend, frontend) for frontend in frontends)]),
             "balance": combo(
                 [(_("Round robin"), ""), (_("Least connections"), "leastconn"), (_("Source hash"), "source")]
             ),
@@ -111,12 +113,16 @@ class BalancerDialog(FormDialog):
             col(*(side_by_side(*(fields[name] for name in line)) for line in lines), self.redirect, gap=10)
         )
         self.advanced_box.hide()
-        toggle = lambda: self.advanced_box.setVisible(self.advanced_box.isHidden())  # noqa: E731
-        advanced_button = button(_("All settings"), "quiet", "sliders-horizontal", small=True, on_click=toggle)
+        advanced_button = button(
+            _("All settings"), "quiet", "sliders-horizontal", small=True, on_click=self._toggle_advanced
+        )
         self.watch(self.redirect)
-        kind = () if self._name else (Field(_("Preset"), self.preset_combo),)
-        first = side_by_side(*kind, fields["name"], fields["binds"])
-        self.build_layout(first, self.notes, self.advanced_box, (self.servers, 1), buttons=[advanced_button])
+        preset_field = () if self._name else (Field(_("Preset"), self.preset_combo),)
+        first_row = side_by_side(*preset_field, fields["name"], fields["binds"])
+        self.build_layout(first_row, self.notes, self.advanced_box, (self.servers, 1), buttons=[advanced_button])
+
+    def _toggle_advanced(self) -> None:
+        self.advanced_box.setVisible(self.advanced_box.isHidden())
 
     # ---- Converting between form and spec
 

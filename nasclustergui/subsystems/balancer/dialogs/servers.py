@@ -76,8 +76,8 @@ class ServersField(QWidget):
 
     def set_servers(self, servers: Sequence[ServerSpec], port: str) -> None:
         """Select the given servers, and offer the other nodes with this port and the same weight."""
-        for line in self.rows:
-            for cell in line.cells:
+        for row_editor in self.rows:
+            for cell in row_editor.cells:
                 cell.hide()
                 cell.deleteLater()
         self.rows = []
@@ -93,14 +93,14 @@ class ServersField(QWidget):
                 )
 
     def servers(self) -> tuple[ServerSpec, ...]:
-        return tuple(line.spec() for line in self.rows if line.checkbox.isChecked())
+        return tuple(row_editor.spec() for row_editor in self.rows if row_editor.checkbox.isChecked())
 
     def _add_row(self, spec: ServerSpec, selected: bool = True, fixed_name: bool = False) -> None:
-        line = ServerRowEditor(spec, selected, fixed_name)
-        for column, cell in enumerate(line.cells):
+        row_editor = ServerRowEditor(spec, selected, fixed_name)
+        for column, cell in enumerate(row_editor.cells):
             self._grid.addWidget(cell, len(self.rows) + 1, column)
-        self.rows.append(line)
-        self._watch(line.checkbox, line.name, line.address, line.weight, line.backup)
+        self.rows.append(row_editor)
+        self._watch(row_editor.checkbox, row_editor.name, row_editor.address, row_editor.weight, row_editor.backup)
         if not fixed_name:
-            line.name.setFocus()
-            line.name.textChanged.emit("")  # trigger validation: the name is missing
+            row_editor.name.setFocus()
+            row_editor.name.textChanged.emit("")  # trigger validation: the name is missing

@@ -43,7 +43,10 @@ class BalancerBanner(ProblemBanner):
         self.show_problem(
             min(problems, key=lambda problem: (problem.key != PENDING_PROBLEM_KEY, -problem.severity), default=None)
         )
-        (self._countdown.start if pending_configs else self._countdown.stop)()
+        if pending_configs:
+            self._countdown.start()
+        else:
+            self._countdown.stop()
 
     def update_message(self) -> None:
         """Update the message, including the remaining time."""

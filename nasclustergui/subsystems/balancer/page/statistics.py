@@ -42,7 +42,8 @@ def _chart_values(traffic: Traffic) -> tuple[float, ...]:
 def record_traffic(history: MetricHistory, timestamp: float, state: BalancerState | None) -> None:
     """Record the chart values under keys like "web" and "web/node1", and under `TOTAL`. None records a gap."""
     if state is None:
-        return history.add_reading(timestamp, {})
+        history.add_reading(timestamp, {})
+        return
     values = {TOTAL: _chart_values(Traffic(**Traffic.sum_counters(state.balancers)))}
     not_loaded = ServerStatus.NOT_LOADED  # looking up an enum member is slow, and there can be thousands of servers
     for balancer in state.balancers:
@@ -51,7 +52,7 @@ def record_traffic(history: MetricHistory, timestamp: float, state: BalancerStat
         for server in balancer.servers:
             if server.status is not not_loaded:
                 values[f"{balancer.name}/{server.name}"] = _chart_values(server)
-    return history.add_reading(timestamp, values, [host.node for host in state.hosts if host.load])
+    history.add_reading(timestamp, values, [host.node for host in state.hosts if host.load])
 
 
 def load_recorded_traffic(manager: BalancerManager, job: Job) -> MetricHistory | None:

@@ -39,13 +39,11 @@ def router_badge(router: VrrpRouter, is_duplicate: bool) -> StatusBadge:
     if router.holds_address and is_duplicate:
         return StatusBadge("critical", _("Duplicate master"))
     if router.state == "master":
-        return StatusBadge(
-            "warn" if is_check_failing else "ok", _("Master (check failing)") if is_check_failing else _("Master")
-        )
+        return StatusBadge("warn", _("Master (check failing)")) if is_check_failing else StatusBadge("ok", _("Master"))
     if router.state == "backup":
-        return StatusBadge(
-            "warn" if is_check_failing else "stopped", _("Backup (check failing)") if is_check_failing else _("Backup")
-        )
+        if is_check_failing:
+            return StatusBadge("warn", _("Backup (check failing)"))
+        return StatusBadge("stopped", _("Backup"))
     return StatusBadge("critical", _("Fault")) if router.state == "fault" else StatusBadge("warn", _("Not running"))
 
 
@@ -93,7 +91,7 @@ class VirtualIpCard(Panel):
             self.delete: disabled_reason,
         }.items():
             widget.set_enabled(not reason, reason)
-        ips = ", ".join(address.partition("/")[0] for address in vip.addresses)
+        ips = ", ".join(vip.ips)
         self._title.set_text(_("Virtual IP {address}").format(address=ips))
         self._subtitle.set_text(_("{name}, VRRP {number}").format(name=vip.name, number=vip.router_id))
         clear_layout(self._routers)

@@ -12,7 +12,7 @@ from typing import Any
 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.numbers import exact_number
-from nasclustergui.subsystems.monitoring.alerts.rules import default_rules, prometheus_only_rules
+from nasclustergui.subsystems.monitoring.alerts.rules import builtin_rules
 from nasclustergui.subsystems.monitoring.alerts.status_text import condition_text
 from nasclustergui.subsystems.monitoring.metrics import NODE_LABEL, node_metrics
 from nasclustergui.subsystems.monitoring.model import (
@@ -47,7 +47,7 @@ def rule_expression(rule: AlertRule) -> str:
     """
     metric = node_metrics().get(rule.metric)
     comparison = ">" if rule.fires_above else "<"
-    query = metric.query.replace("$r", "1m") if metric is not None else rule.query  # $r is the rate interval
+    query = metric.query_with_interval("1m") if metric is not None else rule.query
     if "#" in query:
         query += "\n"  # End the PromQL comment
     result = f"({query}) {comparison} {exact_number(rule.threshold)}"
@@ -72,7 +72,7 @@ def rules_file(rules: Iterable[AlertRule]) -> str:
 
 def _rule_entry(rule: AlertRule) -> dict[str, Any]:
     # A built-in PromQL rule is summarized by its note, which is more informative than its value.
-    is_builtin_query = bool(rule.query) and rule == (default_rules() | prometheus_only_rules()).get(rule.name)
+    is_builtin_query = bool(rule.query) and rule == builtin_rules().get(rule.name)
     description = condition_text(rule) if rule.metric or is_builtin_query else rule.name
     value = ' ({{ $value | printf "%.4g" }})'
     subject = _SUBJECT if rule.metric or is_builtin_query else _SUBJECT + _OTHER_LABELS

@@ -48,7 +48,7 @@ from nasclustergui.subsystems.monitoring.alerts.receivers import (
     sync_receivers_steps,
     unavailable_receivers,
 )
-from nasclustergui.subsystems.monitoring.alerts.rules import default_rules, prometheus_only_rules
+from nasclustergui.subsystems.monitoring.alerts.rules import builtin_rules
 from nasclustergui.subsystems.monitoring.alerts.status_text import condition_text
 from nasclustergui.subsystems.monitoring.alerts.suppression import is_acknowledgement_active, silence_scope
 from nasclustergui.subsystems.monitoring.metrics import node_metrics
@@ -99,7 +99,7 @@ def plan_save_rule(state: MonitoringState, rule: AlertRule, cluster: str) -> Pla
 def plan_delete_rule(state: MonitoringState, name: str, cluster: str) -> Plan:
     """Plan deleting a rule; a built-in rule is reset to its default instead. Raises NotFound or AlreadyInEffect."""
     before = _find_rule(state, name)
-    builtin = (default_rules() | prometheus_only_rules()).get(name)
+    builtin = builtin_rules().get(name)
     if before is None:
         raise NotFound(_("There is no rule named {name}.").format(name=name), field="name")
     if before == builtin:
@@ -126,7 +126,7 @@ def plan_enable_rules(state: MonitoringState, cluster: str) -> Plan:
     Raises AlreadyInEffect.
     """
     title = _("Enable the alert rules")
-    builtin = default_rules() | prometheus_only_rules()
+    builtin = builtin_rules()
     any_enabled = any(rule.enabled for rule in state.rules)
     disabled = [] if any_enabled else [rule for rule in state.rules if rule.name in builtin]
     rules = [replace(rule, enabled=True) if rule in disabled else rule for rule in state.rules]
@@ -216,24 +216,24 @@ def plan_silence(state: MonitoringState, silence: Silence, cluster: str, problem
 
 
 @replannable
-def plan_end_silence(state: MonitoringState, id: str, cluster: str, problem_title: str = "") -> Plan:
+def plan_end_silence(state: MonitoringState, silence_id: str, cluster: str, problem_title: str = "") -> Plan:
     """Plan ending a silence or an acknowledgement.
 
-    For an acknowledgement, `id` is the problem's key and `problem_title` its title. Raises NotFound.
+    For an acknowledgement, `silence_id` is the problem's key and `problem_title` its title. Raises NotFound.
     """
-    before = next((item for item in state.silences if item.id == id), None)
+    before = next((item for item in state.silences if item.id == silence_id), None)
     if before is None:
-        return _plan_unacknowledge(state, id, cluster, problem_title)
+        return _plan_unacknowledge(state, silence_id, cluster, problem_title)
     title = _("End silence: {reason}").format(reason=before.reason)
     consequence = Consequence(INFO, _("Alerts that are still active notify again"))
     steps = (
         []
         if before.external
-        else [_store_step(state, title, key=f"silences/{id}", value=None, cluster=cluster, before=before)]
+        else [_store_step(state, title, key=f"silences/{silence_id}", value=None, cluster=cluster, before=before)]
     )
     alertmanagers = _nodes_running(state, ALERTMANAGER)
-    steps += expire_silence_steps(alertmanagers, id, external=before.external)
-    steps += _cleanup_steps(state, cluster, id)
+    steps += expire_silence_steps(alertmanagers, silence_id, external=before.external)
+    steps += _cleanup_steps(state, cluster, silence_id)
     return _build_alert_plan(
         title,
         cluster,
@@ -562,7 +562,8 @@ def _rules_plan(
         )
     node_state = find_central_node(state)
     warnings = []
-    if nodes := [node_state.node] if node_state is not None else unreachable_central_nodes(state):
+    nodes = [node_state.node] if node_state is not None else unreachable_central_nodes(state)
+    if nodes:
         text = _(
             "A new rule sends no email or webhook notifications yet. "
             "Set up Prometheus again once the node is back online: {nodes}."

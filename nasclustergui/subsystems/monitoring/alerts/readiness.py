@@ -70,12 +70,12 @@ def check_requirements(state: MonitoringState) -> dict[Requirement, Finding]:
     elif outdated := [item.node for item in running_alerting_nodes(state) if has_outdated_receivers(state, item)]:
         text = _("Alertmanager on {node} has outdated receivers").format(node=outdated[0])
         findings[Requirement.DELIVERY] = Finding(Readiness.INCOMPLETE, f"{text}.")
-    elif central is not None and (doubt := delivery_doubt(central)):
-        findings[Requirement.DELIVERY] = Finding(Readiness.UNKNOWN, doubt)
+    elif central is not None and (outside_change := describe_outside_change(central)):
+        findings[Requirement.DELIVERY] = Finding(Readiness.UNKNOWN, outside_change)
     return findings
 
 
-def delivery_doubt(node_state: MonitoringNode) -> str:
+def describe_outside_change(node_state: MonitoringNode) -> str:
     """Describe a change by somebody else that may keep the node's Alertmanager from notifying, or return ""."""
     if node_state.has_foreign_receivers:
         text = _(

@@ -34,7 +34,7 @@ def plan_add_receiver(state: MonitoringState, receiver: NamedReceiver, cluster: 
     validate_receiver(receiver, before=None)
     receivers = state.receivers._replace(named=(*state.receivers.named, _conceal_secrets(receiver)))
     title = _("Add receiver {name}").format(name=receiver.name)
-    return replace(plan_all_receivers(state, receivers, None, cluster), title=title)
+    return replace(plan_all_receivers(state, receivers, password=None, cluster=cluster), title=title)
 
 
 @replannable
@@ -46,7 +46,9 @@ def plan_change_receiver(state: MonitoringState, receiver: NamedReceiver, cluste
     validate_receiver(receiver, before)
     named = tuple(_conceal_secrets(receiver) if other == before else other for other in state.receivers.named)
     title = _("Change receiver {name}").format(name=receiver.name)
-    return replace(plan_all_receivers(state, state.receivers._replace(named=named), None, cluster), title=title)
+    return replace(
+        plan_all_receivers(state, state.receivers._replace(named=named), password=None, cluster=cluster), title=title
+    )
 
 
 @replannable
@@ -56,7 +58,7 @@ def plan_remove_receiver(state: MonitoringState, name: str, cluster: str) -> Pla
     if name not in before.names:
         raise NotFound(_("There is no receiver named {name}.").format(name=webhooks.mask_url(name)), field="name")
     title = _("Remove receiver {name}").format(name=name)
-    return replace(plan_all_receivers(state, before.without([name]), None, cluster), title=title)
+    return replace(plan_all_receivers(state, before.without([name]), password=None, cluster=cluster), title=title)
 
 
 @replannable

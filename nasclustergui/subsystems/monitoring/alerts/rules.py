@@ -77,6 +77,11 @@ class RulePreview(NamedTuple):
     since: float | None = None
 
 
+def builtin_rules() -> dict[str, AlertRule]:
+    """Return all built-in rules by name."""
+    return default_rules() | prometheus_only_rules()
+
+
 def default_rules() -> dict[str, AlertRule]:
     """Return the built-in rules for conditions that the application does not otherwise report, by name."""
     cpu_note = _("Services on this node respond slowly. Check which process is using the CPU.")

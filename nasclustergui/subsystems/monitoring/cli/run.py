@@ -240,7 +240,7 @@ def setup(session: Session, options: Namespace) -> Exit:
     central_node = options.central_node or setup_plans.default_central_node(state)
     days = options.days
     if days is None:
-        days = round(state.retention_days) or 15
+        days = state.retention_days_or_default
     retention_size = state.retention_size
     if options.retention_size is not None:
         retention_size = setup_plans.parse_retention_size(options.retention_size)

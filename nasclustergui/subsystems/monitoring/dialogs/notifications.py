@@ -30,7 +30,7 @@ class SilenceDialog(PlanForm):
     """
 
     def __init__(
-        self, context: MonitoringDialogContext, by: str, problem: Problem | None = None, nodes: str = ""
+        self, context: MonitoringDialogContext, user: str, problem: Problem | None = None, nodes: str = ""
     ) -> None:
         description = _("No notifications are sent during the silence. The alerts stay listed.")
         title = _("Silence: {problem}").format(problem=problem.title) if problem else _("Silence nodes")
@@ -38,7 +38,7 @@ class SilenceDialog(PlanForm):
             title=title, description=description, profile=context.profile, size=QSize(600, 0), parent=context.parent
         )
         self._context = context
-        self._user = by
+        self._user = user
         self._problem = problem
         now = QDateTime.currentDateTime()
         self.nodes = QLineEdit(nodes)
@@ -55,21 +55,21 @@ class SilenceDialog(PlanForm):
         self.build_form(*node_fields, self.field("reason", _("Reason"), self.reason), side_by_side(*times))
 
     def make_plan(self) -> Plan:
-        begins = float(self.start_edit.dateTime().toSecsSinceEpoch())
+        starts_at = float(self.start_edit.dateTime().toSecsSinceEpoch())
         problem = self._problem
-        begins = max(begins, wall_time())
+        starts_at = max(starts_at, wall_time())
         nodes = parse_node_names(self._context.profile, self.nodes.text())
         if problem and self._context.profile.node(problem.subject) is not None:
             nodes = (problem.subject,)  # The key prefix "…/node1" alone would also match node10
-        about = (problem.key,) if problem else ()
-        until = begins + self.duration_combo.currentData()
+        key_prefixes = (problem.key,) if problem else ()
+        ends_at = starts_at + self.duration_combo.currentData()
         reason = self.reason.text().strip()
         silence = Silence(
             id="",
-            key_prefixes=about,
+            key_prefixes=key_prefixes,
             nodes=nodes,
-            starts_at=begins,
-            ends_at=until,
+            starts_at=starts_at,
+            ends_at=ends_at,
             reason=reason,
             created_by=self._user,
             severity=problem.severity if problem else None,

@@ -38,7 +38,7 @@ class PrometheusSetupDialog(PlanForm):
         self.standby_node = combo([(_("None"), ""), *((item.node, item.node) for item in state.nodes)])
         peer = next((node for node in reversed(alerting_pair(state)) if node != self.central_node.currentData()), "")
         self.standby_node.setCurrentIndex(self.standby_node.findData(peer))
-        self.days = QSpinBox(minimum=1, maximum=3650, value=round(state.retention_days) or 15)
+        self.days = QSpinBox(minimum=1, maximum=3650, value=state.retention_days_or_default)
         self.size_limit = QLineEdit(f"{state.retention_size / 2**30:.10g}G" if state.retention_size else "")
         self.allowed_sources = QLineEdit(", ".join(current_sources(state)))
         self.build_form(

@@ -25,7 +25,7 @@ from nasclustergui.core.series import SeriesStore
 from nasclustergui.core.units import duration, percent, size
 from nasclustergui.machines.model import NodesState
 from nasclustergui.subsystem import Chart
-from nasclustergui.subsystems.monitoring.metrics import NodeMetric, node_metrics
+from nasclustergui.subsystems.monitoring.metrics import NodeMetric, is_subsystem_chart, node_metrics
 from nasclustergui.subsystems.monitoring.model import AlertRule
 from nasclustergui.subsystems.monitoring.page.chart_data import (
     UPDATE_DIVISOR,
@@ -71,6 +71,7 @@ UNITS = {
     "": ENTRIES,
 }
 NO_CHARTS: Mapping[str, Sequence[Chart]] = MappingProxyType({})
+_NODE_GROUP = 0  # The index of the group with the node metrics
 _REFRESH_INTERVAL_MS = 5_000
 _FORECAST_INTERVAL_MS = 3_600_000
 _FORECAST_HISTORY_SECONDS = 60 * 86400.0
@@ -109,7 +110,7 @@ class ChartsSection(Section):
         self._counters = {item.id for item in chain(*subsystem_charts.values()) if item.is_counter}
         self._series_names: dict[str, list[str]] = {}  # Subsystem chart ID → names of its series
         self._group_titles = list(groups)
-        self.group_combo = combo([(self._group_titles[0], 0)], _("Chart group"))
+        self.group_combo = combo([(self._group_titles[_NODE_GROUP], _NODE_GROUP)], _("Chart group"))
         self.group_combo.setSizeAdjustPolicy(QComboBox.SizeAdjustPolicy.AdjustToContents)
         self._nodes = NodesState()
         self._request = ChartRequest()
@@ -156,7 +157,7 @@ class ChartsSection(Section):
         """Offer the groups that have data, and show those charts of the selected group that have data."""
         self._series_names = {}
         for name, chart in self._series_store:
-            if "." in chart and len(self._series_store.series(name, chart)):
+            if is_subsystem_chart(chart) and len(self._series_store.series(name, chart)):
                 self._series_names.setdefault(chart, []).append(name)
         position = 0
         for index, group in enumerate(self._groups):
@@ -166,15 +167,17 @@ class ChartsSection(Section):
                 self.group_combo.insertItem(position, self._group_titles[index], index)
             position += 1
         selected = self.group_combo.currentData()
-        available = [chart for chart in self._groups[selected] if selected == 0 or chart in self._series_names]
+        available = [
+            chart for chart in self._groups[selected] if selected == _NODE_GROUP or chart in self._series_names
+        ]
         self.grid.show_charts([self.charts[chart] for chart in available])
-        self.totals.setVisible(selected == 0)
+        self.totals.setVisible(selected == _NODE_GROUP)
         if self._visible_series() != self._request.nodes or not set(self._request.metrics) <= set(available):
             self._debounce.start()
 
     def _visible_series(self) -> tuple[str, ...]:
         """Return the names of the series in the selected group of charts."""
-        if (selected := self.group_combo.currentData()) == 0:
+        if (selected := self.group_combo.currentData()) == _NODE_GROUP:
             return tuple(node.name for node in self._nodes.nodes)
         return tuple(sorted({name for chart in self._groups[selected] for name in self._series_names.get(chart, ())}))
 
@@ -204,7 +207,7 @@ class ChartsSection(Section):
         self._series_store = series_store
         self._events = events
         if nodes_changed:
-            for chart in self._groups[0]:
+            for chart in self._groups[_NODE_GROUP]:
                 self.charts[chart].reserve_rows(len(nodes.nodes))
             self._debounce.start()
             self._forecast_query.refresh()
@@ -253,9 +256,8 @@ class ChartsSection(Section):
         elif request != self._request:
             self._request = request
             self._history_query.refresh()
-            self._update_charts(
-                [item for item in visible if "." in item and item not in self._loaded]
-            )  # Show live samples until the history arrives
+            # Show live samples until the history arrives.
+            self._update_charts([item for item in visible if is_subsystem_chart(item) and item not in self._loaded])
 
     def _read_history(self, history: HistorySource, job: Job) -> dict[str, LoadedHistory]:
         return load_history(history, self._request, cached=self._loaded, now=wall_time(), job=job)
@@ -279,7 +281,7 @@ class ChartsSection(Section):
             # The selection may have changed since
             request = self._request._replace(nodes=loaded.nodes) if loaded else self._request
             series = extend_with_live(metric, request, loaded, self._series_store)
-            if "." in metric:
+            if is_subsystem_chart(metric):
                 known = sorted(self._series_names.get(metric, ()), key=natural_sort_key)
                 series = {name: series[name] for name in known if name in series}
             if metric in self._counters:

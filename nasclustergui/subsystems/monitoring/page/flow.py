@@ -45,8 +45,8 @@ from nasclustergui.ui.theme.states import DisplayState
 class AlertsFlow(Flow):
     """Handles the action IDs "monitoring.rule:QUERY", "monitoring.node:NODE", "monitoring.silence:PROBLEM" and similar.
 
-    PROBLEM consists of three lines: the problem's key, subject and title. "notifications.setup" opens the checklist
-    for notifications, whose steps are actions of this flow too.
+    PROBLEM consists of four lines: the problem's key, subject, severity and title. "notifications.setup" opens the
+    checklist for notifications, whose steps are actions of this flow too.
     """
 
     def __init__(self, session: Session, jobs: Jobs, window: QWidget) -> None:
@@ -102,7 +102,10 @@ class AlertsFlow(Flow):
         except NasError as error:
             show_error(self._window, error)
         else:
-            self.plan_ready.emit(result) if isinstance(result, Plan) else self._open(result)
+            if isinstance(result, Plan):
+                self.plan_ready.emit(result)
+            else:
+                self._open(result)
         return True
 
     def _open(self, dialog: PlanForm) -> None:
@@ -114,8 +117,8 @@ class AlertsFlow(Flow):
 def _plan_unsilence(context: MonitoringDialogContext, problem: Problem) -> Plan:
     """Plan ending the silence or acknowledgement that suppresses the problem."""
     suppression = find_suppression(context.state, problem, wall_time())
-    id = suppression.id if isinstance(suppression, Silence) else problem.key
-    return plan_end_silence(context.state, id, context.profile.name, problem.title)
+    silence_id = suppression.id if isinstance(suppression, Silence) else problem.key
+    return plan_end_silence(context.state, silence_id, context.profile.name, problem.title)
 
 
 def _parse_problem(text: str) -> Problem:

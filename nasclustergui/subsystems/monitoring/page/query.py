@@ -209,15 +209,17 @@ class QuerySection(Section):
         self._stack.show_content()
 
 
-def series_names(curves: Sequence[QuerySeries]) -> list[str]:
+def series_names(all_series: Sequence[QuerySeries]) -> list[str]:
     """Name each series by its distinguishing labels, omitting those that all series share."""
-    if len(curves) < 2:
-        return [curve.name or _("Value") for curve in curves]
-    shared = set.intersection(*(set(curve.labels.items()) for curve in curves))
-    distinct = [{key: value for key, value in curve.labels.items() if (key, value) not in shared} for curve in curves]
+    if len(all_series) < 2:
+        return [series.name or _("Value") for series in all_series]
+    shared = set.intersection(*(set(series.labels.items()) for series in all_series))
+    distinct = [
+        {key: value for key, value in series.labels.items() if (key, value) not in shared} for series in all_series
+    ]
     if len({key for labels in distinct for key in labels}) == 1:
         return [next(iter(labels.values()), "—") for labels in distinct]
-    return [curve._replace(labels=labels).name for curve, labels in zip(curves, distinct, strict=True)]
+    return [series._replace(labels=labels).name for series, labels in zip(all_series, distinct, strict=True)]
 
 
 def _columns() -> tuple[Column[tuple[str, QuerySeries]], ...]:

@@ -70,12 +70,14 @@ class ReceiversTable(ActionTable):
 
 
 def _columns(state: MonitoringState) -> Sequence[Column[NamedReceiver]]:
-    missing = {node_state.node: missing_webhooks(state, node_state) for node_state in running_alerting_nodes(state)}
+    missing_by_running_node = {
+        node_state.node: missing_webhooks(state, node_state) for node_state in running_alerting_nodes(state)
+    }
 
     def problem(receiver: NamedReceiver) -> tuple[str, str] | None:
-        if not missing:
+        if not missing_by_running_node:
             return DisplayState.WARNING, _("No Alertmanager is responding")
-        nodes = ", ".join(node for node, names in missing.items() if receiver.name in names)
+        nodes = ", ".join(node for node, names in missing_by_running_node.items() if receiver.name in names)
         return (DisplayState.WARNING, _("Secret missing on {nodes}").format(nodes=nodes)) if nodes else None
 
     return (

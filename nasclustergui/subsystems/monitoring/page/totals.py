@@ -101,9 +101,10 @@ def _network_total(nodes: list[tuple[NodeState, Sample]]) -> ClusterTotal:
     if not nodes:
         return ClusterTotal(DASH)
     rates = [(sample.receive_rate, sample.send_rate) for _node, sample in nodes if not math.isnan(sample.receive_rate)]
-    texts = rate(sum(item for item, _out in rates)), rate(sum(item for _in, item in rates))
-    total = sum(map(sum, rates))
-    detail = _("in {received}, out {sent}").format(received=texts[0], sent=texts[1])
+    received = sum(receive_rate for receive_rate, _send_rate in rates)
+    sent = sum(send_rate for _receive_rate, send_rate in rates)
+    total = received + sent
+    detail = _("in {received}, out {sent}").format(received=rate(received), sent=rate(sent))
     return ClusterTotal(rate(total), number=total, detail=detail)
 
 

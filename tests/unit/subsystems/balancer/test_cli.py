@@ -260,3 +260,15 @@ def test_configuration_with_masked_secrets_is_not_applied(
 def test_preset_adds_its_port_to_an_ipv6_address(session: FakeSession) -> None:
     run(session, "create nfs --preset nfs --bind [fd00::1] --yes")
     assert "bind [fd00::1]:2049" in session.ran[0][1].stdin.decode()
+
+
+@pytest.mark.parametrize("fault", [{"error": "node3 is not responding."}, {"running": False}])
+def test_drift_does_not_vouch_for_an_unchecked_node(
+    session: FakeSession, capsys: pytest.CaptureFixture[str], fault: dict[str, object]
+) -> None:
+    hosts = tuple(replace(host, **fault) if host.node == "node3" else host for host in session.state.hosts)
+    session.state = replace(session.state, hosts=hosts)
+    run(session, "drift")
+    output = capsys.readouterr()
+    assert "All HAProxy nodes" not in output.out
+    assert "node3" in output.err
