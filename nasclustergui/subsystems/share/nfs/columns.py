@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from typing import NamedTuple
+from zlib import crc32
 
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.share.model import ShareState
@@ -66,7 +67,7 @@ def export_columns() -> list[Column[ExportRow]]:
     return [
         Column(_("Path"), lambda row: row.path, kind=ColumnKind.NAME, width=190, icon="folder"),
         Column(_("Status"), lambda row: row.status, kind=ColumnKind.STATE, width=160),
-        Column(_("Location"), lambda row: row.location, kind=ColumnKind.ELIDED, width=190),
+        Column(_("Source"), lambda row: row.location, kind=ColumnKind.ELIDED, width=190),
         Column(_("Clients"), lambda row: row.clients or None, kind=ColumnKind.ELIDED, width=STRETCH),
         Column(_("Squash"), lambda row: row.export and squash_labels()[row.export.squash], width=120, hide_below=900),
         Column(_("Versions"), lambda row: row.export and ", ".join(map(str, row.export.versions)), hide_below=800),
@@ -76,11 +77,11 @@ def export_columns() -> list[Column[ExportRow]]:
 def mount_command(state: ShareState, export: NfsExport) -> str:
     """Return the command for a Linux client, or "" if no floating address is known.
 
-    All clients of an export get the same address, so that they see each other's locks.
+    All exports of a volume get the same address, because only clients of the same node see each other's locks.
     """
     if not state.addresses:
         return ""
-    address = state.addresses[export.id % len(state.addresses)].address
+    address = state.addresses[crc32(export.volume.encode()) % len(state.addresses)].address
     host = f"[{address}]" if ":" in address else address
     options = "vers=4" if 4 in export.versions else "vers=3,tcp,nolock"
     return f"mount -t nfs -o hard,{options} {host}:{export.path} /mnt"

@@ -56,10 +56,10 @@ def export_warnings(state: ShareState, export: NfsExport) -> Iterator[Consequenc
             "at the same time."
         )
         yield Consequence(Severity.WARN, title, text)
-    if export.read_write and 4 in export.versions:  # Ganesha 4.3 releases each lock on the bricks at once.
+    if export.read_write and 4 in export.versions:
         title = _("Clients that lock the same files must mount from the same address")
-        text = _("With NFS-Ganesha 4, a lock excludes neither the clients of other nodes nor SMB clients.")
-        yield Consequence(Severity.INFO, title, text)
+        text = _("Otherwise two of them can get the same lock. Locks between NFS and SMB are never reliable.")
+        yield Consequence(Severity.WARN, title, text)
     if 3 in export.versions:
         yield Consequence(Severity.INFO, _("NFS 3 clients cannot lock files, and must mount with “nolock”"))
 

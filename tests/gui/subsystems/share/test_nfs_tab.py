@@ -24,7 +24,7 @@ def test_exports_are_listed_and_edited(qtbot: QtBot, output: Path) -> None:
     page.run_action("share.nfs:node3:/scans")
     assert not table.press("remove")
     page.run_action("share.nfs.copy:/builds")
-    assert QApplication.clipboard().text() == "mount -t nfs -o hard,vers=4 10.20.0.202:/builds /mnt"
+    assert QApplication.clipboard().text() == "mount -t nfs -o hard,vers=4 10.20.0.203:/builds /mnt"
     save_screenshot(window, output / "nfs-exports.png")
     table.press("edit")
     assert not table.dialog.review_button.isEnabled()

@@ -9,6 +9,7 @@ from nasclustergui.core.command import Result
 from nasclustergui.core.errors import InvalidInput, NameTaken, UnexpectedOutput
 from nasclustergui.core.impact import FailureScenario, Harm
 from nasclustergui.subsystems.share.nfs import drift
+from nasclustergui.subsystems.share.nfs.columns import mount_command
 from nasclustergui.subsystems.share.nfs.config import parse_config
 from nasclustergui.subsystems.share.nfs.facts import NfsCandidate
 from nasclustergui.subsystems.share.nfs.health import nfs_problems
@@ -140,3 +141,7 @@ def test_node_with_its_own_nfs_server_stays_out_of_ctdb() -> None:
     joining = join_steps(facts_with_candidate(NfsServer("node3", has_foreign_server=True)), "node3")
     assert not joining.steps
     assert "already has an NFS server" in joining.consequences[0].text
+
+
+def test_exports_of_a_volume_are_mounted_from_the_same_address() -> None:
+    assert mount_command(SERVING, replace(NEW, id=2)) == mount_command(SERVING, BUILDS).replace("/builds", "/new")
