@@ -42,7 +42,8 @@ def build_parser(json: bool = False, argv: Container[str] | None = None) -> argp
         json: Report usage errors as JSON.
         argv: The arguments to be parsed. Subsystems that they do not name are skipped for speed.
     """
-    parser = (JsonParser if json else CommandParser)(
+    parser_class = JsonParser if json else CommandParser
+    parser = parser_class(
         prog="nasclustergui",
         description=_("Manage a cluster of NAS machines. Without a command, opens the window."),
         epilog=_(
@@ -261,18 +262,9 @@ def _add_profile_commands(parser: argparse.ArgumentParser) -> None:
         )
         add_positionals(section, ("add", _("the action")), ("NODE", _("the node's name in the profile")))
         add_common_options(section, change=False)
-    for action in (
-        check,
-        route,
-        trust,
-        endpoint,
-        store,
-        role,
-        node,
-        balancer,
-        subcommands.add_parser(
-            "merge", help=_("save the profile on standard input, or add its nodes to the stored one")
-        ),
-        subcommands.add_parser("list", help=_("list all profiles")),
-    ):
-        add_common_options(action, change=False)
+    merge = subcommands.add_parser(
+        "merge", help=_("save the profile on standard input, or add its nodes to the stored one")
+    )
+    listing = subcommands.add_parser("list", help=_("list all profiles"))
+    for subcommand in (check, route, trust, endpoint, store, role, node, balancer, merge, listing):
+        add_common_options(subcommand, change=False)

@@ -10,7 +10,7 @@ from itertools import chain
 
 from nasclustergui.cli.session import open_session
 from nasclustergui.cluster.verdict import compute_verdict, find_problems
-from nasclustergui.console.job_runner import run_job
+from nasclustergui.console.job_runner import Interrupted, run_job
 from nasclustergui.console.terminal import (
     OutputError,
     error_data,
@@ -45,6 +45,8 @@ def check(options: Namespace) -> int:
     """Read the cluster and report its status. Any error gives UNKNOWN; only a signal ends the command differently."""
     try:
         return _report(_read_with_timeout(options), options)
+    except Interrupted:
+        raise
     except (BrokenPipeError, OutputError) as error:
         handle_output_error(error)
     except NasError as error:
@@ -64,6 +66,7 @@ def _read_with_timeout(options: Namespace) -> ClusterState:
     timer.daemon = True
     timer.start()
     try:
+        # `gather` returns at once when the job is cancelled, even if the reading hangs.
         answer = run_job(job, partial(gather, {"state": partial(_read_state, options)}))["state"]
     except Cancelled:
         text = _("The cluster could not be read within {time}.").format(time=duration(limit))

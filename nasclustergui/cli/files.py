@@ -12,6 +12,7 @@ from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.table import print_table
 from nasclustergui.console.terminal import print_json, print_line
 from nasclustergui.core import profile_validation
+from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.profile import NodeService
 from nasclustergui.local import profile_edit, profiles
@@ -22,6 +23,8 @@ from nasclustergui.session.profile_driver import parse_profile_edit
 
 def audit(options: Namespace) -> Exit:
     path = Path(options.file) if options.file else audit_file()
+    if options.file and not os.path.exists(path):
+        raise InvalidInput(_("The file {file} does not exist.").format(file=path), field="file")
     if options.operation == "show":
         return _show_audit_entries(path, options)
     verification = verify_log(path)
@@ -59,8 +62,9 @@ def _show_audit_entries(path: Path, options: Namespace) -> Exit:
     entries = latest_entries(path, max(options.number, 0), name)
     if options.json:
         print_json(list(entries))
-    for entry in () if options.json else entries:
-        print_line(_format_entry(entry), exact=True)
+    else:
+        for entry in entries:
+            print_line(_format_entry(entry), exact=True)
     return Exit.OK
 
 
@@ -93,14 +97,18 @@ def _check_profile(path: Path, options: Namespace) -> Exit:
         n = len(loaded.nodes)
         text = ngettext("{file}: {cluster}, {n} node, no problems.", "{file}: {cluster}, {n} nodes, no problems.", n)
         print_line(text.format(file=path, cluster=loaded.name, n=n))
-    for problem in () if options.json else errors:
-        print_line(f"{path}: {problem.field}: {problem.with_hint}")
+    else:
+        for problem in errors:
+            print_line(f"{path}: {problem.field}: {problem.with_hint}")
     return Exit.INVALID if errors else Exit.OK
 
 
 def _list_profiles(options: Namespace) -> Exit:
     stored = profiles.list_profiles()
-    rows = [(s.profile.name if s.profile else "", str(s.path), str(s.error) if s.error else "") for s in stored]
+    rows = [
+        (entry.profile.name if entry.profile else "", str(entry.path), str(entry.error) if entry.error else "")
+        for entry in stored
+    ]
     if options.json:
         print_json([{"file": file, "cluster": name or None, "error": error or None} for name, file, error in rows])
     else:

@@ -39,7 +39,7 @@ def selected_profile_file(name: str) -> Path:
     if len(stored) == 1:
         return stored[0].path
     hint = _("Add --cluster with a profile file, or try the demo: nasclustergui --demo status")
-    if names := ", ".join(s.profile.name for s in stored if s.profile):
+    if names := ", ".join(entry.profile.name for entry in stored if entry.profile):
         hint = _("Add --cluster with a name ({names}) or a profile file.").format(names=names)
     raise InvalidInput(_("No cluster is selected."), field="cluster", hint=hint)
 

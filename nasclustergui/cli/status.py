@@ -50,8 +50,8 @@ def status_data(state: ClusterState) -> dict[str, Any]:
         "read_at": max(state.read_at.values(), default=None),
         "nodes": [_node_data(state, node) for node in state.nodes.nodes],
         "problems": [
-            {"severity": item.severity.name.lower(), **pick_fields(item, "key title text todo subject quiet")}
-            for item in current_problems
+            {"severity": problem.severity.name.lower(), **pick_fields(problem, "key title text todo subject quiet")}
+            for problem in current_problems
         ],
         "unchecked": [gap_data(gap, state.discovery.dismissals.get(gap.key)) for gap in state.gaps],
         "errors": {name: {"error": str(error), "hint": error.hint} for name, error in errors.items()},
@@ -112,9 +112,11 @@ def _show_text(state: ClusterState) -> None:
             print_line(f"  - {gap_title([gap])}. {dismissal_text(dismissal)}")
     print_line(_("etcd leader: {node}").format(node=state.leader or DASH))
     print_line()
-    states = [(item, state.of(item)) for item in subsystems()]
+    states = [(subsystem, state.of(subsystem)) for subsystem in subsystems()]
     # one more column for each subsystem that reports a value per node
-    extra_columns = [item.name for item, subsystem_state in states if item.node_json(subsystem_state, "")]
+    extra_columns = [
+        subsystem.name for subsystem, subsystem_state in states if subsystem.node_json(subsystem_state, "")
+    ]
     columns = (_("Node"), _("Address"), _("Role"), _("Status"), _("CPU"), _("Memory"), _("Disk"), *extra_columns)
     print_table([columns, *(_node_row(state, node) for node in state.nodes.nodes)])
     for subsystem in configured_subsystems(state.profile):
@@ -128,5 +130,9 @@ def _node_row(state: ClusterState, node: NodeState) -> tuple[str, ...]:
         state.role(node.name) or DASH,
         _("Online") if node.online else node_status_label(state, node).label,
         *map(percent, _usage_percent(node)),
-        *(value or DASH for item in subsystems() for value in item.node_json(state.of(item), node.name).values()),
+        *(
+            value or DASH
+            for subsystem in subsystems()
+            for value in subsystem.node_json(state.of(subsystem), node.name).values()
+        ),
     )

@@ -85,10 +85,11 @@ def print_unchanged(options: Namespace, text: str, **extra: Any) -> Exit:
 
 
 def _is_removal(options: Namespace) -> bool:
-    # the subcommand and, if it is nested, its second word
-    words = {options.kind, getattr(options, "action", "")}
+    subcommand = options.kind
+    nested_subcommand = getattr(options, "action", "")
+    words = {subcommand, nested_subcommand}
     if "geo-replication" in words:
-        words = set(options.words[1:2])  # The action follows the target.
+        words = set(options.words[1:2])  # Its second positional argument is the action.
     return bool(words & _REMOVAL_COMMANDS)
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from argparse import Namespace
 from collections.abc import Iterator, Sequence
 from dataclasses import asdict
@@ -24,12 +25,12 @@ from nasclustergui.console.terminal import (
 from nasclustergui.core.errors import Cancelled, LockHeld, NasError, NotConfirmed
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.outcome import StepOutcome
-from nasclustergui.core.plan import Plan, Risk, is_confirmed, location_label, required_confirmation
+from nasclustergui.core.outcome import StepOutcome, StepState
+from nasclustergui.core.plan import Plan, is_confirmed, location_label, required_confirmation
 from nasclustergui.core.plan_json import plan_data, plan_id
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import with_follow_ups
-from nasclustergui.core.script import to_script
+from nasclustergui.core.script import risk_label, to_script
 from nasclustergui.core.text import elide_scripts
 from nasclustergui.core.units import duration
 
@@ -95,7 +96,7 @@ def _not_confirmed_error(name: str, options: Namespace) -> NotConfirmed:
     error = NotConfirmed(name)
     missing_options = [] if options.yes else ["--yes"]
     if name and options.confirm != name:
-        missing_options.append(f"--confirm {name}")
+        missing_options.append(f"--confirm {shlex.quote(name)}")
     error.hint = _("Review the plan with --dry-run. To run it without a prompt, add {options}.").format(
         options=" ".join(missing_options)
     )
@@ -115,7 +116,7 @@ def _run_plan(executor: Executor, plan: Plan, confirmed: str, options: Namespace
         _print_outcome(plan, outcomes, "cancelled", options)
         return stopped.code if isinstance(stopped, Interrupted) else Exit.CANCELLED
     except NasError as error:
-        if options.ensure and (cause := ensure_cause(error)):
+        if options.ensure and made_changes(outcomes) is False and (cause := ensure_cause(error)):
             raise cause from error
         if isinstance(error, LockHeld):
             error.hint = f"{error.hint} {_('Use --wait-lock SECONDS to wait for the lock.')}"
@@ -166,15 +167,15 @@ def _print_outcome(
 
 def _state_label(outcome: StepOutcome) -> str:
     labels = {
-        "not run": _("not run"),
-        "running": _("started"),
-        "done": _("done"),
-        "failed": _("failed"),
-        "unknown": _("unknown"),
-        "undone": _("rolled back"),
-        "not in effect": _("applied, but not in effect"),
+        StepState.NOT_RUN: _("not run"),
+        StepState.RUNNING: _("started"),
+        StepState.DONE: _("done"),
+        StepState.FAILED: _("failed"),
+        StepState.UNKNOWN: _("unknown"),
+        StepState.UNDONE: _("rolled back"),
+        StepState.NOT_IN_EFFECT: _("applied, but not in effect"),
     }
-    return labels[outcome.state.value]
+    return labels[outcome.state]
 
 
 def print_plan(plan: Plan) -> None:
@@ -184,10 +185,9 @@ def print_plan(plan: Plan) -> None:
 
 
 def plan_lines(plan: Plan, profile: Profile | None = None) -> Iterator[str]:
-    risks = {Risk.SAFE: _("safe"), Risk.CAUTION: _("caution"), Risk.DESTRUCTIVE: _("destructive, cannot be undone")}
     cluster_label = f"{plan.cluster} ({profile.environment.value})" if profile else plan.cluster
     yield _("{title} (cluster {cluster}). Risk: {risk}.").format(
-        title=plan.title, cluster=cluster_label, risk=risks[plan.risk]
+        title=plan.title, cluster=cluster_label, risk=risk_label(plan.risk)
     )
     for consequence in plan.consequences:
         yield f"  - {consequence.title}" + (f": {consequence.text}" if consequence.text else "")

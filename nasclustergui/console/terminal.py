@@ -18,7 +18,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.masking import mask_text
 from nasclustergui.core.os_errors import os_error_text
 from nasclustergui.core.prompts import LoginPrompt, PromptAnswer
-from nasclustergui.core.text import escape_for_terminal
+from nasclustergui.core.text import decode_text, escape_for_terminal
 
 _prompt_lock = threading.Lock()
 # No-break spaces keep a number and its unit together, but `awk` and `sort` do not treat them as whitespace.
@@ -101,8 +101,9 @@ def print_error(error: NasError) -> None:
     print_note(str(error))
     if error.hint:
         print_note(f"  {error.hint}")
-    for line in mask_text(error.details).splitlines() if error.details != str(error) else ():
-        print_note(f"  | {line}")
+    if error.details != str(error):
+        for line in mask_text(error.details).splitlines():
+            print_note(f"  | {line}")
 
 
 def _is_terminal() -> bool:
@@ -179,10 +180,9 @@ def _password_text(file: str) -> str:
     from nasclustergui.local.files import DEFAULT_LIMIT, read_limited, too_large  # Imported here to keep `--help` fast.
 
     if file != "-":
-        return read_limited(os.path.expanduser(file), DEFAULT_LIMIT, allow_pipes=True).decode(
-            "utf-8", "surrogateescape"
-        )
+        content = read_limited(os.path.expanduser(file), DEFAULT_LIMIT, allow_pipes=True)
+        return decode_text(content, fallback="")
     line = sys.stdin.readline(DEFAULT_LIMIT + 1)
     if len(line) > DEFAULT_LIMIT:
         raise too_large(DEFAULT_LIMIT)
-    return line
+    return line.removeprefix("\N{BYTE ORDER MARK}")

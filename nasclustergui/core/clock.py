@@ -12,7 +12,7 @@ from datetime import datetime
 from nasclustergui.core.i18n import _
 
 _playback_clock: Callable[[], float] | None = None
-_response_times: ContextVar[list[float] | None] = ContextVar("seen", default=None)
+_response_times: ContextVar[list[float] | None] = ContextVar("response_times", default=None)
 # Overrides the clock for a thread that reads another point in time than the one on screen.
 _thread_local = threading.local()
 

@@ -55,7 +55,9 @@ class NodeError(NasError):
         text = str(self).removeprefix(f"{self.node}: ")
         error = type(self).__new__(type(self))  # copy() would call __init__ with the wrong arguments.
         error.__dict__ |= self.__dict__ | {"node": node, "jump": self.jump or jump}
-        error.args = (f"{node}: {text if self.jump else f'{error.machine}: {text}'}",)
+        if not self.jump:
+            text = f"{error.machine}: {text}"
+        error.args = (f"{node}: {text}",)
         return error
 
 

@@ -14,7 +14,7 @@ _BUCKETS = 12  # The history is split into this many buckets. Using each bucket'
 _MIN_BUCKETS = 8  # The number of buckets that must have values.
 _Z_SCORE = 1.645  # Standard deviations for a 90% confidence interval.
 _MAX_HORIZON = 8  # No forecast is made beyond this multiple of the history's length.
-_UNITS = ((84, 30.44), (14, 7), (2, 1), (0, 1 / 24))  # (minimum days, days per unit) for months, weeks, days and hours.
+_DAYS_PER_MONTH = 30.44
 
 
 class Forecast(NamedTuple):
@@ -30,18 +30,23 @@ class Forecast(NamedTuple):
 
     def text(self) -> str:
         """Format the forecast, such as "full in about 5 weeks (4 to 7)"."""
-        days = [seconds / 86400 for seconds in self[:3]]
-        templates = (
-            _("full in about {n} months ({low} to {high})"),
-            _("full in about {n} weeks ({low} to {high})"),
-            _("full in about {n} days ({low} to {high})"),
-            _("full in about {n} h ({low} to {high})"),
-        )
-        if days[1] < 2 / 24:  # days[1] is the likely estimate
+        likely_days = self.likely / 86400
+        if likely_days < 2 / 24:
             return _("full in less than 2 h")
-        unit_index = next(unit_index for unit_index, (min_days, _unit) in enumerate(_UNITS) if days[1] >= min_days)
-        low, likely, high = (day / _UNITS[unit_index][1] for day in days)
-        return templates[unit_index].format(n=round(likely), low=math.floor(low), high=math.ceil(high))
+        template, days_per_unit = _template_and_unit(likely_days)
+        low, likely, high = (seconds / 86400 / days_per_unit for seconds in (self.low, self.likely, self.high))
+        return template.format(n=round(likely), low=math.floor(low), high=math.ceil(high))
+
+
+def _template_and_unit(days: float) -> tuple[str, float]:
+    """Return the text for a forecast of this many days, and the length of its unit in days."""
+    if days >= 12 * 7:
+        return _("full in about {n} months ({low} to {high})"), _DAYS_PER_MONTH
+    if days >= 2 * 7:
+        return _("full in about {n} weeks ({low} to {high})"), 7
+    if days >= 2:
+        return _("full in about {n} days ({low} to {high})"), 1
+    return _("full in about {n} h ({low} to {high})"), 1 / 24
 
 
 def forecast(times: Times, values: Values, full: float = 100.0) -> Forecast | None:
@@ -66,7 +71,7 @@ def forecast(times: Times, values: Values, full: float = 100.0) -> Forecast | No
     first, second = np.triu_indices(len(buckets), 1)
     slopes = np.sort((levels[second] - levels[first]) / (bucket_times[second] - bucket_times[first]))
     n = len(buckets)
-    margin = _Z_SCORE * math.sqrt(n * (n - 1) * (2 * n + 5) / 18)
+    margin = _Z_SCORE * math.sqrt(n * (n - 1) * (2 * n + 5) / 18)  # The variance of Kendall's S statistic.
     slow = slopes[int((len(slopes) - margin) / 2)]
     fast = slopes[min(math.ceil((len(slopes) + margin) / 2), len(slopes) - 1)]
     likely = float(np.median(slopes))

@@ -32,26 +32,26 @@ class MetricReading(NamedTuple):
 
 
 class MetricHistory:
-    """A history of `counters`, which are converted to rates, and `levels` (gauges), which are kept as read.
+    """A history of `counters`, which are converted to rates, and `gauges`, which are kept as read.
 
     Not thread-safe.
     """
 
-    def __init__(self, counters: Sequence[str], levels: Sequence[str]) -> None:
-        self._names = (*counters, *levels)
-        self._counters = len(counters)
-        self._readings = deque([MetricReading(0.0)], MAX_READINGS)
+    def __init__(self, counters: Sequence[str], gauges: Sequence[str]) -> None:
+        self._names = (*counters, *gauges)
+        self._counter_count = len(counters)
+        self._readings = deque([MetricReading(at=0.0)], MAX_READINGS)
         self._series: dict[str, dict[str, Series]] = {}
 
     def add_reading(self, at: float, objects: Mapping[str, Sequence[float]], source: object = None) -> None:
-        """Add the counters and levels of each object at a Unix time. Pass no objects if the reading failed.
+        """Add the counters and gauges of each object at a Unix time. Pass no objects if the reading failed.
 
         Counters from different sources are not compared. A second reading for the same time is ignored. If the clock
         was set back, later readings are discarded.
         """
         while self._readings and at < self._readings[-1].at:
             self._readings.pop()
-        previous = self._readings[-1] if self._readings else MetricReading(0.0)
+        previous = self._readings[-1] if self._readings else MetricReading(at=0.0)
         if at == previous.at:
             return
         # Share the mapping if possible: names take more memory than values.
@@ -98,9 +98,9 @@ class MetricHistory:
     ) -> None:
         """Append one point per metric: NaN if nothing was read, or if a counter was reset or its source changed."""
         values = np.full(len(self._names), current.values_of(name))
-        rates = (values - previous.values_of(name))[: self._counters] / (current.at - previous.at)
+        rates = (values - previous.values_of(name))[: self._counter_count] / (current.at - previous.at)
         rates[(rates < 0) | (previous.source != current.source)] = np.nan
-        values[: self._counters] = rates
+        values[: self._counter_count] = rates
         for series, value in zip(series_by_metric.values(), values.tolist(), strict=True):
             if len(series) or not math.isnan(value):  # A chart must not show a gap before its first value.
                 series.append(current.at, value)

@@ -113,13 +113,11 @@ def quorum_breaking_sets(voters: Collection[str], spare: int, losses: int) -> It
 
 def minimal_sets(sets: Iterable[frozenset[str]]) -> tuple[frozenset[str], ...]:
     """Return the sets that do not contain another one of the sets."""
-    minimal_sets: set[frozenset[str]] = set()
+    minimal: set[frozenset[str]] = set()
     for nodes in sorted({*sets}, key=len):
-        if not any(
-            frozenset(subset) in minimal_sets for n in range(1, len(nodes)) for subset in combinations(nodes, n)
-        ):
-            minimal_sets.add(nodes)
-    return tuple(sorted(minimal_sets, key=lambda nodes: (len(nodes), sorted(nodes))))
+        if not any(frozenset(subset) in minimal for n in range(1, len(nodes)) for subset in combinations(nodes, n)):
+            minimal.add(nodes)
+    return tuple(sorted(minimal, key=lambda nodes: (len(nodes), sorted(nodes))))
 
 
 def tolerance_text(broken: Collection[frozenset[str]], nodes: int) -> str:
@@ -136,7 +134,7 @@ def tolerance_text(broken: Collection[frozenset[str]], nodes: int) -> str:
             "Does not tolerate the failure of any of {nodes}",
             len(single_points),
         )
-        return text.format(nodes=summarize_names(map(_display_name, single_points), 3))
+        return text.format(nodes=summarize_names(map(_display_name, single_points), limit=3))
     if nodes < 3:
         return _("Tolerates 1 node failure")
     if not broken:

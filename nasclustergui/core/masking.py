@@ -162,8 +162,9 @@ def mask_arguments(arguments: Sequence[str]) -> tuple[str, ...]:
         else:
             masked.append(mask_word(word))
         name = word.rpartition("/")[2]
-        if name in _PASSWORD_OPTIONS or name.startswith(("curl", "mysql", "mariadb")):
-            program = name if not previous.startswith("--") and "=" not in word and ":" not in word else program
+        is_value = previous.startswith("--") or "=" in word or ":" in word
+        if not is_value and (name in _PASSWORD_OPTIONS or name.startswith(("curl", "mysql", "mariadb"))):
+            program = name
     return tuple(masked)
 
 
@@ -254,7 +255,7 @@ def _mask_unnamed(text: str) -> str:
             if lines := _REVERSED_KEY_LINES.match(parts[index][::-1]):
                 parts[index] = parts[index][: -lines.end()] + HIDDEN
         text = "".join(parts)
-    if any(sign in text for sign in _TOKEN_PREFIXES):
+    if any(prefix in text for prefix in _TOKEN_PREFIXES):
         text = _KNOWN_TOKEN.sub(HIDDEN, text)
     return text
 
@@ -279,14 +280,15 @@ def _mask_named(text: str) -> str:
 def _candidate_lines(lowercase: bytes) -> Iterator[tuple[int, int]]:
     """Yield the start and end of each line that contains a keyword stem."""
     positions = [lowercase.find(stem) for stem in _SECRET_WORD_STEMS]
-    done = 0
-    while nearest := min((position for position in positions if position >= 0), default=-1) + 1:
-        first = lowercase.rfind(b"\n", 0, nearest) + 1
-        last = lowercase.find(b"\n", nearest)
-        done = last if last >= 0 else len(lowercase)
-        yield first, done
+    while found := [position for position in positions if position >= 0]:
+        nearest = min(found)
+        line_start = lowercase.rfind(b"\n", 0, nearest) + 1
+        line_end = lowercase.find(b"\n", nearest)
+        if line_end < 0:
+            line_end = len(lowercase)
+        yield line_start, line_end
         positions = [
-            lowercase.find(stem, done) if 0 <= position < done else position
+            lowercase.find(stem, line_end) if 0 <= position < line_end else position
             for stem, position in zip(_SECRET_WORD_STEMS, positions, strict=True)
         ]
 

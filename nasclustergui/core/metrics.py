@@ -61,11 +61,8 @@ class Sample:
     def disk_percent(self) -> float:
         """Used space across all file systems, from 0 to 100, or NaN if there are none."""
         size = sum(filesystem.size for filesystem in self.filesystems)
-        return (
-            100.0 * sum(filesystem.size - filesystem.free for filesystem in self.filesystems) / size
-            if size
-            else float("nan")
-        )
+        free = sum(filesystem.free for filesystem in self.filesystems)
+        return 100.0 * (size - free) / size if size else float("nan")
 
     @property
     def fullest_percent(self) -> float:

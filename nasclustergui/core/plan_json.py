@@ -20,8 +20,8 @@ from nasclustergui.core.undo import undo_plan
 
 FORMAT = 1
 # The JSON keys of the string fields. A key differs from the attribute's name if `@stored_as` says so ("confirm").
-_PLAN_TEXTS = ("title", "cluster", "undo", "confirm", "cancel_effect", "icon", "by")
-_STEP_TEXTS = ("title", "node", "driver", "undo_text", "check", "follow", "expect")
+_PLAN_STRING_KEYS = ("title", "cluster", "undo", "confirm", "cancel_effect", "icon", "by")
+_STEP_STRING_KEYS = ("title", "node", "driver", "undo_text", "check", "follow", "expect")
 
 
 def plan_id(plan: Plan) -> str:
@@ -36,7 +36,7 @@ def plan_data(plan: Plan) -> dict[str, Any]:
     return {
         "format": FORMAT,
         "complete": all(map(_is_complete, plan.steps)),
-        **_pick(plan, _PLAN_TEXTS),
+        **_stored_attributes(plan, _PLAN_STRING_KEYS),
         "steps": [_step_data(step) for step in plan.steps],
         "meaning": [
             {"severity": consequence.severity.name.lower(), "title": consequence.title, "text": consequence.text}
@@ -44,7 +44,7 @@ def plan_data(plan: Plan) -> dict[str, Any]:
         ],
         "touches": list(plan.touches),
         # "lane" is the first resource path, for earlier releases; "guarded" is `takes_cluster_lock`.
-        **_pick(plan, ("lane", "seconds", "created", "rollback", "guarded")),
+        **_stored_attributes(plan, ("lane", "seconds", "created", "rollback", "guarded")),
     }
 
 
@@ -57,7 +57,7 @@ def _is_complete(step: Step) -> bool:
     return all(_mask_values(args) == args for args in (step.args, *(condition.args for condition in conditions)))
 
 
-def _pick(source: Plan | Step | Command, names: tuple[str, ...]) -> dict[str, Any]:
+def _stored_attributes(source: Plan | Step | Command, names: tuple[str, ...]) -> dict[str, Any]:
     """Return the attributes with the given stored names."""
     return {name: getattr(source, field_name(type(source), name)) for name in names}
 
@@ -71,7 +71,7 @@ def stored_undo(plan: Plan) -> str:
 
 def _step_data(step: Step) -> dict[str, Any]:
     return {
-        **_pick(step, _STEP_TEXTS),
+        **_stored_attributes(step, _STEP_STRING_KEYS),
         "command": _command_data(step.command),
         "risk": step.risk.value,
         "undo": _command_data(step.undo) if step.undo else None,
@@ -112,7 +112,7 @@ def _mask_values(args: Mapping[str, str]) -> dict[str, str]:
 
 
 def _command_data(command: Command) -> dict[str, Any]:
-    return {"argv": list(command.masked_argv), **_pick(command, ("timeout", "root", "lock"))}
+    return {"argv": list(command.masked_argv), **_stored_attributes(command, ("timeout", "root", "lock"))}
 
 
 def from_json(text: str) -> Plan:
@@ -121,7 +121,7 @@ def from_json(text: str) -> Plan:
         data = json.loads(text)
         if _as_dict(data)["format"] != FORMAT:
             raise ValueError("format")
-        complete = _get(data, "complete", bool)
+        complete = _typed_value(data, "complete", bool)
         plan = _parse_plan(data)
     except (KeyError, TypeError, ValueError, OverflowError, RecursionError) as error:
         raise InvalidInput(_("This is not a valid NAS Cluster GUI plan."), details=repr(error)) from error
@@ -132,37 +132,43 @@ def from_json(text: str) -> Plan:
 
 
 def _parse_plan(data: Mapping[str, Any]) -> Plan:
-    texts = {field_name(Plan, key): _get(data, key, str) for key in _PLAN_TEXTS}
-    steps = tuple(_parse_step(_as_dict(step)) for step in _get(data, "steps", list))
+    texts = {field_name(Plan, key): _typed_value(data, key, str) for key in _PLAN_STRING_KEYS}
+    steps = tuple(_parse_step(_as_dict(step)) for step in _typed_value(data, "steps", list))
     if not steps:
         raise ValueError("steps")
     return Plan(
         **texts,
         steps=steps,
         touches=_parse_touches(data),
-        consequences=tuple(_parse_consequence(_as_dict(consequence)) for consequence in _get(data, "meaning", list)),
+        consequences=tuple(
+            _parse_consequence(_as_dict(consequence)) for consequence in _typed_value(data, "meaning", list)
+        ),
         seconds=_parse_seconds(data["seconds"]),
         created=_parse_number(data["created"]),
-        rollback=_get(data, "rollback", bool),
+        rollback=_typed_value(data, "rollback", bool),
         # Missing in plans that predate the cluster lock.
-        takes_cluster_lock=_get(data, "guarded", bool) if "guarded" in data else True,
+        takes_cluster_lock=_typed_value(data, "guarded", bool) if "guarded" in data else True,
     )
 
 
 def _parse_touches(data: Mapping[str, Any]) -> tuple[str, ...]:
     """Return the plan's resource paths. Earlier releases stored a single one, as "lane"."""
-    lane = _get(data, "lane", str)
+    lane = _typed_value(data, "lane", str)
     if "touches" in data:
         return _parse_strings(data["touches"])
     return (lane,) if lane else ()
 
 
 def _parse_consequence(data: Mapping[str, Any]) -> Consequence:
-    return Consequence(Severity[_get(data, "severity", str).upper()], _get(data, "title", str), _get(data, "text", str))
+    return Consequence(
+        Severity[_typed_value(data, "severity", str).upper()],
+        _typed_value(data, "title", str),
+        _typed_value(data, "text", str),
+    )
 
 
 def _parse_step(data: Mapping[str, Any]) -> Step:
-    texts = {field_name(Step, key): _get(data, key, str) for key in _STEP_TEXTS}
+    texts = {field_name(Step, key): _typed_value(data, key, str) for key in _STEP_STRING_KEYS}
     return Step(
         **texts,
         command=_parse_command(_as_dict(data["command"])),
@@ -173,36 +179,41 @@ def _parse_step(data: Mapping[str, Any]) -> Step:
         is_cleanup="closing" in data,
         postconditions=_parse_postconditions(data, "postconditions"),
         undo_postconditions=_parse_postconditions(data, "undo_postconditions"),
-        unverified=_get(data, "unverified", str) if "unverified" in data else "",
-        parallel_group=_get(data, "parallel_group", str) if "parallel_group" in data else "",
+        unverified=_typed_value(data, "unverified", str) if "unverified" in data else "",
+        parallel_group=_typed_value(data, "parallel_group", str) if "parallel_group" in data else "",
     )
 
 
 def _parse_postconditions(data: Mapping[str, Any], key: str) -> tuple[Postcondition, ...]:
-    entries = _get(data, key, list) if key in data else []
+    entries = _typed_value(data, key, list) if key in data else []
     return tuple(_parse_postcondition(_as_dict(entry)) for entry in entries)
 
 
 def _parse_postcondition(data: Mapping[str, Any]) -> Postcondition:
     return Postcondition(
-        description=_get(data, "description", str),
-        verifier=_get(data, "verifier", str),
+        description=_typed_value(data, "description", str),
+        verifier=_typed_value(data, "verifier", str),
         args=_parse_args(data["args"]),
         timeout=_parse_number(data["timeout"]),
-        driver=_get(data, "driver", str),
+        driver=_typed_value(data, "driver", str),
         command=None if data["command"] is None else _parse_command(_as_dict(data["command"])),
     )
 
 
 def _parse_args(value: Any) -> dict[str, str]:
-    return {key: _get(value, key, str) for key in _as_dict(value)}
+    return {key: _typed_value(value, key, str) for key in _as_dict(value)}
 
 
 def _parse_command(data: Mapping[str, Any]) -> Command:
     argv = _parse_strings(data["argv"])
     if not argv or not argv[0]:
         raise ValueError("argv")
-    return Command(argv, _parse_seconds(data["timeout"]), _get(data, "root", bool), _get(data, "lock", str))
+    return Command(
+        argv,
+        timeout=_parse_seconds(data["timeout"]),
+        root=_typed_value(data, "root", bool),
+        lock=_typed_value(data, "lock", str),
+    )
 
 
 def _parse_strings(value: Any) -> tuple[str, ...]:
@@ -211,7 +222,7 @@ def _parse_strings(value: Any) -> tuple[str, ...]:
     return tuple(value)
 
 
-def _get(data: Mapping[str, Any], key: str, kind: type) -> Any:
+def _typed_value(data: Mapping[str, Any], key: str, kind: type) -> Any:
     value = data[key]
     if not isinstance(value, kind):
         raise TypeError(key)

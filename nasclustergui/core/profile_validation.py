@@ -82,7 +82,7 @@ def _check_node(field_prefix: str, node: NodeProfile) -> Iterator[InvalidInput]:
         hint = _("The role must be manager, worker, edge or empty.")
         yield _error(f"{field_prefix}role", _("“{role}” is not a valid role."), hint, role=node.role)
     for hop in node.jump.split(",") if node.jump else ():
-        if not _is_hop(hop.strip()):
+        if not _is_jump_host(hop.strip()):
             hint = _("Use the format user@host:port, and separate several jump hosts with commas.")
             yield _error(f"{field_prefix}jump", _("“{jump}” is not a valid jump host."), hint, jump=hop)
 
@@ -98,7 +98,7 @@ def is_host(text: str) -> bool:
     return bool(_HOST_PATTERN.fullmatch(text) or _IPV6_PATTERN.fullmatch(text))
 
 
-def _is_hop(text: str) -> bool:
+def _is_jump_host(text: str) -> bool:
     user, at, address = text.rpartition("@")
     match = re.fullmatch(r"(\[[^\]]+\]|[^:\[\]]+)(?::([0-9]{1,5}))?", address)
     return bool(

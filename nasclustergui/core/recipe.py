@@ -20,7 +20,7 @@ from nasclustergui.core.plan import Plan, Recipe
 P = ParamSpec("P")
 T = TypeVar("T")
 
-_plan_time: ContextVar[float | None] = ContextVar("moment", default=None)
+_plan_time: ContextVar[float | None] = ContextVar("plan_time", default=None)
 
 
 def plan_time() -> float:

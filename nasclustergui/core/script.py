@@ -62,10 +62,14 @@ def _comment(text: str) -> Iterator[str]:
         yield f"# {line}".rstrip()
 
 
+def risk_label(risk: Risk) -> str:
+    labels = {Risk.SAFE: _("safe"), Risk.CAUTION: _("caution"), Risk.DESTRUCTIVE: _("destructive, cannot be undone")}
+    return labels[risk]
+
+
 def _header_lines(plan: Plan) -> Iterator[str]:
-    risks = {Risk.SAFE: _("safe"), Risk.CAUTION: _("caution"), Risk.DESTRUCTIVE: _("destructive, cannot be undone")}
     yield from _comment(plan.title)
-    yield from _comment(_("Cluster: {cluster}. Risk: {risk}.").format(cluster=plan.cluster, risk=risks[plan.risk]))
+    yield from _comment(_("Cluster: {cluster}. Risk: {risk}.").format(cluster=plan.cluster, risk=risk_label(plan.risk)))
     for consequence in plan.consequences:
         yield from _comment(
             f"- {consequence.title}: {consequence.text}" if consequence.text else f"- {consequence.title}"
@@ -198,5 +202,5 @@ def ssh_destination(profile: Profile, node: str) -> tuple[str, ...]:
 
 def _sudo_prefix(profile: Profile, node: str, command: Command) -> str:
     node_profile = profile.node(node)
-    user = (node_profile and node_profile.user) or profile.ssh.user
+    user = node_profile.user if node_profile and node_profile.user else profile.ssh.user
     return "sudo -n -- " if command.root and user not in ("", "root") else ""

@@ -57,26 +57,26 @@ class Series:
     def __len__(self) -> int:
         return self._end - self._start
 
-    def append(self, t: float, value: float) -> None:
-        """Append the value for Unix time `t`, or NaN for a failed reading.
+    def append(self, at: float, value: float) -> None:
+        """Append the value for Unix time `at`, or NaN for a failed reading.
 
-        If `t` is not later than the last time, the clock was set back, and all values from `t` on are dropped first.
+        If `at` is not later than the last time, the clock was set back, and all values from `at` on are dropped first.
         """
-        if self._end > self._start and t <= self._times[self._end - 1]:
-            self._end = self._start + int(np.searchsorted(self.times, t))
+        if self._end > self._start and at <= self._times[self._end - 1]:
+            self._end = self._start + int(np.searchsorted(self.times, at))
             self.generation += 1
         if self._end == len(self._times):
             self._make_room()
-        self._times[self._end] = t
+        self._times[self._end] = at
         self._values[self._end] = value
         self._end += 1
         self.total += 1
         if self._end - self._start > self.capacity:
             self._start += 1
 
-    def truncate_after(self, t: float) -> None:
-        """Drop all values after Unix time `t`."""
-        end = self._start + int(np.searchsorted(self.times, t, side="right"))
+    def truncate_after(self, at: float) -> None:
+        """Drop all values after Unix time `at`."""
+        end = self._start + int(np.searchsorted(self.times, at, side="right"))
         if end != self._end:
             self._end = end
             self.generation += 1
@@ -169,23 +169,23 @@ class SeriesStore:
             series = self._series[key] = Series(self.capacity)
         return series
 
-    def append(self, node: str, metric: str, t: float, value: float) -> None:
-        self.series(node, metric).append(t, value)
+    def append(self, node: str, metric: str, at: float, value: float) -> None:
+        self.series(node, metric).append(at, value)
 
     def record(self, node: str, sample: Sample) -> None:
         """Store each of the sample's `METRICS` at the time it arrived."""
         for metric in METRICS:
             self.append(node, metric, sample.at, getattr(sample, metric))
 
-    def record_gap(self, node: str, t: float) -> None:
-        """Record a failed reading of the node at Unix time `t` as NaN in all its metrics."""
+    def record_gap(self, node: str, at: float) -> None:
+        """Record a failed reading of the node at Unix time `at` as NaN in all its metrics."""
         for (name, metric), series in self._series.items():
             if name == node and metric in METRICS:
-                series.append(t, math.nan)
+                series.append(at, math.nan)
 
-    def truncate_after(self, t: float) -> None:
+    def truncate_after(self, at: float) -> None:
         for series in self._series.values():
-            series.truncate_after(t)
+            series.truncate_after(at)
 
     def __iter__(self) -> Iterator[tuple[str, str]]:
         return iter(tuple(self._series))

@@ -13,9 +13,9 @@ from nasclustergui.core.job import Job
 
 
 @contextmanager
-def wake_on_cancel(cancellable: Job | None, wake: Callable[[], None]) -> Iterator[None]:
+def wake_on_cancel(job: Job | None, wake: Callable[[], None]) -> Iterator[None]:
     """Call `wake` from the cancelling thread if the job is cancelled during the block."""
-    unregister = cancellable.on_cancel(wake) if cancellable is not None else lambda: None
+    unregister = job.on_cancel(wake) if job is not None else lambda: None
     try:
         yield
     finally:
@@ -115,7 +115,7 @@ class AdaptiveSemaphore:
     @contextmanager
     def held(self, job: Job) -> Iterator[None]:
         """Hold a slot for the duration of the block, waiting as long as necessary. Raises Cancelled."""
-        with Deadline(None, job) as deadline:
+        with Deadline(job=job) as deadline:
             self.acquire(deadline)
         try:
             yield
@@ -162,32 +162,37 @@ class DaemonPool:
         self._size = size
         self._ready = threading.Condition()
         self._work: deque[Callable[[], None]] = deque()
-        self._threads = self._idle = self._started = 0
+        self._thread_count = self._idle_count = self._started_count = 0
 
     def submit(self, work: Callable[[], None]) -> None:
         """Run `work` in a pool thread. It must not raise."""
         with self._ready:
             self._work.append(work)
-            if self._idle >= len(self._work):
+            if self._idle_count >= len(self._work):
                 self._ready.notify()
-            elif self._threads < self._size:
-                self._threads += 1
-                self._started += 1
-                threading.Thread(target=self._serve, name=f"{self._name}-{self._started}", daemon=True).start()
+            elif self._thread_count < self._size:
+                self._thread_count += 1
+                self._started_count += 1
+                threading.Thread(target=self._serve, name=f"{self._name}-{self._started_count}", daemon=True).start()
 
     def _serve(self) -> None:
         try:
-            while (work := self._next()) is not None:
+            while (work := self._next_work()) is not None:
                 work()
-        finally:
+        except BaseException:
             with self._ready:
-                self._threads -= 1
+                self._thread_count -= 1
+            raise
 
-    def _next(self) -> Callable[[], None] | None:
+    def _next_work(self) -> Callable[[], None] | None:
+        """Wait for work. Without any, give up the thread's place before `submit` can count on it again."""
         with self._ready:
-            self._idle += 1
+            self._idle_count += 1
             try:
                 self._ready.wait_for(lambda: bool(self._work), self.IDLE_TIMEOUT)
             finally:
-                self._idle -= 1
-            return self._work.popleft() if self._work else None
+                self._idle_count -= 1
+            if self._work:
+                return self._work.popleft()
+            self._thread_count -= 1
+            return None

@@ -78,12 +78,13 @@ def _parse_date(text: str, last: float, full_text: str) -> tuple[int, int, int]:
     elif match := _DAY_MONTH.fullmatch(text):
         mday = int(match[1])
         month_name = match[2].strip(".").casefold()
-        names = {name: n for n, name in enumerate(_ENGLISH_MONTHS, 1)} | {
-            month(n).casefold()[:3]: n for n in range(1, 13)
-        }
+        names = {name: number for number, name in enumerate(_ENGLISH_MONTHS, 1)}
+        names |= {month(number).casefold()[:3]: number for number in range(1, 13)}
         month_number = int(month_name) if month_name.isdecimal() else names.get(month_name[:3], 0)
         end = time.localtime(last)
-        year = int(match[3]) if match[3] else end.tm_year - ((month_number, mday) > (end.tm_mon, end.tm_mday))
+        is_after_end = (month_number, mday) > (end.tm_mon, end.tm_mday)
+        latest_year = end.tm_year - 1 if is_after_end else end.tm_year
+        year = int(match[3]) if match[3] else latest_year
     else:
         raise _invalid_time(full_text)
     if not (1 <= month_number <= 12 and 1 <= mday <= 31 and 1970 <= year < 3000):

@@ -25,7 +25,7 @@ _INTERRUPTING_VERBS = frozenset({"stop", "pause", "deactivate", "remove", "revok
 def undo_plan(plan: Plan) -> Plan | None:
     """Return the plan that reverses a finished one, or None unless every step can still be undone.
 
-    Undo scripts do not qualify: they clean up after a cancelled plan and would do something else later.
+    Undo commands that are shell scripts do not qualify: they clean up after a cancelled plan, and only then.
     """
     steps = tuple(_undo_step(step) for step in reversed(plan.steps) if step.undo is not None)
     if not steps or len(steps) != len(plan.steps) or not all(map(_is_undoable_later, plan.steps)):

@@ -50,25 +50,25 @@ def rate(n: float | None) -> str:
 
 def size_parts(n: float, total: float) -> tuple[str, str]:
     """Format two sizes in the unit of the larger one: ("61.4", "96.0 TiB")."""
-    step = _unit_index(max(n, total), 1024, len(_BINARY_UNITS))
-    digits = 0 if step == 0 else 1
-    return decimal(n / 1024**step, digits), decimal(total / 1024**step, digits) + NBSP + _BINARY_UNITS[step]
+    exponent = _unit_index(max(n, total), 1024, len(_BINARY_UNITS))
+    digits = 0 if exponent == 0 else 1
+    return decimal(n / 1024**exponent, digits), decimal(total / 1024**exponent, digits) + NBSP + _BINARY_UNITS[exponent]
 
 
 def _unit_index(n: float, base: int, limit: int) -> int:
     """Return the index of the unit that needs at most three integer digits, so that 1008 MiB becomes 1.0 GiB."""
-    step = 0
-    while abs(n) >= 999.95 and step < limit - 1:
+    exponent = 0
+    while abs(n) >= 999.95 and exponent < limit - 1:
         n /= base
-        step += 1
-    return step
+        exponent += 1
+    return exponent
 
 
 def _scaled(n: float, base: int, units: tuple[str, ...], no_decimals_from: float = math.inf) -> str:
-    step = _unit_index(n, base, len(units))
-    value = n / base**step
-    digits = 0 if step == 0 or abs(value) >= no_decimals_from else 1
-    return decimal(value, digits) + NBSP + units[step]
+    exponent = _unit_index(n, base, len(units))
+    value = n / base**exponent
+    digits = 0 if exponent == 0 or abs(value) >= no_decimals_from else 1
+    return decimal(value, digits) + NBSP + units[exponent]
 
 
 def parse_size(text: str) -> int:
@@ -98,9 +98,8 @@ def duration(seconds: float | None) -> str:
             rest = total_seconds % unit // small
             return f"{total_seconds // unit}{NBSP}{name}" + (f" {rest}{NBSP}{small_name}" if rest else "")
     if total_seconds >= 60:
-        return f"{total_seconds // 60}{NBSP}min" + (
-            f" {total_seconds % 60}{NBSP}s" if total_seconds < 600 and total_seconds % 60 else ""
-        )
+        minutes, rest = divmod(total_seconds, 60)
+        return f"{minutes}{NBSP}min" + (f" {rest}{NBSP}s" if minutes < 10 and rest else "")
     return f"{total_seconds}{NBSP}s"
 
 
@@ -146,7 +145,7 @@ def day_month(date: time.struct_time) -> str:
 
 def day_time(at: float) -> str:
     """Format a local date and time as "12 Mar 03:12:40"."""
-    return f"{day(at)} {exact_time(at, at)}"
+    return f"{day(at)} {exact_time(at, now=at)}"
 
 
 def day(at: float) -> str:

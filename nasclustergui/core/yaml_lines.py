@@ -91,23 +91,18 @@ class YamlLines:
         merged: dict[str, Any] = {}
         own_entries: dict[str, Any] = {}
         for key, value in sorted(node.value, key=lambda pair: not pair[0].tag.endswith(":merge")):
+            line = key.start_mark.line + 1
             if key.tag.endswith(":merge"):
                 for source in reversed(value.value) if isinstance(value, yaml.SequenceNode) else [value]:
                     if not isinstance(source, yaml.MappingNode):
-                        raise yaml_error(
-                            LineMessage(key.start_mark.line + 1, _("Only mappings can be merged with “<<”."))
-                        )
+                        raise yaml_error(LineMessage(line, _("Only mappings can be merged with “<<”.")))
                     merged |= self._mapping(source, path)
                 continue
             if not isinstance(key, yaml.ScalarNode):
-                raise yaml_error(
-                    LineMessage(key.start_mark.line + 1, _("A list or a mapping cannot be used as a key."))
-                )
+                raise yaml_error(LineMessage(line, _("A list or a mapping cannot be used as a key.")))
             name = self.key_name(key)
             if name in own_entries:
-                raise yaml_error(
-                    LineMessage(key.start_mark.line + 1, _("The key “{name}” appears twice.").format(name=name))
-                )
+                raise yaml_error(LineMessage(line, _("The key “{name}” appears twice.").format(name=name)))
             own_entries[name] = self._value(value, (*path, name))
-            self.lines[*path, name] = key.start_mark.line + 1
+            self.lines[*path, name] = line
         return merged | own_entries

@@ -8,10 +8,10 @@ from dataclasses import replace
 from functools import partial
 
 from nasclustergui.core.clock import wall_time
-from nasclustergui.core.errors import AuditFailed, InvalidInput, NotConfirmed, PlanOutdated, ReadOnly
+from nasclustergui.core.errors import AuditFailed, InvalidInput, NasError, NotConfirmed, PlanOutdated, ReadOnly
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.core.outcome import StepOutcome
+from nasclustergui.core.outcome import StepOutcome, progress_text
 from nasclustergui.core.plan import Plan, Recipe, is_confirmed, required_confirmation
 from nasclustergui.core.plan_changes import PlanChanged, describe_changes
 from nasclustergui.core.plan_json import plan_id
@@ -105,12 +105,16 @@ class Executor:
         )
         while follow_up is not None:
             job.check()
-            plan = _build_or_outdated(partial(build_plan, replace(follow_up, at=wall_time()))).with_author(plan.by)
+            recipe = replace(follow_up, at=wall_time())
             follow_up_outcomes: list[StepOutcome] = []
             try:
+                plan = _build_or_outdated(partial(build_plan, recipe)).with_author(plan.by)
                 follow_up = self._run_locked(
                     plan, job, follow_up_outcomes, confirmed, wait_lock=None, refresh=self._rebuild
                 )
+            except NasError as error:
+                _mention_earlier_steps(error, all_outcomes)
+                raise
             finally:
                 all_outcomes += [
                     replace(outcome, number=n) for n, outcome in enumerate(follow_up_outcomes, len(all_outcomes) + 1)
@@ -191,6 +195,12 @@ class Executor:
     def begin_shutdown(self) -> None:
         """From now on, leave cancelled work running on the cluster instead of rolling it back."""
         self._shutting_down.set()
+
+
+def _mention_earlier_steps(error: NasError, earlier: list[StepOutcome]) -> None:
+    """Correct the hint of a follow-up plan's error, which knows nothing of the plans that ran before it."""
+    own_hint = error.hint.replace(_("Nothing was done."), "").strip()
+    error.hint = f"{progress_text(earlier)} {own_hint}".strip()
 
 
 def _build_or_outdated(build: Callable[[], Plan]) -> Plan:

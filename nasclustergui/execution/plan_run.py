@@ -51,7 +51,9 @@ class PlanRecord:
         self._audit = audit
         self._logins = {node.name: node.user or profile.ssh.user for node in profile.nodes}
         self._undo_json = stored_undo(plan)
-        self._entry = AuditEntry("", plan.cluster, plan_id(plan), plan.title, steps=len(plan.steps))
+        self._entry = AuditEntry(
+            kind="", cluster=plan.cluster, plan=plan_id(plan), title=plan.title, steps=len(plan.steps)
+        )
         arguments = (
             word for step in plan.steps for command in (step.command, step.undo) if command for word in command.argv
         )
@@ -158,9 +160,9 @@ class PlanRun:
         self._record = record
         self._drivers = drivers
         self._shutting_down = shutting_down
-        self._hold = hold
-        self._hold_mutex = threading.Lock()  # Parallel steps check the cluster lock one at a time.
-        self._effective: list[int] = []  # The steps whose command took effect, in order.
+        self._cluster_lock = hold
+        self._lock_check_mutex = threading.Lock()  # Parallel steps check the cluster lock one at a time.
+        self._applied_steps: list[int] = []  # The steps whose command took effect, in order.
 
     def run(self, confirmed: str) -> tuple[StepOutcome, ...]:
         """Run all steps. `confirmed` is the name that the user typed to confirm the plan, for the audit log."""
@@ -194,9 +196,9 @@ class PlanRun:
         ParallelSteps(steps, job, self._run_step).run()
 
     def _run_step(self, index: int, job: Job) -> None:
-        if index:
-            with self._hold_mutex:
-                self._hold.check(job)
+        if index > 0:
+            with self._lock_check_mutex:
+                self._cluster_lock.check(job)
         step = self._plan.steps[index]
         driver = self._drivers[step.driver]
         job.check()
@@ -211,7 +213,7 @@ class PlanRun:
         self._record.begin_step(index, step.command)
         try:
             result = driver.run(step.node, step.command, job)
-            self._effective.append(index)
+            self._applied_steps.append(index)
             self._record.store_result(
                 index, result.status, _combined_output(result), _summarize(driver, step.command, result)
             )
@@ -246,10 +248,12 @@ class PlanRun:
         # Nothing may run without the lock or the audit log.
         may_run_commands = not isinstance(error, AuditFailed | LockLost)
         if may_run_commands:
-            error.details = "\n".join((error.details, *self._run_cleanup_steps({*self._effective, *unknown}))).strip()
+            error.details = "\n".join(
+                (error.details, *self._run_cleanup_steps({*self._applied_steps, *unknown}))
+            ).strip()
         if may_run_commands and not unknown:
             try:
-                self._roll_back(self._effective if self._plan.rollback else [])
+                self._roll_back(self._applied_steps if self._plan.rollback else [])
             except NasError as undo_error:
                 error.details = f"{error.details}\n{undo_error}\n{undo_error.details}".strip()
         self._record.annotate_error(error)
@@ -264,17 +268,23 @@ class PlanRun:
         if self._shutting_down.is_set():
             self._record.finish("left running")
             return
-        self._run_cleanup_steps(set(self._effective) - set(current))
-        before = [index for index in self._effective if index not in current and self._plan.rollback]
+        cleanup_failures = self._run_cleanup_steps(set(self._applied_steps) - set(current))
+        before = [index for index in self._applied_steps if index not in current and self._plan.rollback]
         try:
             self._roll_back([*before, *current])
         except NasError as undo_error:
-            error = _rollback_error(self._plan, undo_error)
-            self._record.annotate_error(error)
-            self._record.finish("cancelled")
-            raise error from undo_error
+            raise self._finish_not_rolled_back(undo_error) from undo_error
         self._mark_interrupted_steps()
+        if cleanup_failures:
+            raise self._finish_not_rolled_back(NasError("; ".join(cleanup_failures)))
         self._record.finish("cancelled")
+
+    def _finish_not_rolled_back(self, cause: NasError) -> OutcomeUnknown:
+        """Log the end of a cancelled plan that left changes behind, and return the error to raise."""
+        error = _rollback_error(self._plan, cause)
+        self._record.annotate_error(error)
+        self._record.finish("cancelled")
+        return error
 
     def _mark_interrupted_steps(self) -> None:
         for index in self._record.steps_in_state(StepState.RUNNING):

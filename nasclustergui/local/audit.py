@@ -160,11 +160,11 @@ class AuditLog:
 
     def _bytes_to_append(self, handle: int, entry: AuditEntry) -> bytes:
         """Return the bytes to append: the entry, preceded by whatever repairs the end of the file."""
-        prev, garbage, complete = _read_tail(handle)
-        text = b"" if complete else b"\n"
-        if garbage:
+        prev, incomplete_data, ends_with_newline = _read_tail(handle)
+        text = b"" if ends_with_newline else b"\n"
+        if incomplete_data:
             segment = _fields(AuditEntry(AuditKind.SEGMENT, entry.cluster)) | {
-                "cut": hashlib.sha256(garbage).hexdigest()
+                "cut": hashlib.sha256(incomplete_data).hexdigest()
             }
             line, prev = self._hashed_line(segment, prev)
             text += line

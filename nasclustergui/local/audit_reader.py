@@ -48,8 +48,10 @@ def verify_log(path: Path, job: Job | None = None) -> AuditVerification:
             pause_periodically(number, job)
         if reason := chain.add(line):
             return AuditVerification(chain.entries, chain.repaired, chain.broken_line, reason)
-    if chain.garbage:
-        return AuditVerification(chain.entries, chain.repaired, chain.garbage_line, _("The last line is incomplete."))
+    if chain.incomplete_data:
+        return AuditVerification(
+            chain.entries, chain.repaired, chain.incomplete_line, _("The last line is incomplete.")
+        )
     return AuditVerification(chain.entries, chain.repaired)
 
 
@@ -87,13 +89,13 @@ def _limited_lines(file: BinaryIO) -> Iterator[bytes]:
 class _ChainVerifier:
     """Checks the hash chain line by line.
 
-    `garbage` collects unparsable data, as left by a crash. The next entry must hold its hash in the field "cut".
+    `incomplete_data` collects what a crash left unparsable. The next entry must hold its hash in the field "cut".
     """
 
     def __init__(self) -> None:
         self.entries = self.repaired = self.line_number = 0
-        self.broken_line = self.garbage_line = 0
-        self.garbage = bytearray()
+        self.broken_line = self.incomplete_line = 0
+        self.incomplete_data = bytearray()
         self._prev = GENESIS_HASH
 
     def add(self, line: bytes) -> str:
@@ -101,11 +103,11 @@ class _ChainVerifier:
         self.line_number += 1
         entry = parse_line(line)
         if entry is None:
-            self.garbage_line = self.garbage_line if self.garbage else self.line_number
-            self.garbage += line if self.garbage else line.lstrip(b"\n")  # Empty lines are ignored.
-            if len(self.garbage) <= MAX_LINE_BYTES:
+            self.incomplete_line = self.incomplete_line if self.incomplete_data else self.line_number
+            self.incomplete_data += line if self.incomplete_data else line.lstrip(b"\n")  # Skip empty lines.
+            if len(self.incomplete_data) <= MAX_LINE_BYTES:
                 return ""
-            self.broken_line = self.garbage_line
+            self.broken_line = self.incomplete_line
             return _("The line is incomplete and does not match what was recorded after a crash.")
         if reason := self._check_entry(entry):
             return reason
@@ -120,12 +122,12 @@ class _ChainVerifier:
             return _("The line was modified after it was written.")
         if entry.get("prev") != self._prev:
             return _("Lines before it were removed, added or reordered.")
-        if self.garbage or entry.get("kind") == AuditKind.SEGMENT:
-            if entry.get("cut") != hashlib.sha256(self.garbage.strip(b"\n")).hexdigest():
-                self.broken_line = self.garbage_line or self.line_number
+        if self.incomplete_data or entry.get("kind") == AuditKind.SEGMENT:
+            if entry.get("cut") != hashlib.sha256(self.incomplete_data.strip(b"\n")).hexdigest():
+                self.broken_line = self.incomplete_line or self.line_number
                 return _("The line is incomplete and does not match what was recorded after a crash.")
             self.repaired += 1
-            self.garbage.clear()
+            self.incomplete_data.clear()
         return ""
 
 
@@ -274,12 +276,12 @@ class ChangeReader:
                 del self._running[plan]
 
     def _start(self, entry: dict[str, Any], plan: str, offset: int) -> None:
-        builder = _ChangeBuilder(entry, _timestamp(entry) or 0.0, [])
+        builder = _ChangeBuilder(entry, at=_timestamp(entry) or 0.0, offsets=[])
         builder.add(entry, offset)
         index = len(self._changes)
         self._builders[index] = builder
         # A placeholder that is filled in at the end of the reading.
-        self._changes.append(AuditedChange("", 0.0, title=""))
+        self._changes.append(AuditedChange(key="", at=0.0, title=""))
         if entry.get("kind") == AuditKind.TERMINAL:
             builder.outcome = _text(entry, "outcome")
             builder.ended = builder.at

@@ -70,7 +70,7 @@ class StoredAuthority:
     folder: Path
 
     @classmethod
-    def of(cls, profile: Profile) -> StoredAuthority:
+    def for_profile(cls, profile: Profile) -> StoredAuthority:
         return cls(workstation_folder(profile) / "authority")
 
     @property

@@ -33,7 +33,8 @@ class BugLog:
         with self._lock:
             self._occurrences[signature] += 1
             occurrences = self._occurrences[signature]
-        if str(occurrences).strip("0") != "1":
+        is_power_of_ten = str(occurrences).rstrip("0") == "1"
+        if not is_power_of_ten:
             return
         repeat_note = f" · {occurrences} times by now" if occurrences > 1 else ""
         entry = (datetime.now().astimezone(), f"{version_info()}{repeat_note}\n{format_traceback(error)}")

@@ -77,7 +77,7 @@ def read_certificate(pem: bytes) -> Certificate:
         not_after=first.not_valid_after_utc.timestamp(),
         names=(*(names.get_values_for_type(x509.DNSName) if names else ()), *addresses),
         usages=tuple(_KEY_USAGE_NAMES[oid] for oid in usages or () if oid in _KEY_USAGE_NAMES),
-        public_key=_spki(first.public_key()),
+        public_key=_public_key_der(first.public_key()),
         pem=pem,
     )
 
@@ -113,10 +113,10 @@ def public_key(pem: bytes, passphrase: Secret | None = None) -> bytes:
     """Return the DER public key of a private key, or of a public key as printed by `openssl pkey -pubout`."""
     if b"PUBLIC KEY" in pem:
         try:
-            return _spki(serialization.load_pem_public_key(pem))
+            return _public_key_der(serialization.load_pem_public_key(pem))
         except (ValueError, UnsupportedAlgorithm) as error:
             raise _parse_error(_("This is not a public key."), error) from error
-    return _spki(_load_private_key(pem, passphrase).public_key())
+    return _public_key_der(_load_private_key(pem, passphrase).public_key())
 
 
 def is_encrypted(pem: bytes) -> bool:
@@ -143,7 +143,7 @@ def issue_certificate(
     builder = (
         _certificate_builder(common_name, hosts, usages)
         .public_key(private_key.public_key())
-        .add_extension(x509.SubjectKeyIdentifier.from_public_key(private_key.public_key()), False)
+        .add_extension(x509.SubjectKeyIdentifier.from_public_key(private_key.public_key()), critical=False)
     )
     return IssuedCertificate(_sign_with_authority(builder, root, signer, seconds), _key_pem(private_key))
 
@@ -161,7 +161,7 @@ def renew_certificate(
         text = _("The certificate “{name}” was not issued by the stored CA.")
         raise InvalidInput(text.format(name=_common_name(old.subject)))
     remaining = old.not_valid_after_utc - datetime.datetime.now(datetime.UTC)
-    renewed = _sign_with_authority(_copy_of(old), root, signer, max(seconds, remaining.total_seconds()))
+    renewed = _sign_with_authority(_builder_from(old), root, signer, max(seconds, remaining.total_seconds()))
     return renewed + b"".join(link.public_bytes(serialization.Encoding.PEM) for link in chain)
 
 
@@ -170,29 +170,18 @@ def create_encrypted_key(passphrase: Secret) -> bytes:
 
 
 def encrypt_key(pem: bytes, passphrase: Secret) -> bytes:
-    return _key_pem(_load_private_key(pem, None), passphrase)
+    return _key_pem(_load_private_key(pem, passphrase=None), passphrase)
 
 
 def create_authority(common_name: str, key: bytes, *, seconds: float, passphrase: Secret) -> bytes:
     """Create a self-signed CA certificate for the key."""
     signer = _load_private_key(key, passphrase)
     name = _subject(common_name)
-    usage = x509.KeyUsage(
-        digital_signature=True,
-        content_commitment=False,
-        key_encipherment=False,
-        data_encipherment=False,
-        key_agreement=False,
-        key_cert_sign=True,
-        crl_sign=True,
-        encipher_only=False,
-        decipher_only=False,
-    )
     builder = (
         x509.CertificateBuilder(issuer_name=name, subject_name=name, public_key=signer.public_key())
-        .add_extension(x509.BasicConstraints(ca=True, path_length=0), True)
-        .add_extension(usage, True)
-        .add_extension(x509.SubjectKeyIdentifier.from_public_key(signer.public_key()), False)
+        .add_extension(x509.BasicConstraints(ca=True, path_length=0), critical=True)
+        .add_extension(_key_usage(is_ca=True), critical=True)
+        .add_extension(x509.SubjectKeyIdentifier.from_public_key(signer.public_key()), critical=False)
     )
     now = datetime.datetime.now(datetime.UTC)
     return _sign(builder, signer, now - _BACKDATED, now + datetime.timedelta(seconds=seconds))
@@ -204,7 +193,7 @@ def renew_authority(authority: bytes, key: bytes, *, seconds: float, passphrase:
     if not _is_issued_by(root, root):
         raise InvalidInput(_("This is an intermediate CA. Only its issuer can renew it."), field="ca")
     end = datetime.datetime.now(datetime.UTC) + datetime.timedelta(seconds=seconds)
-    builder = _copy_of(root).issuer_name(root.subject)
+    builder = _builder_from(root).issuer_name(root.subject)
     return _sign(builder, signer, root.not_valid_before_utc, max(end, root.not_valid_after_utc))
 
 
@@ -243,14 +232,14 @@ def check_authority(authority: bytes, key: bytes, passphrase: Secret | None) -> 
 def _load_authority(authority: bytes, key: bytes, passphrase: Secret | None) -> tuple[x509.Certificate, SigningKey]:
     root = _load_certificates(authority)[0]
     signer = _load_private_key(key, passphrase)
-    if _spki(root.public_key()) != _spki(signer.public_key()):
+    if _public_key_der(root.public_key()) != _public_key_der(signer.public_key()):
         raise InvalidInput(_("The CA key does not match the CA certificate."), field="ca_key")
     if not is_authority(authority):
         raise InvalidInput(_("This is not a CA certificate, so it cannot sign other certificates."), field="ca")
     return root, signer
 
 
-def _copy_of(certificate: x509.Certificate) -> x509.CertificateBuilder:
+def _builder_from(certificate: x509.Certificate) -> x509.CertificateBuilder:
     builder = x509.CertificateBuilder(subject_name=certificate.subject, public_key=certificate.public_key())
     for extension in certificate.extensions:
         if not isinstance(extension.value, x509.AuthorityKeyIdentifier):  # It may name the CA's old serial number.
@@ -269,7 +258,7 @@ def _sign_with_authority(
         issuer_id = x509.AuthorityKeyIdentifier.from_issuer_subject_key_identifier(key_id)
     else:
         issuer_id = x509.AuthorityKeyIdentifier.from_issuer_public_key(signer.public_key())
-    builder = builder.issuer_name(root.subject).add_extension(issuer_id, False)
+    builder = builder.issuer_name(root.subject).add_extension(issuer_id, critical=False)
     return _sign(builder, signer, max(now - _BACKDATED, root.not_valid_before_utc), end)
 
 
@@ -299,14 +288,28 @@ def _subject(common_name: str) -> x509.Name:
     return x509.Name([x509.NameAttribute(NameOID.COMMON_NAME, shortened)])
 
 
+def _key_usage(*, is_ca: bool) -> x509.KeyUsage:
+    return x509.KeyUsage(
+        digital_signature=True,
+        content_commitment=False,
+        key_encipherment=False,
+        data_encipherment=False,
+        key_agreement=False,
+        key_cert_sign=is_ca,
+        crl_sign=is_ca,
+        encipher_only=False,
+        decipher_only=False,
+    )
+
+
 def _certificate_builder(common_name: str, hosts: Sequence[str], usages: Iterable[str]) -> x509.CertificateBuilder:
     builder = x509.CertificateBuilder(subject_name=_subject(common_name))
     if names := [_general_name(host) for host in dict.fromkeys(hosts) if host.isascii()]:
-        builder = builder.add_extension(x509.SubjectAlternativeName(names), False)
+        builder = builder.add_extension(x509.SubjectAlternativeName(names), critical=False)
     return (
-        builder.add_extension(x509.BasicConstraints(ca=False, path_length=None), True)
-        .add_extension(x509.KeyUsage(True, *[False] * 8), True)  # Digital signature only.
-        .add_extension(x509.ExtendedKeyUsage([_USAGE_IDS[usage] for usage in usages]), False)
+        builder.add_extension(x509.BasicConstraints(ca=False, path_length=None), critical=True)
+        .add_extension(_key_usage(is_ca=False), critical=True)
+        .add_extension(x509.ExtendedKeyUsage([_USAGE_IDS[usage] for usage in usages]), critical=False)
     )
 
 
@@ -328,7 +331,7 @@ def _load_private_key(pem: bytes, passphrase: Secret | None) -> SigningKey:
         key = serialization.load_pem_private_key(pem, secret)
     except (ValueError, TypeError, UnsupportedAlgorithm) as error:
         if secret is not None:
-            raise _parse_error(_("The passphrase for the key is incorrect."), error, "passphrase") from error
+            raise _parse_error(_("The passphrase for the key is incorrect."), error, field="passphrase") from error
         raise _parse_error(_("This is not a private key in PEM format."), error) from error
     if not isinstance(key, SigningKey):
         raise InvalidInput(_("This type of key cannot sign certificates."))
@@ -339,7 +342,7 @@ def _parse_error(message: str, error: Exception, field: str = "") -> InvalidInpu
     return InvalidInput(message, field=field, details=type(error).__name__)  # Never include the key's text.
 
 
-def _spki(key: object) -> bytes:
+def _public_key_der(key: object) -> bytes:
     assert hasattr(key, "public_bytes")
     der: bytes = key.public_bytes(serialization.Encoding.DER, serialization.PublicFormat.SubjectPublicKeyInfo)
     return der

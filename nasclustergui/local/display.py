@@ -37,6 +37,7 @@ libwayland-client.so.0  libwayland-client0  libwayland-client   wayland         
 libwayland-cursor.so.0  libwayland-cursor0  libwayland-cursor   wayland             libwayland-cursor0
 libwayland-egl.so.1     libwayland-egl1     libwayland-egl      wayland             libwayland-egl1
 """
+# The column in `LIBRARIES` and the install command of each distribution.
 # Keyed by ID or ID_LIKE from /etc/os-release, which covers derivatives such as Ubuntu, Rocky and Manjaro.
 _INSTALLERS = {
     "debian": (1, "apt-get install"),

@@ -165,7 +165,7 @@ def file_lock(path: Path, seconds: float = LOCK_SECONDS) -> Iterator[None]:
         try:
             yield
         finally:
-            _lock(handle, False)
+            _lock(handle, acquire=False)
     finally:
         os.close(handle)
 
@@ -173,7 +173,7 @@ def file_lock(path: Path, seconds: float = LOCK_SECONDS) -> Iterator[None]:
 def _try_lock(handle: int) -> bool:
     """Try to take the lock and return whether that succeeded. Errors other than contention are raised."""
     try:
-        _lock(handle, True)
+        _lock(handle, acquire=True)
     except (BlockingIOError, PermissionError):
         return False
     return True

@@ -14,10 +14,10 @@ from nasclustergui.local.toml_files import read_toml
 
 _OWN_PACKAGE = "nasclustergui"
 _QT = "PySide6_Essentials"  # The package that bundles Qt and has the same version.
-_NAME = re.compile(r"[\w.-]+")
+_REQUIREMENT_NAME = re.compile(r"[\w.-]+")
 _LICENCE_FILE = re.compile(r"licen[cs]e|copying|notice|authors", re.IGNORECASE)
-_OSI = re.compile(r"License :: (?:OSI Approved :: )?(.+)")
-_FONT = re.compile(r"The (.+) Project Authors \((.+)\)")
+_LICENCE_CLASSIFIER = re.compile(r"License :: (?:OSI Approved :: )?(.+)")
+_FONT_COPYRIGHT = re.compile(r"The (.+) Project Authors \((.+)\)")
 _MAX_NAME_LENGTH = 60  # Some packages put the whole licence text into the name field.
 
 
@@ -41,7 +41,9 @@ def components() -> tuple[LicensedComponent, ...]:
     qt = (
         replace(component, name="Qt", home_page="https://www.qt.io") for component in packages if component.name == _QT
     )
-    rest = sorted((*packages, *qt, _python(), *_bundled()), key=lambda component: component.name.casefold())
+    rest = sorted(
+        (*packages, *qt, _describe_python(), *_fonts_and_icons()), key=lambda component: component.name.casefold()
+    )
     return (LicensedComponent("NAS Cluster GUI", __version__, "MIT", _own_licence_text()), *rest)
 
 
@@ -73,14 +75,14 @@ def _direct_dependencies() -> Iterator[str]:
 def _requirement_names(requirements: Iterable[str]) -> Iterator[str]:
     """Extract the names from requirements such as "paramiko>=3.5; marker", skipping those of extras."""
     wanted = (text for text in requirements if "extra ==" not in text.replace("extra==", "extra =="))
-    return (found[0] for text in wanted if (found := _NAME.match(text)))
+    return (found[0] for text in wanted if (found := _REQUIREMENT_NAME.match(text)))
 
 
 def _describe_package(distribution: metadata.Distribution) -> LicensedComponent:
     info = distribution.metadata
     licence = _metadata_field(info, "License-Expression") or _metadata_field(info, "License")
     if not licence or "\n" in licence or len(licence) > _MAX_NAME_LENGTH:
-        named = (_OSI.match(line) for line in info.get_all("Classifier") or ())
+        named = (_LICENCE_CLASSIFIER.match(line) for line in info.get_all("Classifier") or ())
         licence = ", ".join(match[1] for match in named if match) or licence.partition("\n")[0][:_MAX_NAME_LENGTH]
     files = [file for file in distribution.files or () if ".dist-info" in str(file) and _LICENCE_FILE.search(file.name)]
     text = _join_texts(map(_read, files)) or _join_texts(_standard_texts(licence))
@@ -107,7 +109,7 @@ def _home_page(info: metadata.PackageMetadata) -> str:
     return _metadata_field(info, "Home-page") or next(filter(None, found), "") or next(iter(links.values()), "")
 
 
-def _python() -> LicensedComponent:
+def _describe_python() -> LicensedComponent:
     version = ".".join(map(str, sys.version_info[:3]))
     return LicensedComponent(
         name="Python",
@@ -118,11 +120,13 @@ def _python() -> LicensedComponent:
     )
 
 
-def _bundled() -> Iterator[LicensedComponent]:
+def _fonts_and_icons() -> Iterator[LicensedComponent]:
     """Yield the bundled fonts and icons."""
     for file in sorted(resource("fonts").glob("*-OFL.txt")):
         text = file.read_text("utf-8")
-        name, home = match.groups() if (match := _FONT.search(text)) else (file.name.removesuffix("-OFL.txt"), "")
+        name, home = (
+            match.groups() if (match := _FONT_COPYRIGHT.search(text)) else (file.name.removesuffix("-OFL.txt"), "")
+        )
         yield LicensedComponent(name=name, version="", licence="OFL-1.1", text=text, home_page=home)
     yield LicensedComponent(
         name="Lucide",

@@ -47,7 +47,7 @@ def write_verified(path: Path, write: Callable[[BinaryIO], object], verify: Call
             file.flush()
             os.fsync(file.fileno())
         result = verify(Path(name))
-        os.link(name, path)  # Unlike a rename, this never replaces a file that has appeared in the meantime.
+        _publish(name, path)
         return result
     except FileExistsError as error:
         raise _exists_error(path) from error
@@ -57,6 +57,19 @@ def write_verified(path: Path, write: Callable[[BinaryIO], object], verify: Call
     finally:
         with suppress(OSError):
             os.unlink(name)
+
+
+def _publish(temporary: str, path: Path) -> None:
+    """Give the file its name. Unlike a plain rename, this never replaces a file that has appeared in the meantime."""
+    try:
+        os.link(temporary, path)
+    except OSError:  # exFAT and many network shares have no hard links.
+        path.touch(mode=0o600, exist_ok=False)
+        try:
+            os.replace(temporary, path)
+        except OSError:
+            path.unlink()
+            raise
 
 
 def _exists_error(path: Path) -> InvalidInput:

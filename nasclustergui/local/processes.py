@@ -88,11 +88,9 @@ def run_captured(argv: Sequence[str], seconds: float) -> ProcessResult:
             status = None
             signal_group(process, "SIGKILL")
             process.wait()
-        texts = []
-        for file in (output, errors):
-            file.seek(0)
-            texts.append(os.fsdecode(file.read()))
-        return ProcessResult(status, texts[0], texts[1])
+        output.seek(0)
+        errors.seek(0)
+        return ProcessResult(status, stdout=os.fsdecode(output.read()), stderr=os.fsdecode(errors.read()))
 
 
 def signal_group(process: subprocess.Popen[bytes], name: str) -> None:

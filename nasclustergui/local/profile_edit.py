@@ -32,6 +32,6 @@ def _edit_in_place(text: str, old: Profile, new: Profile) -> str | None:
 
     try:
         edited = edit_toml(text, profile_data(old), profile_data(new))
-        return edited if parse_profile(edited, "") == new else None
+        return edited if parse_profile(edited, source="") == new else None
     except (InvalidInput, ValueError):
         return None

@@ -63,9 +63,9 @@ def find_profile(name: str, folder: Path | None = None) -> Path:
     if os.sep in name or (os.altsep and os.altsep in name) or name.endswith(".toml"):
         return Path(name).expanduser() if name.startswith("~/") else Path(name)
     stored = list_profiles(folder)
-    matches = [entry for entry in stored if entry.profile and entry.profile.name == name] or [
-        entry for entry in stored if entry.path.stem == name
-    ]
+    matches = [entry for entry in stored if entry.profile and entry.profile.name == name]
+    if not matches:
+        matches = [entry for entry in stored if entry.path.stem == name]
     if len(matches) == 1:
         return matches[0].path
     if matches:

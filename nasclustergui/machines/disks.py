@@ -75,9 +75,8 @@ def read_disks(node: Node, rack: str, job: Job) -> tuple[Disk, ...]:
 def read_gluster_mounts(nodes: Mapping[str, Node], job: Job) -> dict[str, tuple[str, ...]]:
     """Map each GlusterFS mount point to the nodes that have it. Files below it are the same on all of them."""
     paths: dict[str, tuple[str, ...]] = {}
-    for name, result in gather(
-        {name: partial(node.run, LIST_GLUSTER_MOUNTS) for name, node in nodes.items()}, job
-    ).items():
+    results = gather({name: partial(node.run, LIST_GLUSTER_MOUNTS) for name, node in nodes.items()}, job)
+    for name, result in results.items():
         for path in result.stdout.splitlines() if isinstance(result, Result) else ():
             paths[path] = (*paths.get(path, ()), name)
     return paths

@@ -29,7 +29,7 @@ done"""
 def write_file_step(node: str, title: str, path: str, text: str, *, replaces: bool) -> Step:
     """Return a step that writes a file. Deleting it is the undo only if it is new."""
     command = Command(("install", "-D", "-m", "0644", "--", "/dev/stdin", path), stdin=text.encode())
-    step = Step(title, node, command, "nodes", args=SHOW_STDIN).verified_by(file_has_content(path, text))
+    step = Step(title, node, command, driver="nodes", args=SHOW_STDIN).verified_by(file_has_content(path, text))
     if replaces:
         return replace(step, undo_text=_("Undo: repeat the setup with the previous values"))
     step = replace(step, undo_text=_("Undo: delete the file"), undo=Command(("rm", "-f", path)))
@@ -43,7 +43,7 @@ def write_files_step(node: str, title: str, files: Mapping[str, str]) -> Step:
     command = shell(_WRITE_FILES, *args, stdin=b"".join(contents))
     read_checksum = shell('cat -- "$@" | sha256sum | cut -c1-64', *files)
     is_written = command_succeeds(_("The files have the new contents"), read_checksum, output=files_checksum(files))
-    return Step(title, node, command, "nodes").verified_by(is_written)
+    return Step(title, node, command, driver="nodes").verified_by(is_written)
 
 
 def files_checksum(files: Mapping[str, str]) -> str:

@@ -63,11 +63,11 @@ def remove_step(node: str, package: str, *, config: str, data_directory: str) ->
 
 
 def setup_step(title: str, node: str, command: Command) -> Step:
-    return Step(title, node, command, "nodes", risk=Risk.CAUTION, undo_text=_("Undo: remove the service"))
+    return Step(title, node, command, driver="nodes", risk=Risk.CAUTION, undo_text=_("Undo: remove the service"))
 
 
 def _removal_step(title: str, node: str, command: Command) -> Step:
-    return Step(title, node, command, "nodes", risk=Risk.CAUTION, undo_text=_("Undo: run the setup again"))
+    return Step(title, node, command, driver="nodes", risk=Risk.CAUTION, undo_text=_("Undo: run the setup again"))
 
 
 def _script(name: str, *args: str) -> Command:

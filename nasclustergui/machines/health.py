@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterable, Iterator, Sequence
 from nasclustergui.core.errors import Unreachable
 from nasclustergui.core.events import Action, Event, Problem, Severity, Urgency
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
-from nasclustergui.core.units import NBSP, percent, short_time, size
+from nasclustergui.core.units import percent, short_time, size
 from nasclustergui.machines.model import Link, NodesState, NodeState
 
 DISK_FULL_PERCENT = 90.0
@@ -15,9 +15,9 @@ MEMORY_FULL_PERCENT = 95.0
 ALL_UNREACHABLE_KEY = "nodes/all"
 
 
-def problems(state: NodesState, running: Collection[str] = ()) -> tuple[Problem, ...]:
-    """Return the problems of all nodes. `running` names unreachable nodes that are known to be powered on."""
-    node_problems = list(_all_unreachable_problems(state, running))
+def problems(state: NodesState, powered_on: Collection[str] = ()) -> tuple[Problem, ...]:
+    """Return the problems of all nodes. `powered_on` names unreachable nodes that are known to be running."""
+    node_problems = list(_all_unreachable_problems(state, powered_on))
     for node in state.nodes:
         node_problems.extend(_connection_problems(node))
         if node.online:
@@ -32,7 +32,7 @@ def _all_unreachable_problems(state: NodesState, powered_on: Collection[str]) ->
         return
     cause = _common_text(map(_error_text, state.nodes))
     hint = _common_text(node.hint for node in state.nodes)
-    is_default_hint = hint == Unreachable("").hint  # the default hint is written for a single node
+    is_default_hint = hint == Unreachable(node="").hint  # the default hint is written for a single node
     if powered_on:
         title = _("No node is reachable over SSH")
         text = _("Not all nodes are down: a service is responding on {nodes}.").format(
@@ -151,7 +151,9 @@ def _memory_problems(node: NodeState) -> Iterator[Problem]:
     if sample is None or not sample.memory_total or sample.memory_percent < MEMORY_FULL_PERCENT:
         return
     title = _("{node} has only {free} of memory available").format(node=node.name, free=size(sample.memory_available))
-    text = _("With less than {percent} available, the kernel may kill services.").format(percent=f"5{NBSP}%")
+    text = _("With less than {percent} available, the kernel may kill services.").format(
+        percent=percent(100 - MEMORY_FULL_PERCENT)
+    )
     todo = _("Find the process that is using up the memory.")
     terminal = Action("terminal.open", node.name, _("Open terminal"))
     yield Problem(
@@ -183,15 +185,7 @@ def _node_changes(before: NodeState, node: NodeState, at: float) -> list[Event]:
             )
         ]
     if before.link is Link.LOST and node.online:
-        return [
-            Event(
-                at=at, severity=Severity.OK, title=_("{node} is back online").format(node=name), text="", subject=name
-            )
-        ]
+        return [Event(at=at, severity=Severity.OK, title=_("{node} is back online").format(node=name), subject=name)]
     if before.sample and node.sample and node.sample.uptime + 1 < before.sample.uptime:
-        return [
-            Event(
-                at=at, severity=Severity.INFO, title=_("{node} was rebooted").format(node=name), text="", subject=name
-            )
-        ]
+        return [Event(at=at, severity=Severity.INFO, title=_("{node} was rebooted").format(node=name), subject=name)]
     return []

@@ -89,7 +89,7 @@ class NodesManager:
     def _build_state(self, results: Mapping[str, Sample | NasError | None], from_sampler: bool = False) -> NodesState:
         now = wall_time()
         states = tuple(self._build_node_state(name, results.get(name), from_sampler) for name in self._nodes)
-        return NodesState(states, now, {state.name: state for state in states})
+        return NodesState(states, read_at=now, by_name={state.name: state for state in states})
 
     def _build_node_state(self, name: str, result: Sample | NasError | None, from_sampler: bool) -> NodeState:
         sample = result if isinstance(result, Sample) else None

@@ -40,14 +40,14 @@ GLUSTERFS = ServiceDefinition(
     title="GlusterFS",
     packages=("glusterfs-server", "glusterfs-client", "attr"),
     units=("glusterd",),
-    client_ports=(PortRule(24007), PortRule(49152, 60999)),  # each brick picks a random port of this range
+    client_ports=(PortRule(24007), PortRule(first=49152, last=60999)),  # each brick picks a random port of this range
 )
 CEPH = ServiceDefinition(
     key="ceph",
     title="Ceph",
     packages=("ceph-mon", "ceph-mgr", "ceph-osd"),
     units=("ceph.target",),
-    client_ports=(PortRule(3300), PortRule(6789), PortRule(6800, 7568)),  # monitors, then managers and OSDs
+    client_ports=(PortRule(3300), PortRule(6789), PortRule(first=6800, last=7568)),  # monitors, then managers and OSDs
 )
 ETCD = ServiceDefinition(
     key="etcd",
@@ -90,7 +90,11 @@ PROMETHEUS = ServiceDefinition(
     title="Prometheus",
     packages=("prometheus",),
     units=("prometheus",),
-    peer_ports=(PortRule(9090), PortRule(9093, 9094), PortRule(9094, protocol=Protocol.UDP)),  # With Alertmanager's
+    peer_ports=(
+        PortRule(9090),
+        PortRule(first=9093, last=9094),
+        PortRule(9094, protocol=Protocol.UDP),
+    ),  # With Alertmanager's
 )
 NODE_EXPORTER = ServiceDefinition(
     key="node-exporter",

@@ -96,9 +96,12 @@ class Anonymizer:
             first, _dot, domain = node.host.partition(".")
             if _is_host_name(node.host):
                 self.replacements.setdefault(first, f"host{number:0{width}}")
-                self.replacements |= {domain: DOMAIN} if "." in domain or len(domain) > 3 else {}
+                if "." in domain or len(domain) > 3:  # Endings such as "lan" identify no one.
+                    self.replacements[domain] = DOMAIN
         self.replacements |= _server_pseudonyms(profile)
-        self.replacements |= {profile.name: "cluster"} | ({profile.location: "somewhere"} if profile.location else {})
+        self.replacements[profile.name] = "cluster"
+        if profile.location:
+            self.replacements[profile.location] = "somewhere"
         words = sorted({word.strip() for word in extra_words} - {""})
         self.kept_words = tuple(word for word in words if word.lower() in _RESERVED_WORDS)
         words = [word for word in words if word not in self.kept_words]
@@ -129,7 +132,7 @@ class Anonymizer:
 
     def _replace_ipv4(self, match: re.Match[str]) -> str:
         a, b, c, d = map(int, match.groups())
-        if max(a, b, c, d) > 255 or a in (0, 127) or a >= 224:
+        if max(a, b, c, d) > 255 or a in (0, 127) or a >= 224:  # Invalid, unspecified, loopback or multicast.
             return match[0]
         network = self._networks.setdefault(f"{a}.{b}.{c}", len(self._networks))
         prefix = f"10.{network >> 8}.{network & 255}."

@@ -50,7 +50,7 @@ def playback_audit_file(playback: Playback) -> Path:
     path = Path(folder.name, "audit.jsonl")
     previous_hash = GENESIS_HASH
     with path.open("w", encoding="utf-8") as out, parsing_recording(playback.files[-1].path):
-        for stream_entry in playback.stream(AUDIT, 0.0, float("inf")):
+        for stream_entry in playback.stream(AUDIT, since=0.0, until=float("inf")):
             entry = json.loads(stream_entry.data) | {"prev": previous_hash}  # The extract gets its own hash chain.
             entry.pop("hash", None)
             previous_hash = entry["hash"] = line_hash(previous_hash, entry)

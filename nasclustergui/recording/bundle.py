@@ -58,7 +58,7 @@ class BundleDraft:
         try:
             with ExitStack() as opened, translate_write_errors(Path(self._folder.name)):
                 files = [opened.enter_context(closing(file)) for file in open_files(sources)]
-                overlapping = [file for file in files if file.span()[0] <= until and file.span()[1] >= since]
+                overlapping = [file for file in files if file.span().since <= until and file.span().until >= since]
                 if not overlapping:
                     hint = _("Select a different time range, or check in the settings that recording is enabled.")
                     raise InvalidInput(_("Nothing was recorded in this time range."), field="since", hint=hint)
@@ -66,9 +66,9 @@ class BundleDraft:
                 self.file = write_extract(
                     ExtractSpec(since, until), overlapping, Path(self._folder.name, "draft"), metadata
                 )
-                self.file.add((), {AUDIT: self._audit_entries(audit)})
+                self.file.add(answers=(), streams={AUDIT: self._audit_entries(audit)})
             with parsing_recording():
-                lock_holders = list(lock_holders_in(self.file.stream(ETCD, 0.0, math.inf)))
+                lock_holders = list(lock_holders_in(self.file.stream(ETCD, since=0.0, until=math.inf)))
             for author in lock_holders:
                 user, _at, host = author.partition("@")
                 self._register_person({"user": user, "host": host})
@@ -120,7 +120,7 @@ class BundleDraft:
         )
         with translate_write_errors(target):
             temporary.unlink(missing_ok=True)
-            write_extract(spec, [self.file], temporary, {}).close()
+            write_extract(spec, [self.file], temporary, extra_metadata={}).close()
             temporary.replace(target)
             if anonymizer:
                 anonymizer.replacements |= hide_smb_names.replacements

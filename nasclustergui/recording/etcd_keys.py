@@ -21,7 +21,7 @@ KeyRanges = tuple[tuple[bytes, bytes | None], ...]
 
 
 class RecordedKeyStore:
-    """The keys reconstructed from a recording's stream. Thread-safe.
+    """The keys reconstructed from a recording's stream. As in etcd, version 0 marks a deletion. Thread-safe.
 
     Attributes:
         first_revision: The oldest known revision.

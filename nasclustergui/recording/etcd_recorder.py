@@ -94,13 +94,13 @@ class EtcdRecorder:
 
     def _record_listing(self) -> None:
         """Record a full listing and start watching for changes. Raises StoreError."""
-        spans, keys, revision = self._read_listing()
-        data = {"revision": revision, "spans": to_plain(spans), "keys": [_row(kv) for kv in keys]}
+        key_ranges, keys, revision = self._read_listing()
+        data = {"revision": revision, "spans": to_plain(key_ranges), "keys": [_row(kv) for kv in keys]}
         self._recorder.record_entry(ETCD, _encode(data))
         self._has_listing = True
         if not self._watched:
-            self._watched = spans
-            for start, end in spans:
+            self._watched = key_ranges
+            for start, end in key_ranges:
                 watch_range(
                     self._client,
                     start,
@@ -128,16 +128,17 @@ class EtcdRecorder:
             candidates = [readable, own_ranges]
         else:
             candidates = [own_ranges]
-        for spans in candidates:
-            if (result := self._read_keys(spans)) is not None:
-                return spans, result[0], result[1] or revision
+        for key_ranges in candidates:
+            if (result := self._read_keys(key_ranges)) is not None:
+                keys, listed_revision = result
+                return key_ranges, keys, listed_revision or revision
         return (), [], revision
 
-    def _read_keys(self, spans: Iterable[KeyRange]) -> tuple[list[KeyValue], int] | None:
+    def _read_keys(self, key_ranges: Iterable[KeyRange]) -> tuple[list[KeyValue], int] | None:
         """Read the keys in the ranges, or return None if they exceed the limits."""
         keys: list[KeyValue] = []
         revision = size = 0
-        for start, end in spans:
+        for start, end in key_ranges:
             has_more = True
             while has_more:
                 page = read_page(self._client, start, end, limit=_PAGE_SIZE, job=self._job)

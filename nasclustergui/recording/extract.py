@@ -40,15 +40,19 @@ class ExtractSpec(NamedTuple):
 
 
 def write_extract(
-    spec: ExtractSpec, sources: Sequence[RecordingFile], target: Path, about: dict[str, Any]
+    spec: ExtractSpec, sources: Sequence[RecordingFile], target: Path, extra_metadata: dict[str, Any]
 ) -> RecordingFile:
     """Write the range from `sources`, given oldest first, to a new file.
 
     Raises OSError, sqlite3.Error or InvalidRecording.
 
-    `about` is added to the metadata of the last source, and its texts are transformed too.
+    `extra_metadata` is added to the metadata of the last source, and its texts are transformed too.
     """
-    metadata = {**sources[-1].metadata, "span": (spec.map_time(spec.since), spec.map_time(spec.until)), **about}
+    metadata = {
+        **sources[-1].metadata,
+        "span": (spec.map_time(spec.since), spec.map_time(spec.until)),
+        **extra_metadata,
+    }
     file = RecordingFile.create(
         target, {name: transform_values(value, spec.map_text) for name, value in metadata.items()}
     )
@@ -56,11 +60,11 @@ def write_extract(
         for source in sources:
             answers = (_transform_answer(spec, answer) for answer in source.answers_between(spec.since, spec.until))
             while block := list(islice(answers, BATCH_SIZE)):
-                file.add(block, {})
+                file.add(block, streams={})
             for name in source.streams():
                 entries = _stream_entries(spec, source, name)
                 while part := list(islice(entries, BATCH_SIZE)):
-                    file.add((), {spec.map_text(name): part})
+                    file.add(answers=(), streams={spec.map_text(name): part})
     except BaseException:
         file.close()
         target.unlink(missing_ok=True)
@@ -85,7 +89,7 @@ def _stream_entries(spec: ExtractSpec, source: RecordingFile, name: str) -> Iter
     kind = name.partition(" ")[0]
     if kind in spec.excluded_streams:
         return
-    if kind == ETCD and (keys := _merge_listings(source.stream(name, 0.0, spec.since))) is not None:
+    if kind == ETCD and (keys := _merge_listings(source.stream(name, since=0.0, until=spec.since))) is not None:
         yield StreamEntry(spec.map_time(spec.since), transform_body(keys, spec.map_text))
     for entry in source.stream(name, spec.since - LEAD_TIME.get(kind, 0.0), spec.until):
         yield StreamEntry(spec.map_time(entry.at), transform_body(spec.map_body(name, entry.data), spec.map_text))
@@ -104,10 +108,11 @@ def _merge_listings(entries: Iterable[StreamEntry]) -> bytes | None:
             rows = {row[0]: row for row in data["keys"]}
             continue
         for row in data:
-            if row[1] is None:
-                rows.pop(row[0], None)
+            key, value, _create_revision, mod_revision, *_rest = row
+            if value is None:
+                rows.pop(key, None)
             else:
-                rows[row[0]] = row
+                rows[key] = row
             if listing is not None:
-                listing["revision"] = max(listing["revision"], row[3])
+                listing["revision"] = max(listing["revision"], mod_revision)
     return None if listing is None else json.dumps(listing | {"keys": list(rows.values())}).encode()

@@ -34,9 +34,9 @@ from nasclustergui.recording import limits
 FORMAT = 1  # PRAGMA user_version
 APPLICATION_ID = 0x4E415352  # PRAGMA application_id: "NASR"
 _BUSY_TIMEOUT = 30.0  # Seconds to wait for a concurrent reader or writer on a slow disk.
-_WINDOW = 32 * 1024  # The size of deflate's window, in bytes.
+_DEFLATE_WINDOW = 32 * 1024  # The size of deflate's window, in bytes.
 _MAX_COMPRESSED_BLOCK = 8 * 1024  # A stream starts a new block beyond this compressed size.
-_FRAME = struct.Struct("<dI")  # Unix time, length
+_ENTRY_HEADER = struct.Struct("<dI")  # Unix time, length
 _MAX_UNCOMPRESSED_BLOCK = 4 * 2**20  # A stream starts a new block beyond this uncompressed size.
 _MALFORMED_DATA_ERRORS = (TypeError, ValueError, LookupError, AttributeError, OverflowError, RecursionError)
 T = TypeVar("T")
@@ -70,7 +70,7 @@ class _Block:
         self.since = self.until = since
         self.compressed = b""
         self._uncompressed_size = 0
-        self._compressor = zlib.compressobj(9)
+        self._compressor = zlib.compressobj(level=9)
 
     def add(self, frames: bytes, until: float) -> None:
         self.compressed += self._compressor.compress(frames) + self._compressor.flush(zlib.Z_SYNC_FLUSH)
@@ -97,6 +97,11 @@ class StreamEntry(NamedTuple):
 
     at: float  # Unix time.
     data: bytes
+
+
+class TimeSpan(NamedTuple):
+    since: float
+    until: float
 
 
 class InvalidRecording(NasError):
@@ -212,7 +217,7 @@ class RecordingFile:
         block = self._blocks.get(name)
         if block is None or block.until > since or (block.is_full and block.since != since):
             block = self._blocks[name] = _Block(since)
-        block.add(b"".join(_FRAME.pack(entry.at, len(entry.data)) + entry.data for entry in entries), until)
+        block.add(b"".join(_ENTRY_HEADER.pack(entry.at, len(entry.data)) + entry.data for entry in entries), until)
         row = (name, block.since, until, block.compressed)
         self._db.execute("INSERT OR REPLACE INTO stream VALUES (?, ?, ?, ?)", row)
 
@@ -233,11 +238,11 @@ class RecordingFile:
             return int(existing[0])
         insert = "INSERT INTO answer (digest, base, body) VALUES (?, ?, ?)"
         if (base := self._bases.get(request)) is not None:
-            packer = zlib.compressobj(3, zdict=base.body[-_WINDOW:])  # Higher levels gain almost nothing.
+            packer = zlib.compressobj(level=3, zdict=base.body[-_DEFLATE_WINDOW:])  # Higher levels gain almost nothing.
             packed = packer.compress(body) + packer.flush()
             if len(packed) < base.compressed_size // 2:
                 return int(self._db.execute(insert, (None, base.id, packed)).lastrowid or 0)
-        packed = zlib.compress(body, 6)
+        packed = zlib.compress(body, level=6)
         number = int(self._db.execute(insert, (digest, None, packed)).lastrowid or 0)
         self._bases[request] = _DeltaBase(number, body, len(packed))
         return number
@@ -254,7 +259,7 @@ class RecordingFile:
         )
         for since, until, base, body, earlier in rows:
             with self._parsing():
-                dictionary = b"" if base is None else limits.unpack(earlier)[-_WINDOW:]
+                dictionary = b"" if base is None else limits.unpack(earlier)[-_DEFLATE_WINDOW:]
                 return RecordedAnswer(
                     source=source,
                     request=request,
@@ -336,14 +341,14 @@ class RecordingFile:
         """Return (since, until) of all responses and stream blocks that end after the given time, in order."""
         return self._rows(f"SELECT since, until FROM ({_SELECT_SPANS_SQL}) WHERE until > ? ORDER BY since", (after,))
 
-    def span(self) -> tuple[float, float]:
+    def span(self) -> TimeSpan:
         """Return the time range from the metadata, else that of the contents, or (0, 0) if the file is empty."""
         if declared := self.metadata.get("span"):
-            return float(declared[0]), float(declared[1])
+            return TimeSpan(*map(float, declared))
         for first, last in self._rows(f"SELECT min(since), max(until) FROM ({_SELECT_SPANS_SQL})"):
             with self._parsing():
-                return float(first or 0.0), float(last or 0.0)
-        return 0.0, 0.0
+                return TimeSpan(float(first or 0.0), float(last or 0.0))
+        return TimeSpan(since=0.0, until=0.0)
 
 
 def _connect(path: Path, write: bool) -> sqlite3.Connection:
@@ -371,7 +376,7 @@ def _batches(entries: Iterable[StreamEntry]) -> Iterator[list[StreamEntry]]:
             batch = []
             length = 0
         batch.append(entry)
-        length += _FRAME.size + len(entry.data)
+        length += _ENTRY_HEADER.size + len(entry.data)
     if batch:
         yield batch
 
@@ -379,8 +384,8 @@ def _batches(entries: Iterable[StreamEntry]) -> Iterator[list[StreamEntry]]:
 def _unpack_entries(body: bytes) -> Iterator[StreamEntry]:
     offset = 0
     while offset < len(body):
-        at, length = _FRAME.unpack_from(body, offset)
-        offset += _FRAME.size
+        at, length = _ENTRY_HEADER.unpack_from(body, offset)
+        offset += _ENTRY_HEADER.size
         if offset + length > len(body):
             raise ValueError(_("An entry is incomplete."))
         if not limits.is_time(at):

@@ -9,6 +9,7 @@ import math
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import ExitStack, suppress
 from dataclasses import replace
+from operator import itemgetter
 from pathlib import Path
 
 from nasclustergui.core.errors import InvalidInput, NotRecorded
@@ -17,7 +18,14 @@ from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import day
 from nasclustergui.local.profile_toml import parse_profile
 from nasclustergui.recording import GAP_SECONDS
-from nasclustergui.recording.file import InvalidRecording, RecordedAnswer, RecordingFile, StreamEntry, unreadable_error
+from nasclustergui.recording.file import (
+    InvalidRecording,
+    RecordedAnswer,
+    RecordingFile,
+    StreamEntry,
+    TimeSpan,
+    unreadable_error,
+)
 
 TICK_INTERVAL = 0.5  # Seconds between checks for new data as playback advances.
 Gaps = tuple[tuple[float, float], ...]
@@ -68,7 +76,7 @@ class Playback:
             raise InvalidRecording(_("Nothing has been recorded yet."))
         self.files = open_files(paths)
         self._find_files = find_files
-        spans = [span for file in self.files if (span := file.span())[1]]
+        spans = [span for file in self.files if (span := file.span()).until]
         if not spans:
             raise InvalidRecording(_("{file} is empty.").format(file=self.files[-1].path))
         try:
@@ -127,11 +135,11 @@ class Playback:
         known = {file.path for file in self.files}
         new: list[RecordingFile] = []
         with suppress(InvalidRecording):  # There is no new file, or it is still empty.
-            new = [file for file in open_files(set(self._find_files()) - known) if file.span()[0] >= before]
+            new = [file for file in open_files(set(self._find_files()) - known) if file.span().since >= before]
         grown = [self.files[-1], *new]
         self.files = [*self.files, *new]
-        self._file_starts = [*self._file_starts, *(file.span()[0] for file in new)]
-        self.clock.last = max(before, *(file.span()[1] for file in grown))
+        self._file_starts = [*self._file_starts, *(file.span().since for file in new)]
+        self.clock.last = max(before, *(file.span().until for file in grown))
         self.clock.gaps += _gaps((span for file in grown for span in file.spans(before)), before)
         return self.clock.last > before
 
@@ -160,14 +168,14 @@ def open_files(paths: Iterable[Path]) -> list[RecordingFile]:
 
     Raises InvalidRecording if none is readable.
     """
-    opened: list[tuple[float, float, int, RecordingFile]] = []
+    opened: list[tuple[TimeSpan, RecordingFile]] = []
     last_error: InvalidRecording | None = None
-    for number, path in enumerate(paths):
+    for path in paths:
         try:
             file = RecordingFile(path)
-            opened.append((*file.span(), number, file))
+            opened.append((file.span(), file))
         except InvalidRecording as error:
             last_error = error
     if last_error is not None and not opened:
         raise last_error
-    return [file for *_when, file in sorted(opened)]
+    return [file for _span, file in sorted(opened, key=itemgetter(0))]

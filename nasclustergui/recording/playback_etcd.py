@@ -156,4 +156,9 @@ class PlaybackWatch(KeyWatch):
 
 def _decode_range(start: bytes, end: bytes) -> tuple[bytes, bytes | None]:
     """Convert a wire-format range to (start, exclusive end), where None means no upper bound."""
-    return b"" if start == _OPEN_END else start, None if end == _OPEN_END else end or start + _OPEN_END
+    first = b"" if start == _OPEN_END else start
+    if end == _OPEN_END:
+        return first, None
+    if not end:  # A single key.
+        return first, start + b"\0"
+    return first, end

@@ -180,7 +180,7 @@ class Recorder:
         if not self._needs_full_state:
             file.add(answers, streams)
             return
-        file.add(self._current_answers(), {})
+        file.add(self._current_answers(), streams={})
         self._needs_full_state = False
         self.on_new_file()
 
@@ -191,7 +191,9 @@ class Recorder:
             streams = dict(self._streams)
             cutoff = time.time() - FORGET_AFTER
             self._latest = {
-                key: last for key, last in self._latest.items() if last.answer.until > cutoff or key[1] in (LINK, FACTS)
+                key: last
+                for key, last in self._latest.items()
+                if last.answer.until > cutoff or last.answer.request in (LINK, FACTS)
             }
             self._superseded.clear()
             self._dirty.clear()

@@ -23,7 +23,7 @@ FILE_SIZE_DIVISOR = 8
 
 _DAILY_FILE_NAME = re.compile(r"(\d{4}-\d\d-\d\d)(?:-(\d+))?" + re.escape(SUFFIX))
 # The recording process holds a transaction on this file, which ends with the process on every platform.
-_WRITER = "writer"
+_WRITER_LOCK_FILE = "writer"
 
 
 def recordings_dir() -> Path:
@@ -87,7 +87,7 @@ class DailyFiles:
 
     def _acquire_writer_lock(self) -> bool:
         make_private_dir(self._folder)
-        path = self._folder / _WRITER
+        path = self._folder / _WRITER_LOCK_FILE
         path.touch(0o600)
         writer = sqlite3.connect(path, timeout=0.0, isolation_level=None, check_same_thread=False)
         try:
@@ -118,18 +118,23 @@ class DailyFiles:
         number = 1 + max(
             (int(match[2] or 1) for path in todays_files if (match := _DAILY_FILE_NAME.fullmatch(path.name))), default=0
         )
-        return RecordingFile.create(self._folder / f"{today}{f'-{number}' if number > 1 else ''}{SUFFIX}", metadata)
+        stem = f"{today}-{number}" if number > 1 else today
+        return RecordingFile.create(self._folder / f"{stem}{SUFFIX}", metadata)
 
     def _delete_oldest(self, new: Path) -> None:
         """Delete the oldest files of all clusters that exceed the limits, except the one being written."""
         all_files = _by_age(recordings_dir().glob(f"*/*{SUFFIX}"))
-        days = sorted({path.name[:10] for path in all_files})[-self._days :]
+        days = sorted({_day(path) for path in all_files})[-self._days :]
         total_size = sum(map(_size, all_files))
         for path in all_files:
-            if path != new and (total_size > self._max_bytes or path.name[:10] not in days):
+            if path != new and (total_size > self._max_bytes or _day(path) not in days):
                 total_size -= _size(path)
                 with suppress(OSError):  # Windows cannot delete a file that is open.
                     path.unlink()
+
+
+def _day(path: Path) -> str:
+    return path.name[: len("YYYY-MM-DD")]
 
 
 def _size(path: Path) -> int:

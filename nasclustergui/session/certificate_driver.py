@@ -52,7 +52,7 @@ class CertificateDriver:
     def __init__(self, session: CertificateSession) -> None:
         self._session = session
         self._credentials = session.credentials or Credentials()
-        self._authority = authority.StoredAuthority.of(session.profile)
+        self._authority = authority.StoredAuthority.for_profile(session.profile)
 
     def check(self, step: Step, job: Job) -> None:
         """Do nothing: each command checks its own input."""
@@ -79,11 +79,11 @@ class CertificateDriver:
                 install_pem_file(target, key, issued.key, job, owner=owner, mode="600")
                 install_pem_file(target, certificate, issued.certificate, job, owner=owner, mode="644")
             case ("renew-file", path):
-                self._renew_file("", path, job)
+                self._renew_file(node="", path=path, job=job)
             case ("renew-file", path, name):
                 self._renew_file(name, path, job)
             case ("connect", *endpoints):
-                self._session.change_profile(lambda current: _connected(current, endpoints))
+                self._session.change_profile(lambda current: _with_etcd_access(current, endpoints))
             case ("add-admin", name, folder):
                 self._add_administrator(name, Path(folder))
             case _:
@@ -98,7 +98,7 @@ class CertificateDriver:
                 return "" if is_stored else str(authority.missing_authority_error())
             case "connected":
                 stored = self._session.stored_profile()
-                if _connected(stored, args["endpoints"].split()) == stored:
+                if _with_etcd_access(stored, args["endpoints"].split()) == stored:
                     return ""
                 return _("The profile file does not contain the change “{change}”.").format(change=args["endpoints"])
             case "served":
@@ -179,7 +179,7 @@ def administrator_profile(profile: Profile, folder: Path) -> Profile:
     )
 
 
-def _connected(profile: Profile, endpoints: Sequence[str]) -> Profile:
+def _with_etcd_access(profile: Profile, endpoints: Sequence[str]) -> Profile:
     """Add the endpoints to the profile and, unless it has a certificate, this workstation's certificate."""
     etcd = replace(profile.etcd, endpoints=tuple(dict.fromkeys((*profile.etcd.endpoints, *endpoints))))
     if not etcd.cert:

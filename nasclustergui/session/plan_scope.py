@@ -25,7 +25,8 @@ def system_paths(node: str, steps: Iterable[Step]) -> tuple[str, ...]:
 
 def membership_paths(node: str, steps: Iterable[Step]) -> tuple[str, ...]:
     """Return the paths for adding or removing a node: the node, its bricks, and the other nodes' systems."""
-    return (resource_path("node", node), *system_paths(node, steps)[1:])
+    _own_system, *other_systems = system_paths(node, steps)
+    return (resource_path("node", node), *other_systems)
 
 
 def subsystems_changed_by(plan: Plan, subsystems: Collection[str]) -> set[str]:

@@ -96,7 +96,8 @@ class Session:
         self.recorder: Recorder | None = None
         self.discovery = DiscoveryReader(self)
         self.file: Path | None = None
-        self.live = self._closed = False
+        self.live = False
+        self._closed = False
         self.on_change: Callable[[str], None] = lambda _subsystem: None
         self._managers: dict[str, Manager[Any]] = {}
         self._lock = threading.RLock()
@@ -243,14 +244,14 @@ class Session:
         def offline_nodes(job: Job) -> frozenset[str]:
             return frozenset(name for manager in self.managers().values() for name in manager.disconnected_nodes(job))
 
-        arguments = (self.nodes, offline_nodes, CONNECT_TIMEOUT, Job("stragglers", quiet=True))
-        threading.Thread(target=skip_slow_nodes, args=arguments, name="stragglers", daemon=True).start()
+        arguments = (self.nodes, offline_nodes, CONNECT_TIMEOUT, Job("skip-slow-nodes", quiet=True))
+        threading.Thread(target=skip_slow_nodes, args=arguments, name="skip-slow-nodes", daemon=True).start()
 
     def read_all(self, job: Job) -> ClusterState:
         """Read everything once, in parallel, for the command line. Failures are returned in `errors`."""
         self.nodes.connect_all()
         tasks: dict[str, Callable[[Job], Any]] = {
-            "nodes": lambda inner: self.machines.read_once(inner, SAMPLE_GAP, CONNECT_TIMEOUT)
+            "nodes": lambda inner: self.machines.read_once(inner, gap=SAMPLE_GAP, wait=CONNECT_TIMEOUT)
         }
         for subsystem in configured_subsystems(self.profile):
             if subsystem.has_state:

@@ -22,13 +22,13 @@ from nasclustergui.core.plan import SHOW_STDIN, Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.store_kind import StoreKind, cluster_store
 from nasclustergui.local.files import read_limited, save_text
-from nasclustergui.local.paths import data_dir
-from nasclustergui.recording.retention import cluster_folder
+from nasclustergui.local.paths import cluster_folder_name, data_dir
 from nasclustergui.remote.keyvalue.txn import Txn
 from nasclustergui.remote.keyvalue.types import Delete, Put
 from nasclustergui.subsystem import Cluster
 
 T = TypeVar("T")
+_LOCAL_SETTINGS_FOLDER = "chosen"
 MAX_FILE_BYTES = 2**20
 LOCAL_FILES_DRIVER = "files"  # The driver for steps that change the local files.
 
@@ -124,7 +124,7 @@ def _command(key: str, value: object, store: StoreKind | None, cluster: str) -> 
 
 def _folder(cluster: str) -> Path:
     """Return the local directory for the settings of a cluster without a store."""
-    return data_dir() / "chosen" / cluster_folder(cluster).name
+    return data_dir() / _LOCAL_SETTINGS_FOLDER / cluster_folder_name(cluster)
 
 
 class FilesDriver:
@@ -143,7 +143,7 @@ class FilesDriver:
 
     def run(self, node: str, command: Command, job: Job) -> Result:
         path = Path(command.argv[-1])
-        if path.parent.parent != data_dir() / "chosen":
+        if path.parent.parent != data_dir() / _LOCAL_SETTINGS_FOLDER:
             raise InvalidInput(_("“{command}” is not supported.").format(command=command))
         if command.argv[0] == "tee":
             save_text(path, command.stdin.decode())

@@ -94,7 +94,7 @@ class Workstation:
 
     def set_expiry(self, days: float, *, ca: bool = False) -> None:
         """Give all certificates, or all copies of the CA certificate, another expiry."""
-        stored = StoredAuthority.of(self.profile)
+        stored = StoredAuthority.for_profile(self.profile)
         authority = stored.unlock(Credentials())
         for n in (1, 2, 3, 4):
             files = WORKER_FILES if n == 4 else MEMBER_FILES

@@ -99,9 +99,11 @@ def _find_preparation(
 ) -> Preparation | None:
     """Recognise a disk whose only signature has a UUID that this application recorded on the node."""
     signatures = _split_pairs(device.details(EvidenceKind.SIGNATURE))
-    if len(signatures) != 1 or signatures[0][0] not in ("xfs", LVM_SIGNATURE):
+    if len(signatures) != 1:
         return None
     signature_type, found_uuid = signatures[0]
+    if signature_type not in ("xfs", LVM_SIGNATURE):
+        return None
     mounts = device.details(EvidenceKind.MOUNTED)
     for uuid, mount_point in records.items():
         was_moved = bool(mounts) and mount_point not in mounts

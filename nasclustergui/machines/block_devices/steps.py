@@ -39,30 +39,34 @@ def brick_disk_steps(survey: DiskSurvey, specs: Sequence[BrickDiskSpec]) -> tupl
 
     Raises InvalidInput unless each disk is blank, or was formatted by this application for the same mount point.
     """
-    return tuple(step for device, goal in _pending(survey, specs) for step in _steps(survey.node, device, goal))
+    return tuple(
+        step
+        for device, preparation in _disks_to_prepare(survey, specs)
+        for step in _steps(survey.node, device, preparation)
+    )
 
 
 def missing_packages(survey: DiskSurvey, specs: Sequence[BrickDiskSpec]) -> tuple[str, ...]:
     """Return the packages to install before the steps run. Raises InvalidInput like `brick_disk_steps`."""
     needed: dict[str, str] = {}
-    for _device, preparation in _pending(survey, specs):
+    for _device, preparation in _disks_to_prepare(survey, specs):
         needed |= _PACKAGES | (_THIN_PACKAGES if preparation.thin else {})
     return tuple(package for tool, package in needed.items() if tool not in survey.tools)
 
 
 def brick_disk_consequences(survey: DiskSurvey, specs: Sequence[BrickDiskSpec]) -> tuple[Consequence, ...]:
     """Name each disk that the steps change. Raises InvalidInput like `brick_disk_steps`."""
-    pending = _pending(survey, specs)
+    pending = _disks_to_prepare(survey, specs)
     consequences = []
-    if blank := [describe_device(device) for device, _goal in pending if device.preparation is None]:
+    if blank := [describe_device(device) for device, _preparation in pending if device.preparation is None]:
         title = _("Blank disks on {node} are formatted").format(node=survey.node)
         consequences.append(Consequence(Severity.WARN, title, "; ".join(blank)))
-    if begun := [describe_device(device) for device, _goal in pending if device.preparation is not None]:
+    if unfinished := [describe_device(device) for device, _preparation in pending if device.preparation is not None]:
         title = _("Partly prepared disks on {node} are finished; their files are kept").format(node=survey.node)
-        consequences.append(Consequence(Severity.INFO, title, "; ".join(begun)))
-    for _device, goal in pending:
-        if not goal.in_fstab and (old_source := survey.fstab.get(goal.mount_point)):
-            title = _("{source} is no longer mounted at {path}").format(source=old_source, path=goal.mount_point)
+        consequences.append(Consequence(Severity.INFO, title, "; ".join(unfinished)))
+    for _device, preparation in pending:
+        if not preparation.in_fstab and (old_source := survey.fstab.get(preparation.mount_point)):
+            title = _("{source} is no longer mounted at {path}").format(source=old_source, path=preparation.mount_point)
             consequences.append(Consequence(Severity.WARN, title, _("Its line in /etc/fstab becomes a comment.")))
     if any(preparation.thin for _device, preparation in pending):
         title = _("About a fifth of each disk is reserved for snapshots")
@@ -133,7 +137,7 @@ def _check_mount_point_is_free(survey: DiskSurvey, spec: BrickDiskSpec, preparat
     raise InvalidInput(text.format(path=path, node=survey.node), field="mount_point")
 
 
-def _pending(survey: DiskSurvey, specs: Sequence[BrickDiskSpec]) -> list[tuple[SurveyedDevice, Preparation]]:
+def _disks_to_prepare(survey: DiskSurvey, specs: Sequence[BrickDiskSpec]) -> list[tuple[SurveyedDevice, Preparation]]:
     for first, second in combinations(specs, 2):
         if (device := survey.find(first.device)) == survey.find(second.device):
             text = _("{disk} on {node} is named twice.").format(disk=device.path, node=survey.node)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass
+from typing import NamedTuple
 
 from nasclustergui.machines.details.model import MachineFacts, Software
 from nasclustergui.machines.details.parse import release_order
@@ -94,7 +95,7 @@ def clock_skews(clocks: Mapping[str, ClockOffset]) -> tuple[ClockSkew, ...]:
 
     With an even number of clocks, the middle one that is closer to this workstation's is used.
     """
-    all_clocks = {WORKSTATION: ClockOffset(0.0, 0.0), **clocks}
+    all_clocks = {WORKSTATION: ClockOffset(seconds_ahead=0.0, uncertainty=0.0), **clocks}
     ordered = sorted(clock.seconds_ahead for clock in all_clocks.values())
     middle = {ordered[(len(ordered) - 1) // 2], ordered[len(ordered) // 2]}
     median = min(middle, key=abs)
@@ -104,14 +105,24 @@ def clock_skews(clocks: Mapping[str, ClockOffset]) -> tuple[ClockSkew, ...]:
     )
 
 
-def largest_clock_difference(clocks: Mapping[str, ClockOffset]) -> tuple[float, float, str, str] | None:
-    """Return (seconds, uncertainty, node ahead, node behind) for the two clocks furthest apart, or None
-    without two.
-    """
+class ClockDifference(NamedTuple):
+    seconds: float
+    uncertainty: float
+    node_ahead: str
+    node_behind: str
+
+
+def largest_clock_difference(clocks: Mapping[str, ClockOffset]) -> ClockDifference | None:
+    """Return the difference between the two clocks that are furthest apart, or None if there are fewer than two."""
     if len(clocks) < 2:
         return None
     ahead = max(clocks, key=lambda name: clocks[name].seconds_ahead)
     behind = min(clocks, key=lambda name: clocks[name].seconds_ahead)
     first = clocks[ahead]
     last = clocks[behind]
-    return first.seconds_ahead - last.seconds_ahead, first.uncertainty + last.uncertainty, ahead, behind
+    return ClockDifference(
+        seconds=first.seconds_ahead - last.seconds_ahead,
+        uncertainty=first.uncertainty + last.uncertainty,
+        node_ahead=ahead,
+        node_behind=behind,
+    )

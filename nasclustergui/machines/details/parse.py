@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping
+from dataclasses import replace
 from typing import TypeVar
 
 from nasclustergui.core.command import Result
@@ -27,7 +28,7 @@ from nasclustergui.machines.fstab import unescape_mount_path
 
 T = TypeVar("T")
 _DMI_FILES = {"vendor": "sys_vendor", "product": "product_name", "serial": "product_serial", "board": "board_name"}
-_BIOS = {"bios": "bios_version", "bios_date": "bios_date"}
+_BIOS_FILES = {"bios": "bios_version", "bios_date": "bios_date"}
 _DMI_PLACEHOLDERS = ("to be filled by o.e.m.", "default string", "not specified", "system serial number", "none", "0")
 _APT_INSTALL_LINE = re.compile(r"^Inst (\S+) (?:\[([^\]]*)\] )?\((\S+) ([^)]*)\)")
 _APT_SUMMARY = re.compile(
@@ -36,14 +37,14 @@ _APT_SUMMARY = re.compile(
 _SECURITY_PATTERN = re.compile(r"[-_ ,:/]security\b", re.IGNORECASE)
 _KERNEL_PACKAGE_VERSION = re.compile(r"\bDebian (\S+)")
 _PSEUDO_DEVICE = re.compile(r"/dev/(loop|ram|zram|nbd|rbd|drbd|sr|fd|zd)\d")
-_MDSTAT_ARRAY = re.compile(r"^(md\S+) : (active|inactive)( \([\w-]+\))?(?: (\w+))? ?(.*)$")
+_MDSTAT_ARRAY = re.compile(r"^(md\S+) : (active|inactive)( \([\w-]+\))?(?: (\w+)(?!\S))? ?(.*)$")
 _MDSTAT_MEMBERS = re.compile(r"\[(\d+)/(\d+)\] \[([U_]+)\]")
 _SYNC_PROGRESS = re.compile(r"(recovery|resync|reshape|check) *= *([\d.]+%)(?:.*finish=(\S+))?")
 
 
 def parse_facts(node: str, result: Result) -> MachineFacts:
     """Parse the output of FACTS_SCRIPT. Raises UnexpectedOutput if it is truncated."""
-    parts = defaultdict(str, split_sections(node, result))
+    sections = defaultdict(str, split_sections(node, result))
     missing: list[str] = []
 
     def parse_section(name: str, parse: Callable[[], T], default: T) -> T:
@@ -54,45 +55,45 @@ def parse_facts(node: str, result: Result) -> MachineFacts:
             return default
 
     return MachineFacts(
-        hardware=_parse_hardware(parts),
-        devices=parse_section("lsblk", lambda: parse_devices(parts["lsblk"]), default=None),
-        mounted=parse_section("df", lambda: parse_mounted(parts["df"], parts["mounts"]), default=None),
-        arrays=(*parse_mdstat(parts["mdstat"]), *parse_pools(parts["zpool"])),
+        hardware=_parse_hardware(sections),
+        devices=parse_section("lsblk", lambda: parse_devices(sections["lsblk"]), default=None),
+        mounted=parse_section("df", lambda: parse_mounted(sections["df"], sections["mounts"]), default=None),
+        arrays=(*parse_mdstat(sections["mdstat"]), *parse_pools(sections["zpool"])),
         interfaces=parse_section(
-            "address", lambda: network.parse_interfaces(parts["address"], parts["links"]), default=None
+            "address", lambda: network.parse_interfaces(sections["address"], sections["links"]), default=None
         ),
-        bonds=network.parse_bonds(parts["bonds"]),
-        gateways=parse_section("route", lambda: network.parse_gateways(parts["route"]), ()),
-        software=_parse_software(parts),
-        time=_parse_time_sync(parts),
+        bonds=network.parse_bonds(sections["bonds"]),
+        gateways=parse_section("route", lambda: network.parse_gateways(sections["route"]), default=()),
+        software=_parse_software(sections),
+        time=_parse_time_sync(sections),
         missing=tuple(missing),
     )
 
 
-def _parse_hardware(parts: Mapping[str, str]) -> Hardware:
+def _parse_hardware(sections: Mapping[str, str]) -> Hardware:
     dmi = {
         name: value
-        for name, value in parse_key_values(parts.get("dmi", "")).items()
+        for name, value in parse_key_values(sections.get("dmi", "")).items()
         if value.lower() not in _DMI_PLACEHOLDERS
     }
-    cpu = _parse_lscpu(parts.get("cpu", ""))
+    cpu = _parse_lscpu(sections.get("cpu", ""))
     sockets = as_count(cpu.get("Socket(s)"))
     per_socket = as_count(cpu.get("Core(s) per socket"))
-    memory = {line.split(":")[0]: line.split(":")[1] for line in parts.get("memory", "").splitlines() if ":" in line}
-    ecc = [line.split() for line in parts.get("ecc", "").splitlines()]
+    memory = {line.split(":")[0]: line.split(":")[1] for line in sections.get("memory", "").splitlines() if ":" in line}
+    ecc = [line.split() for line in sections.get("ecc", "").splitlines()]
     counted = [(as_count(row[0]), as_count(row[1])) for row in ecc if len(row) == 2]
     return Hardware(
-        **{field: dmi.get(name, "") for field, name in (_DMI_FILES | _BIOS).items()},
-        virtual=parts.get("virt", "").strip(),
+        **{field: dmi.get(name, "") for field, name in (_DMI_FILES | _BIOS_FILES).items()},
+        virtual=sections.get("virt", "").strip(),
         cpu=cpu.get("Model name", ""),
         sockets=sockets,
         cores=sockets * per_socket if sockets and per_socket else None,
         threads=as_count(cpu.get("CPU(s)")),
         memory=_kib_to_bytes(memory.get("MemTotal")),
         swap=_kib_to_bytes(memory.get("SwapTotal")),
-        ecc_corrected=sum(row[0] or 0 for row in counted) if counted else None,
-        ecc_uncorrected=sum(row[1] or 0 for row in counted) if counted else None,
-        sensors=tuple(s for line in parts.get("hwmon", "").splitlines() if (s := _parse_sensor(line)) is not None),
+        ecc_corrected=sum(corrected or 0 for corrected, _uncorrected in counted) if counted else None,
+        ecc_uncorrected=sum(uncorrected or 0 for _corrected, uncorrected in counted) if counted else None,
+        sensors=tuple(filter(None, map(_parse_sensor, sections.get("hwmon", "").splitlines()))),
     )
 
 
@@ -117,33 +118,39 @@ def _kib_to_bytes(text: str | None) -> int | None:
 def _parse_sensor(line: str) -> Sensor | None:
     """Parse an hwmon line (millidegrees Celsius). An implausible value means an unconnected sensor and is ignored."""
     fields = line.split("|")
-    if len(fields) != 4 or not fields[2].lstrip("-").isdecimal():
+    if len(fields) != 4:
         return None
-    celsius = int(fields[2]) / 1000
-    critical = as_count(fields[3])
+    chip, label, temperature, critical_temperature = fields
+    if not temperature.lstrip("-").isdecimal():
+        return None
+    celsius = int(temperature) / 1000
+    critical = as_count(critical_temperature)
     if not -40 < celsius < 150:
         return None
-    return Sensor(fields[0], fields[1], celsius, critical / 1000 if critical and critical < 200_000 else None)
+    return Sensor(chip, label, celsius, critical / 1000 if critical and critical < 200_000 else None)
 
 
-def _parse_software(parts: Mapping[str, str]) -> Software:
-    # one line each for the operating system, the host name, the kernel release and the kernel version
-    system = [*parts.get("system", "").splitlines(), "", "", "", ""]
-    rows = [line.split("\t") for line in parts.get("packages", "").splitlines()]
-    installed = {row[0]: row[1] for row in rows if len(row) == 3 and row[2] == "installed"}
-    kernels = {name.removeprefix("linux-image-"): v for name, v in installed.items() if name.startswith("linux-image-")}
-    reboot = parts.get("reboot", "").split()
-    package_version = _KERNEL_PACKAGE_VERSION.search(system[3])
+def _parse_software(sections: Mapping[str, str]) -> Software:
+    os_name, hostname, kernel_release, kernel_build = [*sections.get("system", "").splitlines(), "", "", "", ""][:4]
+    rows = [line.split("\t") for line in sections.get("packages", "").splitlines() if line.count("\t") == 2]
+    installed = {name: version for name, version, status in rows if status == "installed"}
+    kernels = {
+        name.removeprefix("linux-image-"): version
+        for name, version in installed.items()
+        if name.startswith("linux-image-")
+    }
+    reboot = sections.get("reboot", "").split()
+    package_version = _KERNEL_PACKAGE_VERSION.search(kernel_build)
     return Software(
-        system=system[0],
-        hostname=system[1],
-        kernel=system[2],
+        system=os_name,
+        hostname=hostname,
+        kernel=kernel_release,
         kernel_version=package_version.group(1) if package_version else "",
-        kernels=tuple(sorted(parts.get("kernels", "").split(), key=release_order)),
+        kernels=tuple(sorted(sections.get("kernels", "").split(), key=release_order)),
         kernel_packages=kernels,
-        packages={name: v for name, v in installed.items() if not name.startswith("linux-image-")},
-        outdated_programs=tuple(dict.fromkeys(parts.get("replaced", "").split())),
-        failed_units=_parse_failed_units(parts.get("units", "")),
+        packages={name: version for name, version in installed.items() if not name.startswith("linux-image-")},
+        outdated_programs=tuple(dict.fromkeys(sections.get("replaced", "").split())),
+        failed_units=_parse_failed_units(sections.get("units", "")),
         reboot="required" in reboot,
         reboot_for=tuple(dict.fromkeys(word for word in reboot if word != "required")),
     )
@@ -161,9 +168,9 @@ def release_order(release: str) -> tuple[tuple[int, int, str], ...]:
     return tuple((1, int(p), "") if p.isdecimal() else (0, 0, p) for p in re.split(r"(\d+)|[.\-+~]", release) if p)
 
 
-def _parse_time_sync(parts: Mapping[str, str]) -> TimeSync:
-    values = parse_key_values(parts.get("time", ""))
-    tracking = parts.get("tracking", "").strip().split(",")
+def _parse_time_sync(sections: Mapping[str, str]) -> TimeSync:
+    values = parse_key_values(sections.get("time", ""))
+    tracking = sections.get("tracking", "").strip().split(",")
     source = values.get("ServerName", "")
     offset = None
     if len(tracking) == 14:  # `chronyc -c tracking`: field 2 is the source, field 5 the offset in seconds
@@ -184,53 +191,40 @@ def _parse_time_sync(parts: Mapping[str, str]) -> TimeSync:
 
 def parse_smart_report(node: str, result: Result) -> tuple[Smart, ...]:
     """Parse the output of SMART_SCRIPT. Raises UnexpectedOutput if it is truncated."""
-    parts = split_sections(node, result)
-    if any(name == "not-installed" for name, _text in parts):
+    sections = split_sections(node, result)
+    if any(name == "not-installed" for name, _text in sections):
         return (Smart("", SmartUnavailable.NOT_INSTALLED),)
-    outputs = ((name.removeprefix("smart "), text) for name, text in parts if name.startswith("smart "))
+    outputs = ((name.removeprefix("smart "), text) for name, text in sections if name.startswith("smart "))
     return tuple(parse_smart(device, text) for device, text in outputs)
 
 
 def parse_updates(node: str, result: Result) -> AvailableUpdates:
     """Parse the output of UPDATES_SCRIPT. Raises UnexpectedOutput if it is truncated."""
-    parts = dict(split_sections(node, result))
+    sections = dict(split_sections(node, result))
     now = lists_at = None
-    for line in parts.get("lists", "").splitlines():
+    for line in sections.get("lists", "").splitlines():
         name, _equals, value = line.partition("=")
         timestamp = as_count(value)
         if name == "now":
             now = timestamp
         elif name == "at" and timestamp is not None:
             lists_at = max(lists_at or 0, timestamp)
-    text = parts.get("upgrade", "")
+    text = sections.get("upgrade", "")
     summary = _APT_SUMMARY.search(text)
-    restart = _parse_needrestart(parts.get("needrestart", ""))
-    if summary is None:  # truncated output, interrupted dpkg or no apt: the updates are unknown
+    restart = _parse_needrestart(sections.get("needrestart", ""))
+    unknown = AvailableUpdates(lists_at=lists_at, queried_at=now, services_to_restart=restart)
+    if summary is None:  # truncated output, interrupted dpkg or no apt
         error = next((line for line in text.splitlines() if line.startswith("E: ")), "")
-        return AvailableUpdates(
-            updates=None,
-            held_back=0,
-            lists_at=lists_at,
-            queried_at=now,
-            error=error.removeprefix("E: "),
-            services_to_restart=restart,
-        )
-    matches = [match for line in text.splitlines() if (match := _APT_INSTALL_LINE.match(line))]
+        return replace(unknown, error=error.removeprefix("E: "))
+    upgraded, newly_installed, _removed, held_back = map(int, summary.groups())
+    rows = [match.groups(default="") for line in text.splitlines() if (match := _APT_INSTALL_LINE.match(line))]
     updates = tuple(
-        PackageUpdate(match[1], match[2] or "", match[3], bool(_SECURITY_PATTERN.search(match[4]))) for match in matches
+        PackageUpdate(package, installed, offered, security=bool(_SECURITY_PATTERN.search(origin)))
+        for package, installed, offered, origin in rows
     )
-    if len(updates) != int(summary[1]) + int(summary[2]):
-        return AvailableUpdates(
-            updates=None, held_back=0, lists_at=lists_at, queried_at=now, error="", services_to_restart=restart
-        )
-    return AvailableUpdates(
-        updates=updates,
-        held_back=int(summary[4]),
-        lists_at=lists_at,
-        queried_at=now,
-        error="",
-        services_to_restart=restart,
-    )
+    if len(updates) != upgraded + newly_installed:
+        return unknown
+    return replace(unknown, updates=updates, held_back=held_back)
 
 
 def _parse_needrestart(text: str) -> tuple[str, ...] | None:
@@ -249,7 +243,7 @@ def parse_devices(text: str) -> tuple[BlockDevice, ...]:
 
 
 def _parse_device(row: Row) -> BlockDevice:
-    descendants = list(_descendants(row, 0))
+    descendants = list(_descendants(row, depth=0))
     mounts = [mount for device in (row, *descendants) for mount in _mount_points(device)]
     path, model, serial, bus, state = (text_of(row, key) for key in ("path", "model", "serial", "tran", "state"))
     rotating = None if row.get("rota") is None else row["rota"] in (True, "1", 1)
@@ -328,7 +322,7 @@ def parse_mdstat(text: str) -> tuple[RaidArray, ...]:
         head = _MDSTAT_ARRAY.match(lines[0]) if lines else None
         if head is None:
             continue
-        name, state, mark, level, members = head.groups()
+        name, state, read_only_note, level, members = head.groups()
         counted = _MDSTAT_MEMBERS.search(block)
         sync = _SYNC_PROGRESS.search(block)
         missing_members = counted.group(3).count("_") if counted else None
@@ -338,7 +332,7 @@ def parse_mdstat(text: str) -> tuple[RaidArray, ...]:
             RaidArray(
                 name=name,
                 level=level or "",
-                state=state + (mark or ""),
+                state=state + (read_only_note or ""),
                 members=names,
                 missing_members=missing_members,
                 progress=progress,
@@ -350,4 +344,4 @@ def parse_mdstat(text: str) -> tuple[RaidArray, ...]:
 def parse_pools(text: str) -> tuple[RaidArray, ...]:
     """Parse `zpool list -H -o name,health`."""
     rows = (line.split("\t") for line in text.splitlines())
-    return tuple(RaidArray(row[0], "zfs", row[1]) for row in rows if len(row) == 2)
+    return tuple(RaidArray(name=row[0], level="zfs", state=row[1]) for row in rows if len(row) == 2)

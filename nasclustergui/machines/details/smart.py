@@ -28,6 +28,9 @@ LIFE_LEFT = {  # the normalised value is the remaining life in percent
     "Wear_Leveling_Count", "Media_Wearout_Indicator", "SSD_Life_Left", "SSD_Life_Left_Perc", "Percent_Lifetime_Remain",
     "Perc_Rated_Life_Remain", "Remaining_Lifetime_Perc",
 }  # fmt: skip
+REALLOCATED_ID = 5
+PENDING_ID = 197
+UNCORRECTABLE_ID = 198
 TEMPERATURE_ATTRIBUTES = (190, 194)  # these can reach their threshold on a hot day
 MAX_SECTOR_COUNT = 1 << 32  # 2 TB of bad sectors; a larger raw value is a packed field
 # the raw16(raw16) format shows the other packed values in parentheses
@@ -228,15 +231,16 @@ def _ata_fields(data: Mapping[str, Any]) -> dict[str, Any]:
     by_id = {as_bounded_int(row.get("id")): row for row in table}
     failing = (row for row in table if row.get("when_failed") == "now")
     log = get_nested(data, "ata_smart_error_log", "summary", "count")
-    pending = _sector_count(by_id.get(197), PENDING)
-    uncorrectable = _sector_count(by_id.get(198), UNCORRECTABLE)
+    pending = _sector_count(by_id.get(PENDING_ID), PENDING)
+    uncorrectable = _sector_count(by_id.get(UNCORRECTABLE_ID), UNCORRECTABLE)
     # An SSD that is not in smartctl's database gets the attribute names of a hard disk.
     model_unknown = data.get("in_smartctl_database") is False and data.get("rotation_rate") == 0
+    counts = {PENDING_ID: pending, UNCORRECTABLE_ID: uncorrectable}
     uncertain = [
-        as_text(by_id[id].get("name")) for id, n in ((197, pending), (198, uncorrectable)) if model_unknown and n
+        as_text(by_id[attribute].get("name")) for attribute, count in counts.items() if model_unknown and count
     ]
     return {
-        "reallocated": _sector_count(by_id.get(5), REALLOCATED),
+        "reallocated": _sector_count(by_id.get(REALLOCATED_ID), REALLOCATED),
         "pending": None if model_unknown and pending else pending,
         "uncorrectable": None if model_unknown and uncorrectable else uncorrectable,
         "uncertain_counters": tuple(uncertain),

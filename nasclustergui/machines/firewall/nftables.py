@@ -18,6 +18,7 @@ from nasclustergui.machines.firewall.model import FirewallFacts, Opening
 from nasclustergui.machines.scripts import shell
 
 RULES_FILE = "/etc/nascluster-firewall.nft"
+_VRRP_PROTOCOL = 112
 _IP_FAMILIES = ("inet", "ip", "ip6")
 _DENIES = re.compile(r'"(?:drop|reject)":|"name": "REJECT"|"xt": null')
 _JUMP_TARGET = re.compile(r'"(?:jump|goto)": \{"target": "([^"]+)"')
@@ -55,7 +56,7 @@ def blocking_chains(ruleset: str) -> Iterator[BlockingChain]:
         table = f"{chain['family']} {chain['table']}"
         reachable = [chain["name"]]
         denies = False
-        for name in reachable:
+        for name in reachable:  # Grows as jumps are found.
             for rule in rules.get((table, name), ()):
                 text = json.dumps(rule["expr"])
                 reachable += set(_JUMP_TARGET.findall(text)).difference(reachable)
@@ -71,7 +72,7 @@ def loaded_rules(chain: BlockingChain, saved_rules: Sequence[str]) -> frozenset[
 
 
 def missing_rules(facts: FirewallFacts, opening: Opening) -> Iterator[str]:
-    match = f"{opening.protocol} dport {opening.ports}" if opening.ports else "meta l4proto 112"
+    match = f"{opening.protocol} dport {opening.ports}" if opening.ports else f"meta l4proto {_VRRP_PROTOCOL}"
     families: tuple[str, ...] = _IP_FAMILIES
     if opening.source is not None:
         family = "ip" if opening.source.version == 4 else "ip6"

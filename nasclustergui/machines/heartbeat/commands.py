@@ -35,6 +35,7 @@ from nasclustergui.remote.node import Node, Nodes
 
 PASSWORD_VARIABLE = "ETCDCTL_PASSWORD"
 TOKEN_VARIABLE = "CONSUL_HTTP_TOKEN"
+_COMMAND_NOT_FOUND = 127
 _AUTH_ERROR = re.compile(r"etcdserver: (?:authentication failed[^\"\n]*|permission denied|user name is empty)")
 
 # The password is filtered out and never leaves the node. Times are in UTC, because local times can be ambiguous.
@@ -175,7 +176,7 @@ def parse_login_error(result: Result) -> str:
     """Return etcdctl's error message from a login test, or "" if the login worked."""
     if result.status == 0:
         return ""
-    if result.status == 127:
+    if result.status == _COMMAND_NOT_FOUND:
         return "etcdctl: not found"
     if match := _AUTH_ERROR.search(result.stdout):  # one member may have logged the refusal while another timed out
         return match[0]
@@ -286,7 +287,8 @@ def delete_consul_login_step(node: str) -> Step:
 def start_step(node: str, was_running: bool = False, store: StoreKind = StoreKind.ETCD) -> Step:
     """Return the step that starts the service and waits until the node's keys are in the store."""
     title = _("Start the heartbeat and wait until {node} is registered").format(node=node)
-    undo_text, undo = (_("The heartbeat keeps running"), None) if was_running else (_("Undo: stop it"), STOP)
+    undo = None if was_running else STOP
+    undo_text = _("The heartbeat keeps running") if was_running else _("Undo: stop it")
     step = Step(
         title=title, node=node, command=START, driver=store.value, risk=Risk.SAFE, undo_text=undo_text, undo=undo
     )
@@ -316,9 +318,10 @@ def removal_steps(node: str, store: StoreKind = StoreKind.ETCD) -> tuple[Step, .
     stop_step = stop_step.verified_by(unregistered, _is_stopped(), undo=[unit_is_active(UNIT)])
     nothing_left = shell('! ls -d -- "$@" 2>/dev/null | grep .', SCRIPT_PATH, UNIT_PATH, SETTINGS_PATH)
     deleted = command_succeeds(_("The heartbeat's files are deleted"), nothing_left)
-    return stop_step, Step(
+    delete_step = Step(
         title=delete_title, node=node, command=REMOVE, driver="nodes", risk=Risk.CAUTION, undo_text=reinstall_text
-    ).verified_by(deleted)
+    )
+    return stop_step, delete_step.verified_by(deleted)
 
 
 def _is_stopped() -> Postcondition:

@@ -70,7 +70,7 @@ class DoneStep(WizardStep):
 
 def _back_up_authority(profile: Profile, parent: Path) -> Path:
     """Copy the CA's certificate and encrypted key to a new folder in `parent`, and return that folder."""
-    authority = StoredAuthority.of(profile)
+    authority = StoredAuthority.for_profile(profile)
     folder = parent / time.strftime("cluster-ca-%Y%m%d-%H%M%S")
     for file in (authority.certificate_file, authority.key_file):
         save_pem(folder / file.name, read_file(file))

@@ -456,3 +456,19 @@ except MemoryError:
     print(load().__name__)
 """
     assert run_python(code).stdout.split() == ["TunnelledClient"]
+
+
+def test_missing_audit_file_is_not_called_intact(home: Path, capsys: pytest.CaptureFixture[str]) -> None:
+    assert program.main(["audit", "verify", "--file", str(home / "typo.jsonl")]) == Exit.INVALID
+    assert "does not exist" in capsys.readouterr().err
+
+
+def test_interrupted_status_check_is_not_a_bug(
+    home: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str]
+) -> None:
+    def terminate(*_args: object) -> None:
+        raise Interrupted(Exit.TERMINATED)
+
+    monkeypatch.setattr("nasclustergui.cli.check.run_job", terminate)
+    assert program.main(["status", "--check"]) == Exit.TERMINATED
+    assert capsys.readouterr() == ("", "")

@@ -98,3 +98,19 @@ def test_pool_runs_all_work_in_limited_daemon_threads() -> None:
     for _number in range(20):
         assert done.acquire(timeout=10)
     assert len(names) <= 3
+
+
+def test_pool_runs_work_that_arrives_while_its_thread_retires() -> None:
+    ran = threading.Event()
+
+    class RetiringPool(DaemonPool):
+        IDLE_TIMEOUT = 0.0
+
+        def _next_work(self):
+            work = super()._next_work()
+            if work is None and not ran.is_set():
+                self.submit(ran.set)
+            return work
+
+    RetiringPool("test", size=1).submit(lambda: None)
+    assert ran.wait(30)

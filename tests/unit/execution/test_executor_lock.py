@@ -11,6 +11,7 @@ from nasclustergui.core.errors import (
     Cancelled,
     CommandFailed,
     CommandTimeout,
+    InvalidInput,
     LockHeld,
     LockLost,
     NasError,
@@ -166,3 +167,25 @@ def test_follow_up_plan_is_rebuilt_before_it_runs(driver: FakeDriver, audit: Fak
     with pytest.raises(CommandFailed):
         Executor({"gluster": driver}, audit, PROFILE, replan=anew).run(first, Job("x"))
     assert driver.seen[-1] == "run B"
+
+
+def test_failed_cleanup_after_cancellation_is_reported(driver: FakeDriver, audit: FakeAudit) -> None:
+    drain = undoable("drain")
+    driver.behaviour = {"run work": fails(Cancelled()), "run undrain": fails(refused("undrain"))}
+    with pytest.raises(OutcomeUnknown, match="could not be rolled back: Undo: Do drain"):
+        Executor({"gluster": driver}, audit, PROFILE).run(plan(drain, step("work"), *cleanup_steps([drain])), Job("x"))
+    assert audit.summary[-1] == "end cancelled"
+
+
+@pytest.mark.parametrize("can_be_built", [True, False])
+def test_refused_follow_up_names_what_was_done(driver: FakeDriver, audit: FakeAudit, can_be_built: bool) -> None:
+    def plan_second() -> Plan:
+        if not can_be_built:
+            raise InvalidInput("node2 is offline.")
+        return plan(step("b"))
+
+    driver.behaviour = {"check b": fails(PlanOutdated("node2 is offline."))}
+    first = plan(step("a"), follow_up=Recipe(plan_second, (), {}, at=1.0))
+    with pytest.raises(PlanOutdated) as caught:
+        Executor({"gluster": driver}, audit, PROFILE).run(first, Job("x"))
+    assert caught.value.hint == "Done: 1 Do a."

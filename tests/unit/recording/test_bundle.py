@@ -161,7 +161,7 @@ def test_full_disk_is_reported(draft: BundleDraft, tmp_path: Path, monkeypatch: 
     full = sqlite3.OperationalError("database or disk is full")
     full.sqlite_errorcode = sqlite3.SQLITE_FULL
 
-    def write(*_about: object) -> None:
+    def write(*_about: object, **_options: object) -> None:
         raise full
 
     monkeypatch.setattr(bundle, "write_extract", write)

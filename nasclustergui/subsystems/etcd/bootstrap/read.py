@@ -39,7 +39,7 @@ def read_bootstrap_facts(nodes: Nodes, profile: Profile, specs: Sequence[EtcdNod
     """Inspect all nodes in parallel. Raises the error of the first node that cannot be read."""
     results = gather_or_raise({spec.name: partial(_read_node, nodes[spec.name], spec) for spec in specs}, job)
     node_facts = tuple(results.values())
-    authority = StoredAuthority.of(profile)
+    authority = StoredAuthority.for_profile(profile)
     workstation_files = with_client_files(profile.etcd, workstation_folder(profile))
     return BootstrapFacts(
         profile=profile,

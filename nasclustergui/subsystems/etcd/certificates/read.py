@@ -68,7 +68,7 @@ def read_inventory(nodes: Nodes, profile: Profile, job: Job) -> CertificateInven
     if profile.recording_notice:
         raise InvalidInput(_("A recording does not contain the nodes' certificate files."))
     inventory = read_node_files(nodes, job)
-    authority = StoredAuthority.of(profile)
+    authority = StoredAuthority.for_profile(profile)
     return replace(
         inventory,
         files=(*inventory.files, *read_workstation_files(profile.etcd)),

@@ -29,7 +29,7 @@ def import_authority(certificate: str, key: str) -> Step:
 
 
 def extend_authority(profile: Profile) -> Step:
-    path = str(StoredAuthority.of(profile).certificate_file)
+    path = str(StoredAuthority.for_profile(profile).certificate_file)
     return _step(_("Renew the CA certificate"), "extend-ca").verified_by(_has_new_certificate(_WORKSTATION, path))
 
 
@@ -81,7 +81,9 @@ def backup_reminder(profile: Profile) -> Consequence:
         "Without both, no certificate can be renewed and no node can be added."
     )
     return Consequence(
-        Severity.WARN, _("Back up the certificate authority"), text.format(folder=StoredAuthority.of(profile).folder)
+        Severity.WARN,
+        _("Back up the certificate authority"),
+        text.format(folder=StoredAuthority.for_profile(profile).folder),
     )
 
 

@@ -72,7 +72,7 @@ def default_choice(profile: Profile) -> CertificateChoice:
     """Choose the CA that is stored on this workstation if there is one, and otherwise the files on the node."""
     from nasclustergui.local.authority import StoredAuthority
 
-    stored = StoredAuthority.of(profile)
+    stored = StoredAuthority.for_profile(profile)
     if not stored.exists():
         return CertificateChoice()
     return CertificateChoice(CertificateSource.ISSUE, ca=str(stored.certificate_file), ca_key=str(stored.key_file))

@@ -430,3 +430,8 @@ def test_array_that_serves_no_data_is_unavailable(level: str, array_state: str, 
     facts = MachineFacts(arrays=(RaidArray("tank", level, array_state),))
     (problem,) = machine_problems(state(node1=MachineDetails(facts, 1.0)))
     assert (problem.severity, problem.title) == (severity, "Array tank on node1 is unavailable")
+
+
+def test_inactive_array_has_members_but_no_level() -> None:
+    (array,) = parse.parse_mdstat("md127 : inactive sdb1[1](S) sda1[0](S)\n      2093056 blocks super 1.2\n")
+    assert (array.state, array.level, array.members) == ("inactive", "", ("sdb1", "sda1"))

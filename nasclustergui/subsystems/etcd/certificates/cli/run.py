@@ -33,7 +33,7 @@ from nasclustergui.subsystems.etcd.node_roles.certificates import format_time
 def list_certificates(session: Session, options: Namespace) -> Exit:
     """List the files. Fails if one is unknown, unreadable or about to expire."""
     inventory = _read_inventory(session)
-    folder = str(StoredAuthority.of(session.profile).folder) if inventory.authority else None
+    folder = str(StoredAuthority.for_profile(session.profile).folder) if inventory.authority else None
     data = {
         "certificates": [_file_data(file) for file in inventory.files],
         "errors": dict(inventory.errors),
