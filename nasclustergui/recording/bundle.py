@@ -106,10 +106,11 @@ class BundleDraft:
         """Write the bundle, replacing an existing file, and return its size. Raises InvalidInput."""
         temporary = target.with_name(f".{target.name}.new")
         hide_workstation = WorkstationFilter(self.profile)
-        hide_smb_names = SmbAnonymizer(anonymizer.replaced_words if anonymizer else ())
+        answers = self.file.answers_between(self.since, self.until) if anonymizer else ()
+        hide_smb_names = SmbAnonymizer(answers, anonymizer.replaced_words if anonymizer else ())
 
         def map_body(name: str, body: bytes) -> bytes:
-            return hide_workstation(name, hide_smb_names(name, body) if anonymizer else body)
+            return hide_workstation(name, hide_smb_names(name, body))
 
         spec = ExtractSpec(
             self.since,

@@ -1,51 +1,89 @@
-"""Anonymize the people and Windows domains in the recorded states of the shares.
+"""Anonymize the people and Windows domains that the recorded states of the shares name.
 
-Users may be called "max" or "info", so replacing their names throughout a recording would break its format.
+Users may be called "max" or "info", so replacing their names throughout a recording would break its format. They are
+replaced in those states, and in the texts of events, logs and the audit log.
 """
 
 from __future__ import annotations
 
 import json
 import re
-from collections.abc import Collection, Iterator
+from collections.abc import Collection, Iterable, Iterator
 from typing import Any
 
-from nasclustergui.recording.file import parsing_recording
+from nasclustergui.recording import LOGS
+from nasclustergui.recording.anonymize import replacer
+from nasclustergui.recording.audit_stream import AUDIT
+from nasclustergui.recording.event_stream import EVENT_STREAM
+from nasclustergui.recording.file import RecordedAnswer, parsing_recording
 from nasclustergui.recording.states import STATE
 
 _WORD = re.compile(r"[\w.-]+")
 _NAMING_PARAMETERS = ("realm", "workgroup", "netbios name")
-_GENERIC_WORDS = {"nobody", "workgroup", "yes", "no"}
+_GENERIC_WORDS = {"nobody", "root", "workgroup", "yes", "no"}
 _FIRST_REGULAR_UID = 1000
+_DOMAIN_ACCOUNT = re.compile(r"(?<![^\s,\"])[\w.-]+\\[\w.-]+")  # Groups begin with @ or +.
+_USER_LISTS = ("valid users", "invalid users", "read list", "write list", "admin users", "force user")
+_STRUCTURAL_AUDIT_FIELDS = ("cluster", "kind", "node", "outcome", "who")
+_LOG_TEXT_INDEX = 3
 
 
 class SmbAnonymizer:
     """Transforms recorded bodies. `replaced_elsewhere` are the names that have other pseudonyms, such as nodes."""
 
-    def __init__(self, replaced_elsewhere: Collection[str]) -> None:
-        self.replacements: dict[str, str] = {}
-        self._kept = _GENERIC_WORDS | {name.lower() for name in replaced_elsewhere}
+    @parsing_recording()
+    def __init__(self, answers: Iterable[RecordedAnswer], replaced_elsewhere: Collection[str]) -> None:
+        kept = _GENERIC_WORDS | {name.lower() for name in replaced_elsewhere}
+        states = (json.loads(answer.body) for answer in answers if _is_share_state(answer.request, answer.body))
+        words = dict.fromkeys(word for state in states for word in _WORD.findall(" ".join(_identities(state)).lower()))
+        names = (word for word in words if word not in kept and any(map(str.isalpha, word)))
+        self.replacements = {name: f"smbname{number}" for number, name in enumerate(names, 1)}
+        # The longest name wins, so a server called "nas" does not alter the node "nas-1".
+        self._replace_text = replacer({name: name for name in replaced_elsewhere} | self.replacements)
 
     @parsing_recording()
-    def __call__(self, request: str, body: bytes) -> bytes:
-        if request != STATE or b'"smbd_running"' not in body:
+    def __call__(self, name: str, body: bytes) -> bytes:
+        """Transform the body that is stored under this request or stream name."""
+        by_stream = {
+            EVENT_STREAM: self._hide_in_events,
+            AUDIT: self._hide_in_audit_entry,
+            LOGS: self._hide_in_log_entry,
+        }
+        hide = self._hide_in_state if _is_share_state(name, body) else by_stream.get(name.partition(" ")[0])
+        if hide is None or name == LOGS or not self.replacements:  # LOGS alone is the list of a node's logs.
             return body
-        state = json.loads(body)
-        for word in _WORD.findall(" ".join(_identities(state)).lower()):
-            if word not in self._kept:
-                self.replacements.setdefault(word, f"smbname{len(self.replacements) + 1}")
+        return json.dumps(hide(json.loads(body))).encode()
+
+    def _hide_in_state(self, state: Any) -> Any:
         for node in state["nodes"]:  # These parameters have domains in their names.
             node["settings"] = {name: value for name, value in node["settings"].items() if not name.startswith("idmap")}
-        return json.dumps(self._replace_values(state)).encode()
+        return self._replace_values(state)
+
+    def _hide_in_events(self, batch: Any) -> Any:
+        for kind in ("events", "plans"):
+            batch[kind] = [[severity, *self._replace_values(texts)] for severity, *texts in batch[kind]]
+        batch["troubles"] = {
+            self._replace_text(key) if key.startswith("share/") else key: age for key, age in batch["troubles"].items()
+        }
+        return batch
+
+    def _hide_in_audit_entry(self, entry: Any) -> Any:
+        return self._replace_values(entry) | {name: entry[name] for name in _STRUCTURAL_AUDIT_FIELDS if name in entry}
+
+    def _hide_in_log_entry(self, fields: Any) -> Any:
+        fields[_LOG_TEXT_INDEX] = self._replace_text(fields[_LOG_TEXT_INDEX])
+        return fields
 
     def _replace_values(self, data: Any) -> Any:
         if isinstance(data, dict):
             return {name: self._replace_values(value) for name, value in data.items()}
         if isinstance(data, list):
             return [self._replace_values(value) for value in data]
-        if isinstance(data, str):
-            return _WORD.sub(lambda word: self.replacements.get(word[0].lower(), word[0]), data)
-        return data
+        return self._replace_text(data) if isinstance(data, str) else data
+
+
+def _is_share_state(request: str, body: bytes) -> bool:
+    return request == STATE and b'"smbd_running"' in body
 
 
 def _identities(state: Any) -> Iterator[str]:
@@ -54,3 +92,5 @@ def _identities(state: Any) -> Iterator[str]:
         yield from (account["name"] for account in node["accounts"])
         yield from (user["name"] for user in node["users"] if user["uid"] >= _FIRST_REGULAR_UID)
         yield from (node["settings"].get(parameter, "") for parameter in _NAMING_PARAMETERS)
+    for share in state["shares"]:
+        yield from _DOMAIN_ACCOUNT.findall(" ".join(share["parameters"].get(name, "") for name in _USER_LISTS))

@@ -2,17 +2,21 @@
 
 import json
 from contextlib import closing
+from dataclasses import replace
 from pathlib import Path
 
 from nasclustergui.core.codec import from_plain
+from nasclustergui.core.events import Event, Severity
 from nasclustergui.recording.answers import dump_masked
 from nasclustergui.recording.bundle import BundleDraft
-from nasclustergui.recording.file import RecordedAnswer, RecordingFile
+from nasclustergui.recording.event_stream import EVENT_STREAM, EventBatch, read_batch, write_batch
+from nasclustergui.recording.file import RecordedAnswer, RecordingFile, StreamEntry
 from nasclustergui.recording.metadata import recording_metadata
 from nasclustergui.recording.playback import Playback
-from nasclustergui.subsystems.share.model import ShareState
+from nasclustergui.recording.smb_identities import SmbAnonymizer
+from nasclustergui.subsystems.share.model import SambaAccount, ShareState
 from nasclustergui.subsystems.share.subsystem import SHARE
-from tests.support.shares import NODE, NODES, OFFICE, PROFILE, READ_AT, UNHEALTHY, with_nodes
+from tests.support.shares import NODE, NODES, OFFICE, PROFILE, READ_AT, UNHEALTHY, share, with_nodes
 
 
 def test_state_is_recorded_whole() -> None:
@@ -35,3 +39,20 @@ def test_anonymized_bundle_names_no_user_or_domain(tmp_path: Path) -> None:
     state = from_plain(ShareState, json.loads(sent))
     assert state.sessions[0].user == anonymizer.replacements["alice"]
     assert (SHARE.version(state), SHARE.problems(state)) == ("Samba 4.22.11", ())
+
+
+def test_names_are_hidden_in_events_logs_and_audit_entries_without_breaking_them() -> None:
+    accounts = tuple(map(SambaAccount, ("info", "done", "nas")))
+    state = replace(with_nodes(OFFICE, *NODES, accounts=accounts), shares=(share("x", users=("CORP\\jörg",)),))
+    answer = RecordedAnswer("share", "state", READ_AT, READ_AT, dump_masked(state))
+    hide = SmbAnonymizer([answer], replaced_elsewhere=["nas-1"])
+    text = "CORP\\Jörg opened .recycle-alice on nas-1 for bob."
+    hidden = "{corp}\\{jörg} opened .recycle-{alice} on nas-1 for {bob}.".format(**hide.replacements)
+
+    batch = write_batch(EventBatch(READ_AT, plan_events=(Event(READ_AT, Severity.INFO, text),)))
+    (event,) = read_batch(StreamEntry(READ_AT, hide(EVENT_STREAM, batch))).plan_events
+    assert (event.severity, event.title) == (Severity.INFO, hidden)
+    log_entry = json.dumps(["journal", 6, "smbd", text]).encode()
+    assert json.loads(hide("logs nas-1", log_entry)) == ["journal", 6, "smbd", hidden]
+    audit_entry = json.dumps({"outcome": "done", "command": text}).encode()
+    assert json.loads(hide("audit", audit_entry)) == {"outcome": "done", "command": hidden}
