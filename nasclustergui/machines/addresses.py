@@ -10,6 +10,11 @@ WITHOUT_CTDB_ADDRESSES = """awk -F '[ \\t/]+' '
 BEGIN { while ((getline < "/etc/ctdb/public_addresses") > 0) floating[$1 ? $1 : $2] }
 !((NF > 1 ? $4 : $1) in floating)'"""
 OWN_ADDRESSES = f"hostname -I 2>/dev/null | tr ' ' '\\n' | {WITHOUT_CTDB_ADDRESSES} | xargs"
+# Like `ip -o addr`. It is part of polls, so it starts no further process on a node without CTDB.
+OWN_INTERFACES = (
+    f"if [ -r /etc/ctdb/public_addresses ]; then ip -o addr show scope global | {WITHOUT_CTDB_ADDRESSES}; "
+    "else ip -o addr show scope global; fi"
+)
 # Prints a line "@interface …" for each address, except those of container bridges, which are alike on all nodes.
 LIST_INTERFACES = (
     f"ip -o addr show scope global | {WITHOUT_CTDB_ADDRESSES} | "

@@ -1,7 +1,8 @@
 # shellcheck shell=sh
 # Prints what identifies a node, and the RBD images that it maps. Needs neither Ceph's programs nor its monitors.
+# The caller replaces OWN_INTERFACES by a command like `ip -o addr`.
 echo "@hostname $(uname -n)"
-ip -o address show scope global | while read -r _ _ _ address _; do
+OWN_INTERFACES | while read -r _ _ _ address _; do
   echo "@address ${address%/*}"
 done
 for device in /sys/bus/rbd/devices/*; do

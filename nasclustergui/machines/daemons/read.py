@@ -9,6 +9,7 @@ from functools import lru_cache
 
 from nasclustergui.core.command import Command, Result
 from nasclustergui.core.job import Job
+from nasclustergui.machines.addresses import OWN_INTERFACES
 from nasclustergui.machines.daemons.catalog import CATALOG, ClusterService, service_of
 from nasclustergui.machines.daemons.model import Daemon, NodeDaemons
 from nasclustergui.machines.scripts import shell, unexpected_output_error
@@ -32,9 +33,9 @@ grep -sE '^(Name|State|PPid|NSpid|[0-9]+):' $files
 for table in /proc/net/tcp /proc/net/tcp6; do
     sed -n -e 1d -e '/ 0A /!q' -e 's/^ *[0-9]*: [0-9A-F]*:\([0-9A-F]*\) .*/@port \1/p' "$table" 2>/dev/null
 done
-ip -o addr show scope global 2>/dev/null
+OWN_INTERFACES 2>/dev/null
 echo @end
-"""
+""".replace("OWN_INTERFACES", OWN_INTERFACES)
 _PROCESS_LINE = re.compile(r"/proc/(\d+)/(status|cgroup):([^:]*):\s*(.*)")
 _PORT_LINE = re.compile(r"@port ([0-9A-F]{4})")
 _ADDRESS_LINE = re.compile(r"\d+: (\S+)\s+inet6? ([0-9a-f.:]+)[/ ].*")

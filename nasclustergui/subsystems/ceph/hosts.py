@@ -12,6 +12,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather
 from nasclustergui.core.resources import compact_script
+from nasclustergui.machines.addresses import OWN_INTERFACES
 from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.remote.node import Node, Nodes
 from nasclustergui.subsystems.ceph.model import CephHost, ImageMapping
@@ -22,7 +23,8 @@ HOST_TIMEOUT = 10.0  # Seconds
 
 def read_host(node: Node, fsid: str, job: Job) -> CephHost:
     """Read one node. Images of another cluster than `fsid` are left out, unless that is empty."""
-    command = replace(shell(compact_script("ceph", "host.sh"), timeout=HOST_TIMEOUT), recorded=False)
+    script = compact_script("ceph", "host.sh").replace("OWN_INTERFACES", OWN_INTERFACES)
+    command = replace(shell(script, timeout=HOST_TIMEOUT), recorded=False)
     return parse_host(node.name, node.run(command.as_read_only(), job), fsid)
 
 

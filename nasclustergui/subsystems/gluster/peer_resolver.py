@@ -15,6 +15,7 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.job import Job
 from nasclustergui.core.threads import AdaptiveSemaphore
+from nasclustergui.machines.addresses import OWN_ADDRESSES
 from nasclustergui.remote.node import Nodes
 from nasclustergui.subsystems.gluster import assemble, commands
 from nasclustergui.subsystems.gluster.client import GlusterClient
@@ -30,10 +31,10 @@ MAX_NAME_SOURCES = 3  # how many peers are queried for another peer's names
 
 # Prints the candidate names of a node without peers, best first: the names and non-loopback addresses that resolve to
 # the node itself. GlusterFS accepts any of them for a brick, but nodes that join later must be able to resolve it too.
-OWN_NAMES_SCRIPT = """own=" $(hostname -I 2>/dev/null) "
-set -- "$1" $(echo "$SSH_CONNECTION" | awk '{print $3}') $own "$(hostname -f 2>/dev/null)" "$(hostname)" "$2"
+OWN_NAMES_SCRIPT = f"""own=" $({OWN_ADDRESSES}) "
+set -- "$1" $(echo "$SSH_CONNECTION" | awk '{{print $3}}') $own "$(hostname -f 2>/dev/null)" "$(hostname)" "$2"
 for name do
-  address=$(getent ahosts "$name" 2>/dev/null | awk 'NR == 1 {print $1}')
+  address=$(getent ahosts "$name" 2>/dev/null | awk 'NR == 1 {{print $1}}')
   [ -n "$address" ] || continue
   case "$own" in *" $address "*) echo "@name $name" ;; esac
 done

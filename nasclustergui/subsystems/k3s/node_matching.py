@@ -10,13 +10,14 @@ from nasclustergui.core.command import Command
 from nasclustergui.core.errors import CommandTimeout, NasError, Unreachable
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather
+from nasclustergui.machines.addresses import OWN_ADDRESSES
 from nasclustergui.remote.kubernetes.client import KubernetesClient
 from nasclustergui.remote.node import run_checked
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.k3s.model import KubeNode
 
 PROBE_TIMEOUT = 3.0
-_ADDRESSES = Command(("hostname", "-I"), timeout=PROBE_TIMEOUT, root=False, recorded=False, only_reads=True)
+_ADDRESSES = Command(("sh", "-c", OWN_ADDRESSES), timeout=PROBE_TIMEOUT, root=False, recorded=False, only_reads=True)
 
 
 def match_nodes(nodes: Sequence[KubeNode], addresses: Mapping[str, Collection[str]]) -> dict[str, str]:
