@@ -11,18 +11,11 @@ from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_job
 from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.core.command import LocalFile
-from nasclustergui.core.errors import InvalidInput
-from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.session.session import Session
 
 
 def add_service(session: Session, options: Namespace) -> Exit:
-    if options.service.lower() == "grafana":  # It is not in the nodes' package sources
-        hint = _("Use “monitoring grafana setup”, which has options for the source of the package.")
-        raise InvalidInput(_("Debian has no package of Grafana."), field="service", hint=hint)
-    if options.service.lower() in ("smb", "samba", "ctdb"):
-        raise InvalidInput(_("Use “share setup”, which has options for the volume and the addresses."), field="service")
     binary = LocalFile(options.binary, options.sha256) if options.binary or options.sha256 else None
     read = partial(read_service_facts, session, options.service, options.nodes, binary=binary)
     facts = run_job(Job("read", quiet=True), read)

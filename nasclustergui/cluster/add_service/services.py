@@ -72,8 +72,20 @@ INSTALLERS = {
 }
 
 
+_SHARE_SETUP_HINT = N_("Use “share setup”, which has options for the volume and the addresses.")
+# Services that need more input than a list of nodes, and so have a command of their own
+_OTHER_COMMAND_HINTS = {
+    "grafana": N_("Use “monitoring grafana setup”, which has options for the source of the package."),
+    "smb": _SHARE_SETUP_HINT,
+    "samba": _SHARE_SETUP_HINT,
+    "ctdb": _SHARE_SETUP_HINT,
+}
+
+
 def find_installer(service: str) -> ServiceInstaller:
     """Return the installer for a service's name in any letter case. Raises InvalidInput."""
+    if hint := _OTHER_COMMAND_HINTS.get(service.lower()):
+        raise InvalidInput(_(hint), field="service")
     if service.lower() not in INSTALLERS:
         text = _("“{service}” cannot be installed.").format(service=service)
         hint = _("Choose one of these services: {services}.").format(services=", ".join(INSTALLERS))

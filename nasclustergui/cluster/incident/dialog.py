@@ -165,9 +165,10 @@ class IncidentDialog(SmallDialog):
 
     def _show_part(self, name: str, part: BundlePart | None) -> None:
         box = self.part_boxes[name]
-        if name != READINGS:
-            box.setEnabled(part is not None)
-            box.setChecked(part is not None)
+        is_available = part is not None
+        if name != READINGS and is_available != box.isEnabled():  # otherwise, the user's choice is kept
+            box.setEnabled(is_available)
+            box.setChecked(is_available)
         truncated = self._collected is not None and name == LOGS and self._collected.logs_truncated
         text = size(part.size) if part is not None else _("none")
         self._sizes[name].set_text(_("{size}, newest entries only").format(size=text) if truncated else text)

@@ -6,6 +6,7 @@ import json
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass, field
 from enum import StrEnum
+from functools import cached_property
 from hashlib import sha256
 
 from nasclustergui.cluster.impact.engine import SubsystemEffect
@@ -15,6 +16,7 @@ from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.keyvalue.nodes.drain import DrainKey, parse_drain, serialize_drain
 from nasclustergui.keyvalue.nodes.model import NODES_PREFIX, Drain
 from nasclustergui.session.state import ClusterState
+from nasclustergui.subsystem import LifecycleSteps
 
 
 @dataclass(frozen=True)
@@ -76,6 +78,22 @@ class MaintenanceFacts:
     live_check_effects: Mapping[str, tuple[SubsystemEffect, ...]] = field(default_factory=dict)
     checked_boot_readiness: bool = True
     store: StoreKind = StoreKind.ETCD
+
+    def switchover(self, node: str) -> LifecycleSteps:
+        """Return the steps that move the node's primary roles to other nodes."""
+        if node not in self._switchover_cache:
+            parts = [
+                subsystem.switchover_steps(reading, node) for subsystem, reading in self.state.fresh_subsystem_states
+            ]
+            self._switchover_cache[node] = LifecycleSteps(
+                steps=tuple(step for part in parts for step in part.steps),
+                consequences=tuple(consequence for part in parts for consequence in part.consequences),
+            )
+        return self._switchover_cache[node]
+
+    @cached_property
+    def _switchover_cache(self) -> dict[str, LifecycleSteps]:
+        return {}  # Not a field, so that `replace` starts afresh
 
 
 class MaintenancePhase(StrEnum):

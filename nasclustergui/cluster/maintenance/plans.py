@@ -46,8 +46,7 @@ from nasclustergui.keyvalue.nodes.model import Drain
 from nasclustergui.remote.keyvalue.steps import write_step
 from nasclustergui.remote.keyvalue.txn import Txn
 from nasclustergui.remote.keyvalue.types import Delete, Put
-from nasclustergui.session.state import ClusterState
-from nasclustergui.subsystem import LifecycleEvent, LifecycleSteps
+from nasclustergui.subsystem import LifecycleEvent
 from nasclustergui.subsystems.docker.subsystem import DOCKER
 from nasclustergui.subsystems.etcd.subsystem import ETCD
 from nasclustergui.subsystems.monitoring.alerts.plans import plan_end_silence, plan_silence
@@ -68,27 +67,20 @@ class _Stage(StrEnum):
     NEXT_NODE = "next-node"
 
 
-def maintenance_order(state: ClusterState, names: Collection[str]) -> tuple[str, ...]:
+def maintenance_order(facts: MaintenanceFacts, names: Collection[str]) -> tuple[str, ...]:
     """Order the nodes: first those without special duties, then holders of a virtual IP, then those that need a
     switchover, and leaders last, so that there is only one election.
     """
+    state = facts.state
     swarm = state.of(DOCKER)
     leaders = {state.leader, swarm.leader.node if swarm is not None and swarm.leader else ""}
     chosen = [node.name for node in state.profile.nodes if node.name in names]
 
     def duties(node: str) -> tuple[bool, ...]:
         holds_virtual_ip = any(part.virtual_ip for part in state.components_on(node))
-        return node in leaders, bool(_switchover(state, node).steps), holds_virtual_ip
+        return node in leaders, bool(facts.switchover(node).steps), holds_virtual_ip
 
     return tuple(sorted(chosen, key=duties))
-
-
-def _switchover(state: ClusterState, node: str) -> LifecycleSteps:
-    parts = [subsystem.switchover_steps(reading, node) for subsystem, reading in state.fresh_subsystem_states]
-    return LifecycleSteps(
-        steps=tuple(step for part in parts for step in part.steps),
-        consequences=tuple(consequence for part in parts for consequence in part.consequences),
-    )
 
 
 def plan_maintenance(
@@ -99,7 +91,7 @@ def plan_maintenance(
     With `pause`, only the first node is planned, and the others wait until the maintenance is resumed. Raises
     InvalidInput if no nodes or no work are given.
     """
-    nodes = maintenance_order(facts.state, names)
+    nodes = maintenance_order(facts, names)
     if not nodes:
         raise InvalidInput(_("Select at least one node."), field="names")
     if not (work.command.strip() or work.upgrade or work.reboot):
@@ -110,7 +102,7 @@ def plan_maintenance(
 def plan_resume_maintenance(facts: MaintenanceFacts, pause: bool = False) -> Plan:
     """Plan to resume the recorded maintenance. Raises AlreadyInEffect if there is none."""
     records = facts.records or {}
-    pending = maintenance_order(facts.state, records)
+    pending = maintenance_order(facts, records)
     if not pending:
         raise AlreadyInEffect(_("There is no unfinished maintenance."), field="names")
     ordered = sorted(pending, key=lambda name: not _was_rebooted(facts, name))  # a half-finished node comes first
@@ -145,7 +137,7 @@ def _plan_next_node(
     """Plan the first node's turn. A switchover before it is a plan of its own, so that it can be rolled back."""
     plan = _plan_node_work(facts, nodes, work, pause, stage)
     gate = plan.steps[0]
-    switchover_steps = _switchover(facts.state, nodes[0]).steps
+    switchover_steps = facts.switchover(nodes[0]).steps
     if not switchover_steps or gate.check != "go":  # without a gate, the plan only waits for the node's recovery
         return plan
     arguments = (replace(facts, live_check_effects={}), nodes, work, pause, stage)
@@ -165,11 +157,11 @@ def _plan_node_work(
     node = nodes[0]
     rest = nodes[1:]
     is_start = stage is _Stage.START
-    undrain_steps = tuple(_leftover_drain_steps(facts, nodes[0]))
-    if unresponsive := [
-        name for name in (nodes[:1] if stage is _Stage.NEXT_NODE else nodes) if name not in facts.boot_ids
-    ]:
+    undrain_steps = tuple(_leftover_drain_steps(facts, node))
+    must_respond = (node,) if stage is _Stage.NEXT_NODE else nodes
+    if unresponsive := [name for name in must_respond if name not in facts.boot_ids]:
         raise InvalidInput(_("{node} is not responding.").format(node=unresponsive[0]), field="names")
+    consequences = () if stage is _Stage.NEXT_NODE else tuple(_consequences(facts, nodes, pause))
     if is_start and facts.records is not None:
         records = {name: MaintenanceRecord(work, plan_time(), facts.boot_ids.get(name, "")) for name in nodes}
         facts = replace(facts, records={**facts.records, **records})
@@ -186,25 +178,23 @@ def _plan_node_work(
     if facts.records is not None:
         steps.append(_delete_records_step((node,), facts.store))
     title = work.title.format(node=node)
+    follow_up = None
+    if rest and not pause:
+        title = _("{title}, then {nodes}").format(title=title, nodes=summarize_names(rest))
+        arguments = (replace(facts, live_check_effects={}), rest, work, pause, _Stage.NEXT_NODE)
+        follow_up = Recipe(_plan_next_node, arguments, {}, plan_time())
     return Plan(
-        _("{title}, then {nodes}").format(title=title, nodes=summarize_names(rest)) if rest and not pause else title,
-        facts.state.profile.name,
-        tuple(steps),
-        () if stage is _Stage.NEXT_NODE else tuple(_consequences(facts, nodes, pause)),
+        title=title,
+        cluster=facts.state.profile.name,
+        steps=tuple(steps),
+        consequences=consequences,
         touches=tuple(resource_path("node", name) for name in nodes),
         cancel_effect=_(
             "The drain and the silence end. Work already started on the node continues, and no further nodes "
             "are changed."
         ),
         icon=ICON,
-        follow_up=Recipe(
-            _plan_next_node,
-            (replace(facts, live_check_effects={}), rest, work, pause, _Stage.NEXT_NODE),
-            {},
-            plan_time(),
-        )
-        if rest and not pause
-        else None,
+        follow_up=follow_up,
     )
 
 
@@ -331,12 +321,12 @@ def _silence_steps(facts: MaintenanceFacts, node: str, work: MaintenanceWork) ->
 def _leftover_silence_steps(facts: MaintenanceFacts, node: str) -> tuple[Step, ...]:
     """End a silence left by an interrupted maintenance."""
     monitoring = facts.state.fresh(MONITORING)
-    id = silence_id(node)
-    leftover = tuple(item for item in monitoring.silences if item.id == id) if monitoring is not None else ()
+    leftover_id = silence_id(node)
+    leftover = tuple(item for item in monitoring.silences if item.id == leftover_id) if monitoring is not None else ()
     if monitoring is None or not leftover:
         return ()
     return plan_end_silence(
-        replace(monitoring, silences=leftover, acknowledgements=()), id, facts.state.profile.name
+        replace(monitoring, silences=leftover, acknowledgements=()), leftover_id, facts.state.profile.name
     ).steps
 
 
@@ -352,7 +342,7 @@ def _consequences(facts: MaintenanceFacts, nodes: tuple[str, ...], pause: bool) 
     checked: dict[tuple[str, ...], tuple[SubsystemEffect, ...]] = {
         (node,): reasons for node, reasons in facts.live_check_effects.items()
     }
-    switchovers = {node: _switchover(facts.state, node) for node in nodes}
+    switchovers = {node: facts.switchover(node) for node in nodes}
     decisions = [
         decide_reboot(facts.state, (node,), LockStatus(), checked, after_switchover=bool(switchover.steps))
         for node, switchover in switchovers.items()

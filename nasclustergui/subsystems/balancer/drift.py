@@ -9,6 +9,7 @@ from dataclasses import replace
 from functools import partial
 
 from nasclustergui.core.drift import Drift, most_common
+from nasclustergui.core.errors import NasError
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences, ngettext
 from nasclustergui.core.job import Job
@@ -31,6 +32,7 @@ def drifts(state: BalancerState, _manager: object, _cluster: Cluster, _job: Job)
     """Yield all drift. Files may legitimately differ while a configuration is pending confirmation.
 
     A drift's `enforce` plans restoring the desired value, and `adopt` plans making the differing value the desired one.
+    Raises NasError at the end if a node was not compared.
     """
     if state.usable_hosts and not any(host.pending_config for host in state.hosts):
         yield from _file_drift(state)
@@ -39,6 +41,8 @@ def drifts(state: BalancerState, _manager: object, _cluster: Cluster, _job: Job)
             yield from _server_address_drift(state)
     yield from _vip_drift(state)
     yield from _vrrp_setting_drift(state)
+    if errors := {**state.vrrp_errors, **{host.node: host.error for host in state.hosts if host.error}}:
+        raise NasError(join_sentences(*errors.values()))
 
 
 def _file_drift(state: BalancerState) -> Iterator[Drift]:

@@ -246,8 +246,11 @@ def _is_outdated(exporter: MonitoringComponent) -> bool:
 
 
 def changes(before: MonitoringState, after: MonitoringState) -> Iterator[Event]:
-    """Yield an event for each alert that fired or resolved. Alerts of unreadable nodes do not count as resolved."""
+    """Yield an event for each alert that fired or resolved. An alert that cannot be read is not resolved."""
     unreadable = [item.node for item in after.nodes if item.error]
+    if after.external_error or before.central_node in unreadable:  # These servers raise alerts about every node
+        unconfirmed = [alert for alert in before.alerts if alert.from_prometheus]
+        after = replace(after, alerts=(*unconfirmed, *after.alerts))
     previous, current = (
         {item.key: item for item in problems(state, unreadable) if not item.key.startswith(_TRANSIENT_PROBLEM_KEYS)}
         for state in (before, after)

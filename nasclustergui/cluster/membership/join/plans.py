@@ -461,8 +461,14 @@ def plan_remove_heartbeat(facts: JoinFacts, cluster: str) -> Plan:
 def plan_undo_join(facts: JoinFacts, cluster: str) -> Plan:
     """Plan to undo a join: remove the heartbeat, the peer, the /etc/hosts entries and finally the profile entry.
 
-    Raises InvalidInput if the node hosts bricks or is an etcd member.
+    Raises InvalidInput if the node hosts bricks or is an etcd member, or if that is unknown.
     """
+    if facts.hosts_bricks and facts.gluster_error:
+        raise InvalidInput(
+            _("The pool status is unavailable: {reason}").format(reason=facts.gluster_error), field="node"
+        )
+    if facts.etcd_error:
+        raise InvalidInput(_("etcd is unavailable: {reason}").format(reason=facts.etcd_error), field="node")
     bricks = bricks_on(facts.peer, facts.gluster) if facts.peer and facts.gluster else ()
     if bricks:
         text = ngettext("{node} has {n} brick.", "{node} has {n} bricks.", len(bricks))

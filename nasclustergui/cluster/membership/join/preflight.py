@@ -34,7 +34,7 @@ from nasclustergui.cluster.membership.join.network_checks import (
 from nasclustergui.cluster.membership.join.plans import etcd_user_steps, needs_login, plan_heartbeat, plan_join
 from nasclustergui.core.command import Command, Secret
 from nasclustergui.core.errors import HostKeyUnknown, InvalidInput, NasError, NodeError, NotFound, SudoRefused
-from nasclustergui.core.events import Severity
+from nasclustergui.core.events import Problem, Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather, gather_or_raise
@@ -252,7 +252,10 @@ def ca_to_send(session: Session, facts: JoinFacts) -> str:
 def inspect_machine(
     session: Session, node: NodeProfile, target: Node, job: Job, on_findings: FindingsCallback
 ) -> JoinReport:
-    """Run all checks on `target`. Anything that cannot be determined becomes a finding. Raises Cancelled."""
+    """Run all checks on `target`. Anything that cannot be determined becomes a finding or a blocker.
+
+    Raises Cancelled, or the NasError of an unreadable subsystem if the cluster's store is Consul.
+    """
     members = tuple(item.name for item in session.profile.nodes if item.name != node.name)
     facts = JoinFacts(
         node,
@@ -269,10 +272,9 @@ def inspect_machine(
     initial = gather(tasks, job)
     logged_in = initial["login"]
     cluster = initial["cluster"]
-    if isinstance(cluster, JoinFacts):
-        facts = cluster
-    elif cluster_store(session.profile) is StoreKind.CONSUL:
-        raise cluster  # without these facts, the node would join without a heartbeat
+    if isinstance(cluster, NasError):
+        raise cluster
+    facts = cluster
     if not isinstance(logged_in, tuple):
         return JoinReport(facts, _access_failure(logged_in, on_findings))
     facts = _read_machine(session, facts, target, job)
@@ -336,17 +338,20 @@ def _read_cluster(session: Session, facts: JoinFacts, job: Job) -> JoinFacts:
     etcd = results.get("etcd")
     lifecycle = results["lifecycle"]
     if isinstance(lifecycle, NasError):
-        raise lifecycle
+        if cluster_store(session.profile) is StoreKind.CONSUL:
+            raise lifecycle  # Consul itself may be unreadable, and the plans would then leave out the heartbeat
+        blocker = Problem("join/unreadable-subsystem", Severity.CRITICAL, str(lifecycle), lifecycle.hint)
+        lifecycle = LifecycleSteps(blockers=(blocker,))
     machines = {name: results[f"machine {name}"] for name in facts.other_nodes}
     return replace(
         facts,
         node_errors={name: str(result) for name, result in machines.items() if isinstance(result, NasError)},
         other_machines={name: result for name, result in machines.items() if isinstance(result, MachineInspection)},
         clock_offsets={
-            other: c for other in facts.other_nodes if isinstance(c := results[f"clock {other}"], ClockOffset)
+            other: offset for other in facts.other_nodes if isinstance(offset := results[f"clock {other}"], ClockOffset)
         },
         other_glusterd_configs={
-            other: c for other in facts.other_nodes if isinstance(c := results[f"config {other}"], NodeConfig)
+            other: config for other in facts.other_nodes if isinstance(config := results[f"config {other}"], NodeConfig)
         },
         gluster=gluster if isinstance(gluster, GlusterState) else None,
         gluster_error=str(gluster) if isinstance(gluster, NasError) else "",

@@ -208,7 +208,10 @@ def _facts_after_migration(facts: NodeRemovalFacts, state: GlusterState) -> Join
     etcd = facts.join_facts.etcd
     if etcd is not None and (member := facts.join_facts.etcd_member) is not None:
         etcd = replace(etcd, members=tuple(item for item in etcd.members if item.id != member.id))
-    return replace(facts.join_facts, gluster=None if facts.is_dead else state, etcd=etcd)
+    # The removal reads the pool and etcd itself, and has its own checks for them
+    return replace(
+        facts.join_facts, gluster=None if facts.is_dead else state, gluster_error="", etcd=etcd, etcd_error=""
+    )
 
 
 def _without_bricks(facts: NodeRemovalFacts) -> GlusterState:

@@ -212,3 +212,11 @@ def test_range_whose_ends_read_the_same(qtbot: QtBot, session: Session, jobs: Jo
     assert dialog.since.text() == dialog.until_edit.text()
     assert dialog.time_range() == (start, start + 30)
     dialog.reject()
+
+
+def test_excluded_part_stays_excluded_when_range_changes(dialog: IncidentDialog, qtbot: QtBot) -> None:
+    dialog.part_boxes["metrics"].click()
+    dialog.since.setText(_format_time(NOW - 900))
+    dialog._collect()
+    qtbot.waitUntil(dialog.save_button.isEnabled)
+    assert not dialog.part_boxes["metrics"].isChecked()

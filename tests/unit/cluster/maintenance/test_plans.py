@@ -75,7 +75,7 @@ def test_node_is_drained_rebooted_and_undrained() -> None:
 
 
 def test_leaders_go_last_and_each_node_has_its_own_plan() -> None:
-    assert maintenance_order(STATE, BOOTS) == ("node2", "node3", "node4", "node1")
+    assert maintenance_order(MaintenanceFacts(STATE), BOOTS) == ("node2", "node3", "node4", "node1")
     plan = plan_maintenance(FACTS, BOOTS, REBOOT)
     assert plan.title == "Reboot node2, then node3, node4, node1"
     assert [title for title in titles(with_follow_ups(plan)) if title.startswith("Reboot")] == [

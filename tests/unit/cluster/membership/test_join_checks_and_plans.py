@@ -3,9 +3,11 @@
 import subprocess
 from dataclasses import replace
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
+from nasclustergui.cluster.membership.join import preflight
 from nasclustergui.cluster.membership.join.checks import run_checks
 from nasclustergui.cluster.membership.join.model import JoinCheck, JoinFacts, JoinFinding, JoinReport
 from nasclustergui.cluster.membership.join.network_checks import required_inbound_ports, required_outbound_ports
@@ -18,8 +20,9 @@ from nasclustergui.cluster.membership.join.plans import (
 )
 from nasclustergui.cluster.membership.join.preflight import inspection_failure
 from nasclustergui.core.command import Result, Secret
-from nasclustergui.core.errors import InvalidInput, UnexpectedOutput
+from nasclustergui.core.errors import InvalidInput, NasError, UnexpectedOutput
 from nasclustergui.core.events import Severity
+from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.core.script import to_script
@@ -473,6 +476,25 @@ def test_join_is_undone_in_reverse_order() -> None:
     assert titles(plan_undo_join(look, "lab")) == ["Remove node5 from the profile"]
     with pytest.raises(InvalidInput, match="node5 is an etcd member"):
         plan_undo_join(replace(joined, etcd=EtcdState((member("node5"),))), "lab")
+
+
+def test_join_is_not_undone_while_bricks_or_membership_are_unknown() -> None:
+    with pytest.raises(InvalidInput, match="The pool status is unavailable: timeout"):
+        plan_undo_join(replace(inspection(), gluster=None, gluster_error="timeout"), "lab")
+    with pytest.raises(InvalidInput, match="etcd is unavailable: timeout"):
+        plan_undo_join(replace(inspection(), etcd=None, etcd_error="timeout"), "lab")
+
+
+def test_unreadable_subsystem_blocks_join_without_hiding_pool(monkeypatch: pytest.MonkeyPatch) -> None:
+    pool = inspection().gluster
+    node = NodeProfile("node5", "node5")
+    session = Mock(profile=Profile("lab", (node,)), has=lambda subsystem: subsystem.id == "gluster")
+    session.require_manager().pool.read_info.return_value = pool
+    monkeypatch.setattr(preflight, "read_lifecycle_steps", Mock(side_effect=NasError("HAProxy is not responding.")))
+    monkeypatch.setattr(preflight, "_test_access", Mock(side_effect=NasError("The login failed.")))
+    facts = preflight.inspect_machine(session, node, Mock(), Job("inspect"), preflight.ignore_findings).facts
+    assert facts.gluster == pool
+    assert [problem.title for problem in facts.lifecycle_steps.blockers] == ["HAProxy is not responding."]
 
 
 # ---- Inspection

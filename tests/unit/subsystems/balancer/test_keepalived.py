@@ -11,7 +11,7 @@ from unittest.mock import Mock
 import pytest
 
 from nasclustergui.core.command import Command, Result
-from nasclustergui.core.errors import InvalidInput
+from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.events import Severity
 from nasclustergui.core.impact import FailureScenario, Harm
 from nasclustergui.core.job import Job
@@ -268,3 +268,11 @@ def test_maintenance_waits_for_what_worked_before() -> None:
     everything = ["HAProxy", "virtual IP 10.20.0.100", "server api/node1"]
     assert missing(before, booting) == missing(None, booting) == everything
     assert missing(before, before) == missing(booting, booting) == []
+
+
+def test_drift_reports_unread_node_as_not_compared() -> None:
+    config = instance("one", 1, "10.0.0.91/24", "priority 120")
+    state = cluster(config, config)
+    state = replace(state, hosts=(state.hosts[0], replace(state.hosts[1], error="node2 is not responding.")))
+    with pytest.raises(NasError, match="node2 is not responding"):
+        list(drifts(state, None, Mock(), Job("drift")))

@@ -123,7 +123,7 @@ def test_topology_shows_the_simulated_state(failed, expected):
 def test_maintenance_switches_over_in_a_plan_that_can_be_rolled_back():
     cluster = cluster_with(recorded("mounted"))
     cluster = replace(cluster, states={"drbd": cluster.states["drbd"]})
-    assert maintenance_order(cluster, ["node1", "node2"]) == ("node2", "node1")
+    assert maintenance_order(MaintenanceFacts(cluster), ["node1", "node2"]) == ("node2", "node1")
     facts = MaintenanceFacts(cluster, boot_ids={"node1": "boot"}, user="anna")
     plan = plan_maintenance(facts, ["node1"], MaintenanceWork(reboot=True))
     assert plan.rollback
