@@ -44,9 +44,15 @@ def compare_snapshots(old: ClusterSnapshot, new: ClusterSnapshot) -> tuple[Snaps
     ]
     before, after = ({problem.key: problem for problem in item.problems} for item in (old, new))
     added = (after[key] for key in after.keys() - before.keys())
-    result += [SnapshotDifference(p.severity, p.title, DASH, p.text or severity_label(p.severity)) for p in added]
+    result += [
+        SnapshotDifference(problem.severity, problem.title, DASH, problem.text or severity_label(problem.severity))
+        for problem in added
+    ]
     resolved = (before[key] for key in before.keys() - after.keys())
-    result += [SnapshotDifference(Severity.OK, p.title, severity_label(p.severity), _("resolved")) for p in resolved]
+    result += [
+        SnapshotDifference(Severity.OK, problem.title, severity_label(problem.severity), _("resolved"))
+        for problem in resolved
+    ]
     result.sort(key=lambda item: (-item.severity, item.title))
     return (*result, *_changed_settings(_collect_settings(old.state), _collect_settings(new.state)))
 

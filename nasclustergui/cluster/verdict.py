@@ -115,21 +115,10 @@ def _adjust_for_offline_node(problem: Problem, state: ClusterState) -> Problem:
 
 def _apply_silences(problem: Problem, state: ClusterState) -> Problem:
     """Downgrade a silenced problem, so that it is listed but neither counted nor used as the headline."""
-    reason = next(
-        filter(
-            None,
-            (
-                subsystem.silence_reason(subsystem_state, problem)
-                for subsystem, subsystem_state in state.subsystem_states
-            ),
-        ),
-        "",
-    )
-    return (
-        replace(problem, severity=Severity.INFO, text=join_sentences(reason, problem.text), quiet=reason)
-        if reason
-        else problem
-    )
+    for subsystem, subsystem_state in state.subsystem_states:
+        if reason := subsystem.silence_reason(subsystem_state, problem):
+            return replace(problem, severity=Severity.INFO, text=join_sentences(reason, problem.text), quiet=reason)
+    return problem
 
 
 def _unreadable_problem(subsystem_id: str, service: str, error: NasError, read_at: float | None) -> Problem:

@@ -68,7 +68,8 @@ class EventHistory(QObject):
         self._folder = timeline_dir() / cluster_folder(session.profile.name).name
         self._other_windows: tuple[Segment, ...] = ()
         self._stored_events: Events = ()
-        self._merged: tuple[Events, Events, Events] = ((), (), ())  # the last inputs and result of `with_live_events`
+        self._merged_from: tuple[Events, Events] = ((), ())  # the last inputs of `with_live_events`
+        self._merged: Events = ()
         self.writer = TimelineWriter(self._folder, jobs, self)
         self.writer.changed.connect(self._publish)
 
@@ -80,11 +81,12 @@ class EventHistory(QObject):
 
     def with_live_events(self, live: Events) -> Events:
         """Return the whole timeline, newest first. The same object is returned for as long as nothing changes."""
-        if (live, self.events) != self._merged[:2]:
+        if (live, self.events) != self._merged_from:
             merged = merge_events((live, self.events))[:MAX_EVENTS]
-            self._merged = (live, self.events, merged)
+            self._merged_from = (live, self.events)
+            self._merged = merged
             self.recent_incidents = summarize_incidents(merged[:RECENT_EVENT_COUNT], EventNodes(self._session.profile))
-        return self._merged[2]
+        return self._merged
 
     def _read_stored(self) -> None:
         if self._is_live:

@@ -39,7 +39,7 @@ _ALL_TIME = 0
 _CUSTOM_RANGE = -1
 _DEFAULT_RANGE = 7 * _DAY
 _TIME_FORMAT = "yyyy-MM-dd HH:mm"
-_PORTION = 500  # events listed at first, and added on request; thousands of rows would block the window
+_PAGE_SIZE = 500  # events listed at first, and added on request; thousands of rows would block the window
 
 
 class EventFilter(NamedTuple):
@@ -69,7 +69,7 @@ class TimelinePage(Page):
         self._unwatched: Sequence[UnwatchedPeriod] = ()
         self._profile: Profile | None = None
         self._shown_basis: tuple[object, ...] = ()  # what the rows were built from
-        self._limit = _PORTION
+        self._limit = _PAGE_SIZE
         self._rows: dict[Incident, Row] = {}
         self._rows_day = ""  # the times in rows depend on the current date
         columns = [
@@ -148,7 +148,7 @@ class TimelinePage(Page):
         return self._footer
 
     def _show_older(self) -> None:
-        self._limit += _PORTION
+        self._limit += _PAGE_SIZE
         self._update_rows()
 
     def header_actions(self) -> list[QWidget]:
@@ -203,7 +203,7 @@ class TimelinePage(Page):
         self._footer.setVisible(oldest is not None)
         if oldest is not None:
             selection = selection._replace(since=events[oldest].at)
-            events = events[: oldest + _PORTION]  # the unlisted ones may have begun a listed incident
+            events = events[: oldest + _PAGE_SIZE]  # the unlisted ones may have begun a listed incident
         known_rows = self._rows if today == self._rows_day else {}
         self._rows_day = today
         self._rows = {

@@ -33,12 +33,16 @@ def simulate(session: Session, options: Namespace) -> Exit:
     disks = [_parse_disk(state, text) for text in options.disk]
     if options.names or disks:
         simulation = simulate_failure(state, options.names, disks)
-        print_json(simulation_data(simulation)) if options.json else _print_simulation(simulation)
+        if options.json:
+            print_json(simulation_data(simulation))
+        else:
+            _print_simulation(simulation)
     else:
         tolerance = fault_tolerance(state)
-        print_json(fault_tolerance_data(tolerance)) if options.json else print_line(
-            join_sentences(tolerance.text or _("Unknown"), tolerance.unknown)
-        )
+        if options.json:
+            print_json(fault_tolerance_data(tolerance))
+        else:
+            print_line(join_sentences(tolerance.text or _("Unknown"), tolerance.unknown))
     return Exit.OK if state.states else Exit.UNREACHABLE
 
 

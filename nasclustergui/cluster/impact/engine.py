@@ -42,11 +42,10 @@ def failure_effects(
                 for effect in _unreadable_effects(state, subsystem.id, subsystem.name)
             ]
             subsystem_state = state.of(subsystem)
-            effects += (
-                [SubsystemEffect(subsystem.id, effect) for effect in subsystem.impact(subsystem_state, scenario)]
-                if subsystem_state is not None
-                else []
-            )
+            if subsystem_state is not None:
+                effects += [
+                    SubsystemEffect(subsystem.id, effect) for effect in subsystem.impact(subsystem_state, scenario)
+                ]
     return tuple(sorted(effects, key=lambda item: (-item.effect.harm, item.effect.temporary)))
 
 

@@ -38,7 +38,7 @@ class FailureSimulation:
     def title(self) -> str:
         """A heading that names the failed nodes and disks."""
         return _("Without {names}").format(
-            names=summarize_names((*sorted(self.nodes), *(f"{n}:{d}" for n, d in sorted(self.disks))))
+            names=summarize_names((*sorted(self.nodes), *(f"{node}:{disk}" for node, disk in sorted(self.disks))))
         )
 
 

@@ -229,7 +229,11 @@ class IncidentDialog(SmallDialog):
 
         self._saving = True
         self.save_button.set_enabled(False, _("The bundle is being saved."))
-        failed = lambda error: finish("warn", *describe_error(error)[:2])  # noqa: E731
+
+        def failed(error: Exception) -> None:
+            title, hint, _details = describe_error(error)
+            finish("warn", title, hint)
+
         self._jobs.submit_quiet(
             owner=self,
             work=lambda: draft.save(path, excluded, anonymizer),

@@ -248,12 +248,17 @@ def node_components(state: ClusterState, node: str, working_only: bool = False) 
 
 def _lagging_component(state: ClusterState, node: str) -> str:
     """Name what the node has not reconnected to or caught up with yet, or return ""."""
-    pool = state.fresh(GLUSTER)
-    etcd = state.fresh(ETCD)
+    return _swarm_lag(state, node) or _gluster_lag(state, node) or _etcd_lag(state, node)
+
+
+def _swarm_lag(state: ClusterState, node: str) -> str:
     swarm = state.fresh(DOCKER)
-    docker = swarm.member_on(node) if swarm is not None else None
-    if docker is not None and not is_reachable(docker):
-        return f"Docker ({node})"
+    member = swarm.member_on(node) if swarm is not None else None
+    return f"Docker ({node})" if member is not None and not is_reachable(member) else ""
+
+
+def _gluster_lag(state: ClusterState, node: str) -> str:
+    pool = state.fresh(GLUSTER)
     for volume in pool.volumes if pool is not None else ():
         own_sets = [
             brick_set for brick_set in volume.sets if any((brick.node or brick.host) == node for brick in brick_set)
@@ -272,7 +277,13 @@ def _lagging_component(state: ClusterState, node: str) -> str:
             n = volume.heal_pending or 0
             text = ngettext("{n} file of {volume} is pending heal", "{n} files of {volume} are pending heal", n)
             return text.format(n=count(n), volume=volume.name)
-    member = next((item for item in etcd.members if item.node == node), None) if etcd is not None else None
-    leader = etcd.leader if etcd is not None else None
-    lag = (leader.raft_index or 0) - (member.raft_index or 0) if leader is not None and member is not None else 0
+    return ""
+
+
+def _etcd_lag(state: ClusterState, node: str) -> str:
+    etcd = state.fresh(ETCD)
+    if etcd is None or etcd.leader is None:
+        return ""
+    member = next((member for member in etcd.members if member.node == node), None)
+    lag = (etcd.leader.raft_index or 0) - (member.raft_index or 0) if member is not None else 0
     return _("etcd replication") if lag > MAX_ETCD_LAG else ""

@@ -258,7 +258,8 @@ class NodesPage(Page):
             reason = no_selection if node is None else action.unavailable_reason(state, node)
             button.set_enabled(not reason, reason)
         if state is not None and node is not None:
-            (self.node_page if self._opened_node else self.detail).show_node(state, node)
+            view = self.node_page if self._opened_node else self.detail
+            view.show_node(state, node)
 
     # ---- Actions
 

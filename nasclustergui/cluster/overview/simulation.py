@@ -167,5 +167,5 @@ class FailureSimulationCard(Panel):
         if simulation is not None:
             self._age.set_text(format_read_time(simulation.read_at))
             self._effects.show_effects(
-                [(HARM_STATES.get(e.harm, "critical"), e) for _subsystem_id, e in simulation.effects]
+                [(HARM_STATES.get(effect.harm, "critical"), effect) for _subsystem_id, effect in simulation.effects]
             )

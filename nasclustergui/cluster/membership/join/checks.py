@@ -45,7 +45,9 @@ def run_checks(facts: JoinFacts, checks: tuple[JoinCheck, ...] = tuple(JoinCheck
         else {check: CHECK_FUNCTIONS[check] for check in (JoinCheck.CLOCK, JoinCheck.PORTS)}
     )
     per_check = (
-        sorted(available[check](facts, machine), key=lambda f: -f.severity) for check in checks if check in available
+        sorted(available[check](facts, machine), key=lambda finding: -finding.severity)
+        for check in checks
+        if check in available
     )
     return tuple(chain.from_iterable(per_check))
 
@@ -458,8 +460,8 @@ def _check_old_bricks(facts: JoinFacts, machine: MachineInspection) -> Iterator[
         return
     known = {
         brick.path
-        for v in (facts.gluster.volumes if facts.gluster else ())
-        for brick in v.bricks
+        for volume in (facts.gluster.volumes if facts.gluster else ())
+        for brick in volume.bricks
         if brick.node == facts.name
     }
     old = [path for path in machine.leftover_bricks if path not in known]

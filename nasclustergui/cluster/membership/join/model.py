@@ -103,6 +103,7 @@ class JoinFacts:
         clock_offsets: Each node's clock relative to this workstation, including the machine's own.
         gluster_error: Why the pool could not be read.
         etcd_error: Why etcd could not be read.
+        lifecycle_error: Why the steps that other subsystems add to the join could not be read.
         endpoints: The client URLs of the etcd members.
         has_etcd: Whether the profile configures etcd.
         node_addresses: The address of each other node, by the name that the cluster uses for it.
@@ -138,6 +139,7 @@ class JoinFacts:
     gluster_error: str = ""
     etcd: EtcdState | None = None
     etcd_error: str = ""
+    lifecycle_error: str = ""
     endpoints: tuple[str, ...] = ()
     has_etcd: bool = False
     node_addresses: Mapping[str, str] = field(default_factory=dict)

@@ -81,6 +81,8 @@ def plan_join(
     if obstacles := report.obstacles_with(login):
         first = obstacles[0]
         raise InvalidInput(f"{facts.name}: {first.text}.", field="node", hint=first.hint)
+    if facts.lifecycle_error:
+        raise InvalidInput(facts.lifecycle_error, field="node")
     for problem in facts.lifecycle_steps.blockers:
         raise InvalidInput(problem.title, hint=problem.text, field="node")
     discovery = consul_heartbeat.discovery_login(facts, login.token)

@@ -34,7 +34,7 @@ from nasclustergui.cluster.membership.join.network_checks import (
 from nasclustergui.cluster.membership.join.plans import etcd_user_steps, needs_login, plan_heartbeat, plan_join
 from nasclustergui.core.command import Command, Secret
 from nasclustergui.core.errors import HostKeyUnknown, InvalidInput, NasError, NodeError, NotFound, SudoRefused
-from nasclustergui.core.events import Problem, Severity
+from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather, gather_or_raise
@@ -252,7 +252,7 @@ def ca_to_send(session: Session, facts: JoinFacts) -> str:
 def inspect_machine(
     session: Session, node: NodeProfile, target: Node, job: Job, on_findings: FindingsCallback
 ) -> JoinReport:
-    """Run all checks on `target`. Anything that cannot be determined becomes a finding or a blocker.
+    """Run all checks on `target`. Anything that cannot be determined becomes a finding, or an error in the facts.
 
     Raises Cancelled, or the NasError of an unreadable subsystem if the cluster's store is Consul.
     """
@@ -337,11 +337,8 @@ def _read_cluster(session: Session, facts: JoinFacts, job: Job) -> JoinFacts:
     gluster = results.get("gluster")
     etcd = results.get("etcd")
     lifecycle = results["lifecycle"]
-    if isinstance(lifecycle, NasError):
-        if cluster_store(session.profile) is StoreKind.CONSUL:
-            raise lifecycle  # Consul itself may be unreadable, and the plans would then leave out the heartbeat
-        blocker = Problem("join/unreadable-subsystem", Severity.CRITICAL, str(lifecycle), lifecycle.hint)
-        lifecycle = LifecycleSteps(blockers=(blocker,))
+    if isinstance(lifecycle, NasError) and cluster_store(session.profile) is StoreKind.CONSUL:
+        raise lifecycle  # Consul itself may be unreadable, and the plans would then leave out the heartbeat
     machines = {name: results[f"machine {name}"] for name in facts.other_nodes}
     return replace(
         facts,
@@ -358,7 +355,8 @@ def _read_cluster(session: Session, facts: JoinFacts, job: Job) -> JoinFacts:
         etcd=etcd if isinstance(etcd, EtcdState) else None,
         etcd_error=str(etcd) if isinstance(etcd, NasError) else "",
         endpoints=_endpoints(session.profile, etcd),
-        lifecycle_steps=lifecycle,
+        lifecycle_steps=lifecycle if isinstance(lifecycle, LifecycleSteps) else LifecycleSteps(),
+        lifecycle_error=str(lifecycle) if isinstance(lifecycle, NasError) else "",
         consul=consul if isinstance(consul := results.get("consul"), ConsulNodeFacts) else None,
     )
 
@@ -526,7 +524,7 @@ def _machine_address(facts: JoinFacts) -> str:
     """Return the address at which the other nodes should reach the machine."""
     if is_address(facts.node.host):
         return facts.node.host
-    own_addresses = [a for a in (facts.machine.addresses if facts.machine else ()) if ":" not in a]
+    own_addresses = [address for address in (facts.machine.addresses if facts.machine else ()) if ":" not in address]
     address_counts = Counter(
         address for result in facts.resolved_by_nodes.values() for address in result if address in own_addresses
     )

@@ -132,7 +132,7 @@ def _replacement_part(
 def _replica_problem(facts: NodeRemovalFacts, hosted: HostedBrick) -> PreflightFinding | None:
     name = hosted.brick.name
     volume = hosted.volume
-    brick_set = next(brick_set for brick_set in volume.sets if hosted.brick in brick_set)
+    brick_set = volume.set_of(hosted.brick.name)
     split = max((brick.split_brain or 0 for brick in brick_set), default=0)
     if split:
         text = ngettext("{n} file of {volume} is in split-brain.", "{n} files of {volume} are in split-brain.", split)
@@ -151,7 +151,7 @@ def _replica_problem(facts: NodeRemovalFacts, hosted: HostedBrick) -> PreflightF
 
 
 def _only_copy_hint(facts: NodeRemovalFacts, hosted: HostedBrick) -> str:
-    brick_set = next(brick_set for brick_set in hosted.volume.sets if hosted.brick in brick_set)
+    brick_set = hosted.volume.set_of(hosted.brick.name)
     if len(brick_set) > 1 and all(brick.online for brick in brick_set):
         text = _("Heal {volume} first (under GlusterFS), then check again.")
     elif hosted.brick.online:
@@ -208,8 +208,10 @@ def _resume_removal_part(facts: NodeRemovalFacts, volume: Volume, names: Sequenc
         text = _("Other bricks of {volume} are being removed: {bricks}.")
         message = text.format(volume=volume.name, bricks=", ".join(task.bricks))
         return RemovalPart(findings=(critical_finding(message, _("Commit or stop that removal first."), names[0]),))
-    retry = task.state in (TaskState.FAILED, TaskState.STOPPED)
-    plan = (brick_plans.plan_retry_removal if retry else brick_plans.plan_finish_removal)(volume, facts.state, cluster)
+    if task.state in (TaskState.FAILED, TaskState.STOPPED):
+        plan = brick_plans.plan_retry_removal(volume, facts.state, cluster)
+    else:
+        plan = brick_plans.plan_finish_removal(volume, facts.state, cluster)
     return RemovalPart(_with_volume_prefix(volume, plan.steps), plan.consequences)
 
 
@@ -264,17 +266,16 @@ def destinations_for(
     A destination needs enough space and a node without another brick of the set. Other racks and unused disks are
     preferred.
     """
-    brick_set = next(brick_set for brick_set in volume.sets if brick in brick_set)
-    others = {b.node or b.host for b in brick_set if b is not brick}
+    brick_set = volume.set_of(brick.name)
+    others = {sibling.node or sibling.host for sibling in brick_set if sibling is not brick}
     racks = {disk.rack for disk in disks if disk.node in others and disk.rack}
-    ranked = []
+    by_rank = {}
     for disk in disks:
         destination = _destination_on(volume, disk, state, inspected) if disk.node not in others else None
         if destination is not None and not _is_unsuitable(volume, brick, destination.storage):
-            ranked.append(
-                (disk.rack in racks, bool(disk.used_by), bool(disk.warning), -disk.free, disk.key, destination)
-            )
-    return tuple(item[-1] for item in sorted(ranked, key=lambda item: item[:-1]))
+            rank = (disk.rack in racks, bool(disk.used_by), bool(disk.warning), -disk.free, disk.key)
+            by_rank[rank] = destination
+    return tuple(by_rank[rank] for rank in sorted(by_rank))
 
 
 def _destination_on(
@@ -343,7 +344,7 @@ def _shares_node_with_sibling(
     hosted: HostedBrick, destination: BrickDestination, facts: NodeRemovalFacts, selected: BrickDestinations
 ) -> bool:
     """Return whether another brick of the same set is already moving to the destination's node."""
-    brick_set = next(brick_set for brick_set in hosted.volume.sets if hosted.brick in brick_set)
+    brick_set = hosted.volume.set_of(hosted.brick.name)
     names = {brick.name for brick in brick_set}
     others = (other for name, other in selected.items() if name in names and other is not None)
     return any(other.spec.node_or_host == destination.spec.node_or_host for other in others)

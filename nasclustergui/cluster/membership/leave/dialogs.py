@@ -138,7 +138,7 @@ class DrainNodeDialog(NodeCheckDialog):
             self.show_findings(PreflightFinding(Severity.CRITICAL, str(error), error.hint))
             return
         self.facts = facts
-        self.show_findings(*(PreflightFinding(m.severity, m.title, m.text) for m in plan.consequences))
+        self.show_findings(*(PreflightFinding(line.severity, line.title, line.text) for line in plan.consequences))
 
     def validation_error(self) -> str:
         if self.facts is not None:
@@ -194,7 +194,7 @@ class RemoveNodeDialog(NodeCheckDialog):
         selected = self.bricks.selection()
         self.draft = draft_removal(self.facts, selected, self._profile)
         self._show_phases(tuple(removal_phases(self.facts, selected)))
-        consequences = (PreflightFinding(m.severity, m.title, m.text) for m in self.draft.consequences)
+        consequences = (PreflightFinding(line.severity, line.title, line.text) for line in self.draft.consequences)
         self.show_findings(
             *(self.obstacles or (PreflightFinding(Severity.OK, _("No blocking problems")), *consequences))
         )

@@ -333,7 +333,9 @@ def drain_node_steps(facts: DrainFacts, drain: Drain) -> Iterator[Step]:
 def _next_leader(etcd: EtcdState, node: str) -> Member | None:
     """Return the best new etcd leader: a healthy voting member, preferably not draining and most up to date."""
     candidates = [member for member in etcd.members if member.healthy and not member.learner and member.node != node]
-    return max(candidates, key=lambda m: (m.node not in etcd.drains, m.raft_index or 0), default=None)
+    return max(
+        candidates, key=lambda candidate: (candidate.node not in etcd.drains, candidate.raft_index or 0), default=None
+    )
 
 
 def _drain_consequences(facts: DrainFacts) -> Iterator[Consequence]:

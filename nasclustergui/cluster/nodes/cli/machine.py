@@ -49,7 +49,7 @@ def show(session: Session, options: Namespace) -> Exit:
     else:
         _print_reading(reading)
     # `health_label` returns (display state, label)
-    failing = any(status_text.health_label(smart)[0] == "critical" for smart in reading.smart or ())
+    failing = any(status_text.health_label(smart).theme_state == "critical" for smart in reading.smart or ())
     return Exit.FAILED if failing else Exit.OK
 
 
@@ -225,7 +225,7 @@ def _disk_row(path: str, model: str, serial: str, capacity: str, smart: Smart) -
     remark = ", ".join(status_text.warning_signs(smart)) or status_text.smart_unavailable_text(smart.unavailable_reason)
     hours = DASH if smart.hours is None else duration(smart.hours * 3600)
     wear = DASH if smart.wear is None else percent(smart.wear)
-    state = status_text.health_label(smart)[1]
+    state = status_text.health_label(smart).text
     return path, model or smart.model or DASH, serial or smart.serial or DASH, capacity, state, wear, hours, remark
 
 

@@ -89,8 +89,8 @@ def disk_rows(state: ClusterState, node: str, facts: MachineFacts, smart: tuple[
     fallback = smart_by_device.get("")  # without smartctl, one entry applies to all disks
     mounted = {item.mount: item for item in facts.mounted or ()}
     rows = [
-        _disk_row(state, node, facts, device=d, smart=smart_by_device.get(d.path, fallback), mounted=mounted)
-        for d in facts.devices or ()
+        _disk_row(state, node, facts, device=device, smart=smart_by_device.get(device.path, fallback), mounted=mounted)
+        for device in facts.devices or ()
     ]
     rows += [_controller_disk_row(item) for item in smart or () if " -d " in item.device]  # smartctl -d TYPE
     rows += [_array_row(array) for array in facts.arrays]

@@ -35,7 +35,9 @@ def known_facts(state: ClusterState) -> dict[str, MachineFacts]:
 def known_clocks(state: ClusterState) -> dict[str, ClockOffset]:
     """Return the clocks of the online nodes."""
     online = {node.name for node in state.nodes.nodes if node.online}
-    return {name: r.clock for name, r in state.machines.items() if r.clock is not None and name in online}
+    return {
+        name: reading.clock for name, reading in state.machines.items() if reading.clock is not None and name in online
+    }
 
 
 def components_on_disk(

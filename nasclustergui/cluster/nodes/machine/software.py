@@ -130,9 +130,9 @@ def version_row(item: VersionComparison, node: str, node_count: int) -> Row:
     """Return the row of one program: its version here, whether all nodes agree, and which nodes differ."""
     own_version = next((version for version, nodes in item.nodes.items() if node in nodes), "")
     others = (
-        f"{short_version(v) or _('not installed')}: {', '.join(nodes)}"
-        for v, nodes in item.nodes.items()
-        if v != own_version
+        f"{short_version(version) or _('not installed')}: {', '.join(nodes)}"
+        for version, nodes in item.nodes.items()
+        if version != own_version
     )
     elsewhere = " · ".join(others)
     if item.differs:

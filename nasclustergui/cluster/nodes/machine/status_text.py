@@ -5,6 +5,8 @@ A "theme state" is a name such as "ok" or "warn" that selects the icon and colou
 
 from __future__ import annotations
 
+from typing import NamedTuple
+
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import DASH, count, decimal, duration
 from nasclustergui.machines.details.compare import KERNEL, SYSTEM, ClockSkew, newer_kernel
@@ -15,15 +17,19 @@ from nasclustergui.machines.joining.model import ClockOffset
 MAX_PACKAGE_LIST_AGE = 3 * 86400.0  # seconds; with older package lists, "no updates" is not reliable
 
 
-def health_label(smart: Smart) -> tuple[str, str]:
-    """Return the theme state and the label for a disk's health."""
+class HealthLabel(NamedTuple):
+    theme_state: str
+    text: str
+
+
+def health_label(smart: Smart) -> HealthLabel:
     if smart.unavailable_reason is SmartUnavailable.NO_ANSWER:
-        return "warn", _("Not responding")
+        return HealthLabel("warn", _("Not responding"))
     return {
-        DiskHealth.GOOD: ("ok", _("Healthy")),
-        DiskHealth.WATCH: ("warn", _("Warning")),
-        DiskHealth.FAILING: ("critical", _("Failing")),
-        DiskHealth.UNKNOWN: ("unknown", _("Unknown")),
+        DiskHealth.GOOD: HealthLabel("ok", _("Healthy")),
+        DiskHealth.WATCH: HealthLabel("warn", _("Warning")),
+        DiskHealth.FAILING: HealthLabel("critical", _("Failing")),
+        DiskHealth.UNKNOWN: HealthLabel("unknown", _("Unknown")),
     }[smart.health]
 
 

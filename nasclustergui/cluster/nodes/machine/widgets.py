@@ -60,7 +60,10 @@ def number_cell(text: str, highlight: bool = False) -> Cell:
 
 def as_stale(row: Row) -> Row:
     """Return the row greyed out as stale, so that its states do not look current."""
-    cells = (c._replace(stale=bool(c.text), state="stale" if c.kind == "state" else c.state) for c in row.cells)
+    cells = (
+        cell._replace(stale=bool(cell.text), state="stale" if cell.kind == "state" else cell.state)
+        for cell in row.cells
+    )
     return row._replace(cells=tuple(cells), children=tuple(map(as_stale, row.children)))
 
 

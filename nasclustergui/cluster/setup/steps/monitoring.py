@@ -13,15 +13,13 @@ from nasclustergui.subsystems.logs.collect.plans import plan_collect
 from nasclustergui.subsystems.monitoring import plans as prometheus
 from nasclustergui.subsystems.monitoring.alerts.delivery import alerting_pair
 
-METRIC_RETENTION_DAYS = 15
-
 
 def prometheus_steps(facts: SetupFacts) -> LifecycleSteps:
     state = facts.monitoring
     if state is None:
         return LifecycleSteps()
     central_node = prometheus.default_central_node(state)
-    days = round(state.retention_days) or METRIC_RETENTION_DAYS
+    days = state.retention_days_or_default
     try:
         plan = prometheus.plan_setup(state, central_node, days, facts.description.name, state.retention_size)
     except AlreadyInEffect:

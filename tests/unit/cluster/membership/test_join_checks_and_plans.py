@@ -494,7 +494,8 @@ def test_unreadable_subsystem_blocks_join_without_hiding_pool(monkeypatch: pytes
     monkeypatch.setattr(preflight, "_test_access", Mock(side_effect=NasError("The login failed.")))
     facts = preflight.inspect_machine(session, node, Mock(), Job("inspect"), preflight.ignore_findings).facts
     assert facts.gluster == pool
-    assert [problem.title for problem in facts.lifecycle_steps.blockers] == ["HAProxy is not responding."]
+    with pytest.raises(InvalidInput, match="HAProxy is not responding"):
+        plan_join(JoinReport(facts, ()), HeartbeatLogin(), "lab", timestamp="")
 
 
 # ---- Inspection

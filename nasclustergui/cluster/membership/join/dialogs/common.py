@@ -9,6 +9,7 @@ import contextlib
 import secrets
 from collections import deque
 from collections.abc import Callable
+from functools import partial
 from typing import Any
 
 from PySide6.QtCore import QObject, QSize, Qt, Signal, Slot
@@ -202,7 +203,7 @@ class JoinPlanningDialog(InspectionDialog):
         self._preparing = True
         self._refresh()
         job = Job(self._planning_title, quiet=True)
-        prepare = lambda job: self._prepare(report, login, job)  # noqa: E731
+        prepare = partial(self._prepare, report, login)
         self._jobs.submit(self, job, prepare, self._on_planned, self._on_planning_failed, self._refresh)
 
     def _on_planned(self, plan: Plan) -> None:
@@ -223,7 +224,7 @@ def check_status(findings: tuple[JoinFinding, ...]) -> tuple[str, str]:
     """Return the display state and the label for the badge of one check."""
     if any(finding.blocks for finding in findings):
         return DisplayState.CRITICAL, _("Blocking")
-    worst = max((f.severity for f in findings if not f.planned_fix), default=Severity.OK)
+    worst = max((finding.severity for finding in findings if not finding.planned_fix), default=Severity.OK)
     if worst >= Severity.WARN:
         return DisplayState.WARNING, _("Warning")
     if any(finding.planned_fix for finding in findings):
