@@ -150,23 +150,23 @@ def install(names: Iterable[str]) -> Command:
 def configure(component: MonitoringComponent, settings: ComponentSettings) -> Command:
     """Build the command that applies the settings atomically.
 
-    The script settle.sh writes them, restarts the unit and waits until it answers at `ready_endpoint`. If it does not,
+    configure.sh writes them, restarts the unit and waits until it answers at `ready_endpoint`. If it does not,
     the previous settings are restored.
     """
     ready_endpoint = f"{PORTS[component.name]}/{'' if component.name == NODE_EXPORTER else '-/ready'}"
     args = (PACKAGES[component.name], setup_marker_for(component, settings), settings.args, ready_endpoint)
-    return _script("settle", *args, timeout=120.0, stdin=settings.config.encode())
+    return _script("configure", *args, timeout=120.0, stdin=settings.config.encode())
 
 
 def remove_configuration(names: Iterable[str]) -> Command:
     """Build the command that undoes `install` and `configure`.
 
-    The script unset.sh deletes the application's settings and data directories. It purges a package that the
+    The script remove.sh deletes the application's settings and data directories. It purges a package that the
     application installed, and returns any other to its original state.
     """
     script = WAIT_FOR_INSTALLATION + resource_text("monitoring", "remove_peer_filter.sh")
-    script += resource_text("monitoring", "unset.sh")
-    return Command(("bash", "-c", script, "unset", *(PACKAGES[name] for name in names)), timeout=INSTALL_TIMEOUT)
+    script += resource_text("monitoring", "remove.sh")
+    return Command(("bash", "-c", script, "remove", *(PACKAGES[name] for name in names)), timeout=INSTALL_TIMEOUT)
 
 
 def write_federation_targets(hosts: Mapping[str, str]) -> tuple[Command, Command]:

@@ -488,7 +488,7 @@ def plan_test_notification(state: MonitoringState, cluster: str) -> Plan:
     argv = (
         "bash",
         "-c",
-        resource_text("monitoring", "test.sh"),
+        resource_text("monitoring", "send_test_alert.sh"),
         "test",
         str(receiver_count),
         _("This is a test. No action is needed."),

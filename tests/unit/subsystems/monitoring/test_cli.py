@@ -191,7 +191,7 @@ CHANGES = {
     "setup --days 30": "retention.time=30d",
     "receiver set --mail anna@example.org --server mail.example.org:25 --sender nas@example.org": "anna@example.org",
     "test": "alertmanager_notification_requests_total",
-    "remove": "unset",
+    "remove": "remove prometheus",
 }
 
 

@@ -80,11 +80,11 @@ def test_unmanaged_components_are_left_alone() -> None:
 
 def test_default_debian_prometheus_keeps_its_data() -> None:
     now = MonitoringState((station(1, MonitoringComponent(PROMETHEUS_SERVER, "2.42.0", running=True)),))
-    settle = next(
+    configure = next(
         step.command for step in plan_setup(now, "node1", 15, "lab").steps if "prometheus" in step.command.argv
     )
-    assert "--storage.tsdb.path=/var/lib/prometheus/metrics2 " in settle.argv[6]
-    assert settle.argv[5].startswith("on ")
+    assert "--storage.tsdb.path=/var/lib/prometheus/metrics2 " in configure.argv[6]
+    assert configure.argv[5].startswith("on ")
 
 
 def test_setup_adds_only_what_is_missing() -> None:
@@ -96,7 +96,7 @@ def test_setup_adds_only_what_is_missing() -> None:
     with pytest.raises(AlreadyInEffect):
         plan_sync_targets(now, "lab")
     assert script_steps(plan_setup(now, "node1", 30, "lab")) == [
-        (f"node{n}", "settle", "prometheus") for n in (1, 2, 3)
+        (f"node{n}", "configure", "prometheus") for n in (1, 2, 3)
     ]
 
 
@@ -106,11 +106,11 @@ def test_central_role_moves_to_another_node() -> None:
     )
     plan = plan_setup(now, "node2", 15, "lab")
     assert script_steps(plan) == [
-        ("node1", "settle", "prometheus"),
+        ("node1", "configure", "prometheus"),
         ("node2", "install", "prometheus-alertmanager"),
-        ("node2", "settle", "prometheus"),
-        ("node2", "settle", "prometheus-alertmanager"),
-        ("node1", "unset", "prometheus-alertmanager"),
+        ("node2", "configure", "prometheus"),
+        ("node2", "configure", "prometheus-alertmanager"),
+        ("node1", "remove", "prometheus-alertmanager"),
     ]
     assert [(step.node, step.command.stdin.count(b":9090")) for step in plan.steps[-2:]] == [("node1", 0), ("node2", 2)]
 

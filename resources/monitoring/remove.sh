@@ -1,8 +1,8 @@
-# Takes away what install.sh and settle.sh did for the units $@; nothing where they did nothing.
+# Undoes install.sh and configure.sh for the units $@. Units that they did not set up are left alone.
 for unit; do
   file=/etc/default/$unit
-  was=$(sed -n 's/^# nascluster \([a-z]*\).*/\1/p' "$file" 2> /dev/null)
-  [ "${was:-on}" = on ] || systemctl disable -q --now "$unit" 2> /dev/null
+  original_state=$(sed -n 's/^# nascluster \([a-z]*\).*/\1/p' "$file" 2> /dev/null)
+  [ "${original_state:-on}" = on ] || systemctl disable -q --now "$unit" 2> /dev/null
   if [ "$unit" = prometheus ]; then
     systemctl disable -q --now nascluster-exporter 2> /dev/null
     rm -rf /usr/local/lib/nascluster-exporter /etc/systemd/system/nascluster-exporter.service \
@@ -10,7 +10,7 @@ for unit; do
     rmdir /etc/systemd/system/prometheus.service.d 2> /dev/null
     systemctl daemon-reload
   fi
-  # also without our mark: a settle.sh that was cut off has laid these before it
+  # Even without a marker, an interrupted configure.sh may have left these behind
   rm -rf "/etc/prometheus/nascluster-$unit" "/var/lib/prometheus/nascluster-$unit" "$file.was" "$file.new"
   case $unit in
     *-alertmanager)
@@ -27,7 +27,7 @@ for unit; do
       systemctl daemon-reload
       ;;
   esac
-  case $was in
+  case $original_state in
     "") ;;
     absent) dpkg --purge "$unit" > /dev/null ;;
     off) sed -i '/^# nascluster/{N;d}' "$file" ;;

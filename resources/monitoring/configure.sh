@@ -1,0 +1,114 @@
+# Configures the unit $1 with the options $3 and the settings on standard input, and restarts it.
+# Everything is rolled back unless it then responds at $4, "PORT/PATH".
+# $2 is the marker for its options file: the unit's original state (absent, off or on) and a digest of the settings.
+unit=$1 file=/etc/default/$1 data=/var/lib/prometheus/nascluster-$1
+case $unit in # the exporter has no settings file, so its first collector script takes that place
+  *-exporter) folder=/usr/local/lib/nascluster-bricks settings=$folder/bricks.py ;;
+  *) folder=/etc/prometheus/nascluster-$1 settings=$folder/config.yml ;;
+esac
+mapfile -t -d $'\f' inputs # form feeds separate the exporter's scripts
+config=$(printf %s "${inputs[0]}") previous_state=$(systemctl is-active "$unit")
+if [ "${2% *} $previous_state" = "on inactive" ] && ! grep -q '^# nascluster' "$file"; then
+  echo "another program has port ${4%%/*}" >&2 # such as Cockpit, which made the unit appear to be running
+  exit 1
+fi
+[ -d "$folder" ] || is_first_setup=1
+case $unit in *-alertmanager)
+  "$unit" --help 2>&1 | grep -q -e --data.maintenance-interval || # before version 0.25
+    set -- "$1" "$2" "$(sed 's/ --data.maintenance-interval=[^ ]*//' <<< "$3")" "$4" ;;
+esac
+if [[ $3 =~ --cluster.peer=\[?([^] ]+)\]?:([0-9]+) ]]; then # by itself, Alertmanager may advertise a virtual IP
+  peer=${BASH_REMATCH[1]} port=${BASH_REMATCH[2]}
+  own_address=$(ip -o route get "$(getent ahosts "$peer" | awk '{ print $1; exit }')" | sed -n 's/.* src \([^ ]*\).*/\1/p')
+  [ "$own_address" ] || { echo "$peer: this node has no route there" >&2; exit 1; }
+  [[ $own_address != *:* ]] || own_address=[$own_address]
+  set -- "$1" "$2" "$3 --cluster.advertise-address=$own_address:$port" "$4"
+fi
+rm -f "$file.was" "$settings.was" # backups left by an interrupted run
+
+replace_file() { # the backup is a hard link, so that a rollback needs no free space
+  { [ ! -e "$1" ] || ln "$1" "$1.was"; } && cat > "$1.new" && chmod 644 "$1.new" && mv -f "$1.new" "$1"
+}
+has_free_space() { # on a full disk, the unit would start but record nothing
+  [ ! "$is_first_setup" ] || [ "$(df --output=avail "$data" | tail -n 1)" -ge 200000 ] ||
+    { echo "$data: less than 200 MB are free" >&2; false; }
+}
+write_settings() {
+  install -d "$folder" || return
+  case $unit in
+    *-alertmanager) # valid settings are kept: they contain secret URLs, and receivers.sh updates them
+      { amtool check-config "$settings" > /dev/null 2>&1 || replace_file "$settings" <<< "$config"; } &&
+        chown prometheus "$settings" && chmod 600 "$settings" ;;
+    *) replace_file "$settings" <<< "$config" ;;
+  esac || return
+  case $unit in *-exporter) ;; *) install -d -o prometheus -g prometheus "$data" && has_free_space ;; esac
+}
+write_options() {
+  { sed '/^# nascluster/{N;d}' "$file"; printf '# nascluster %s\nARGS="%s"\n' "${2% *}" "$3"; } | replace_file "$file"
+}
+owns_port() {
+  ss -Hltnp "sport = :$1" | grep -q "pid=$(systemctl show -p MainPID --value "$unit"),"
+}
+wait_until_ready() {
+  for _ in {1..60}; do
+    owns_port "${1%%/*}" && (exec 3<> "/dev/tcp/127.0.0.1/${1%%/*}" && printf 'GET /%s HTTP/1.0\r\n\r\n' "${1#*/}" >&3 &&
+      read -r -t 5 status_line <&3 && [[ $status_line == *" 200 "* ]]) 2> /dev/null && return
+    systemctl is-failed -q "$unit" && break
+    sleep 0.25
+  done
+  journalctl "_SYSTEMD_UNIT=$unit.service" -n 1 -o cat --no-pager -q >&2
+  false
+}
+
+collector_units() { # the script's name, a description, the timer's schedule, and further settings of the service
+  cat > "/etc/systemd/system/nascluster-${1//_/-}.service" << END || return
+# Written by NAS Cluster GUI
+[Unit]
+Description=$2
+
+[Service]
+Type=oneshot
+ExecStart=/usr/bin/python3 -ISB $folder/$1.py
+TimeoutStartSec=60
+SyslogLevel=err
+LogLevelMax=notice
+ProtectSystem=strict
+ReadWritePaths=/var/lib/prometheus
+$4
+END
+  cat > "/etc/systemd/system/nascluster-${1//_/-}.timer" << END
+# Written by NAS Cluster GUI
+[Timer]
+$3
+AccuracySec=1
+
+[Install]
+WantedBy=timers.target
+END
+}
+start_collectors() {
+  case $unit in *-exporter) umask 022 ;; *) return ;; esac
+  command -v python3 > /dev/null || return 0 # GlusterFS depends on Python, so this node has no bricks
+  python3 -ISB "$settings" &&
+    printf %s "${inputs[1]}" > "$folder/split_brain.py" && printf %s "${inputs[2]}" > "$folder/virtual_ips.py" &&
+    collector_units bricks 'Tells Prometheus which bricks run' 'OnCalendar=*:*:0/15' &&
+    collector_units virtual_ips 'Tells Prometheus which virtual IPs this node holds' 'OnCalendar=*:*:0/20' &&
+    collector_units split_brain 'Tells Prometheus about split-brain' $'OnActiveSec=20\nOnUnitInactiveSec=60' \
+      $'TimeoutStartSec=1h\nProtectSystem=full\nNice=10' &&
+    systemctl daemon-reload && systemctl enable -q --now nascluster-{bricks,split-brain,virtual-ips}.timer 2> /dev/null
+}
+
+if write_settings && write_options "$@" && systemctl enable -q "$unit" 2> /dev/null && systemctl restart "$unit" &&
+  wait_until_ready "$4" && start_collectors && sed -i "s/^# nascluster.*/# nascluster $2/" "$file"; then
+  rm -f "$file.was" "$settings.was"
+  exit
+fi
+# Roll back
+for path in "$file" "$settings"; do
+  [ ! -e "$path.was" ] || mv -f "$path.was" "$path"
+  rm -f "$path.new"
+done
+[ ! "$is_first_setup" ] || rm -rf "$folder" "$data"
+if [ "$previous_state" = active ]; then systemctl restart "$unit"; else systemctl disable -q --now "$unit" 2> /dev/null; fi
+systemctl reset-failed "$unit" 2> /dev/null
+exit 1
