@@ -163,7 +163,7 @@ def _engine_problems(state: DockerState, engine: DockerEngine) -> Iterator[Probl
             explained_by=node,
         )
     for container in engine.standalone_containers if engine.is_usable else ():
-        if container.state in ("restarting", "dead") or "(unhealthy)" in container.status_text:
+        if container.state in ("restarting", "dead") or container.fails_health_check:
             name = f"{node}/{container.name}"
             title = _("Container {name} on {node} is unhealthy")
             show = Action("docker.container", name, _("Show container"))

@@ -167,6 +167,8 @@ class DockerManager(Manager[DockerState]):
             return snapshot._replace(leaderless=NO_LEADER in error.stderr)
         except ServiceDown:
             job.check()  # Docker is up, but its swarm information is waiting for a leader that is down
+            if not snapshot.engine.version:  # Nothing is known yet, not even whether the node is in a swarm.
+                raise
         return snapshot
 
     def _with_auto_remove(self, node: str, containers: tuple[Container, ...], job: Job) -> tuple[Container, ...]:

@@ -403,6 +403,10 @@ class Container:
         """Whether `docker stop` would have any effect."""
         return self.state in ("running", "paused", "restarting")
 
+    @property
+    def fails_health_check(self) -> bool:
+        return "(unhealthy)" in self.status_text
+
 
 @stored_as(sees_hidden_directory="covered")
 @dataclass(frozen=True)

@@ -46,11 +46,9 @@ def with_usage(containers: Iterable[Container], current: UsageSamples, previous:
         if (sample := current.get(container.id)) is None:
             return container
         old = previous.get(container.id, sample)
-        cpu = (
-            round(100 * (sample.cpu_time - old.cpu_time) / (sample.uptime - old.uptime))
-            if sample.uptime > old.uptime
-            else None
-        )
+        cpu = None
+        if sample.uptime > old.uptime and sample.cpu_time >= old.cpu_time:  # A restart resets the CPU time.
+            cpu = round(100 * (sample.cpu_time - old.cpu_time) / (sample.uptime - old.uptime))
         return replace(container, cpu=cpu, memory=sample.memory_mib << 20)
 
     return tuple(map(add_usage, containers))

@@ -8,6 +8,7 @@ from dataclasses import replace
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, NotFound
+from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import observed_by_follow
@@ -35,9 +36,21 @@ from nasclustergui.subsystems.docker.compose.read import IMAGE_LABEL, OBJECT_SEC
 from nasclustergui.subsystems.docker.compose.sent_file import encode_file, services_file
 from nasclustergui.subsystems.docker.flags import split_options
 from nasclustergui.subsystems.docker.model import STACK_LABEL, DockerObject, DockerState, ServiceSpec, SwarmService
-from nasclustergui.subsystems.docker.plans import command_node, docker_plan, docker_step, info, warning
+from nasclustergui.subsystems.docker.plans import (
+    command_node,
+    docker_plan,
+    docker_step,
+    info,
+    not_in_swarm_error,
+    warning,
+)
 from nasclustergui.subsystems.docker.plans.objects import plan_create_object
-from nasclustergui.subsystems.docker.plans.services import replacement_consequences, rollback_step, spec_warnings
+from nasclustergui.subsystems.docker.plans.services import (
+    replacement_consequences,
+    rollback_consequences,
+    rollback_step,
+    spec_warnings,
+)
 from nasclustergui.subsystems.docker.spec import SettingChange
 
 __all__ = ["compare_stack", "plan_deploy", "plan_stack_remove", "plan_stack_rollback"]
@@ -324,6 +337,7 @@ def plan_stack_rollback(state: DockerState, name: str, cluster: str) -> Plan:
         if service.previous_spec:
             rollback = rollback_step(state, service.name)
             steps.append(rollback)
+            consequences += [item for item in rollback_consequences(state, service) if item.severity >= Severity.WARN]
             consequences.append(
                 info(rollback.title, _format_changes(service_differences(service.spec, service.previous_spec)))
             )
@@ -375,7 +389,7 @@ def plan_stack_remove(state: DockerState, name: str, cluster: str) -> Plan:
 def _require_stack(state: DockerState, name: str) -> tuple[SwarmService, ...]:
     if services := state.stacks.get(name):
         return services
-    raise NotFound(_("There is no stack “{name}”.").format(name=name), field="name")
+    raise not_in_swarm_error(state, _("There is no stack “{name}”.").format(name=name), field="name")
 
 
 def _remove_command(name: str) -> Command:

@@ -336,9 +336,10 @@ def container_table(state: DockerState, is_stale: bool) -> TableContent:
         text = item.container.state.capitalize()
         # omit the exit code of a successful container
         detail = item.container.status_text.removeprefix(text).strip().removeprefix("(0) ")
-        return status_cell(
-            CONTAINER_BADGE_STATES.get(item.container.state, "stopped"), text, detail, is_stale or item.is_stale
-        )
+        badge_state = CONTAINER_BADGE_STATES.get(item.container.state, DisplayState.STOPPED)
+        if item.container.fails_health_check:
+            badge_state = DisplayState.WARNING
+        return status_cell(badge_state, text, detail, stale=is_stale or item.is_stale)
 
     columns: Sequence[Column[NodeContainer]] = (
         Column(_("Container"), name, ColumnKind.NAME, width=STRETCH),

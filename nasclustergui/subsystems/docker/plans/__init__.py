@@ -117,15 +117,23 @@ def require_engine(state: DockerState, node: str) -> DockerEngine:
     return engine
 
 
+def not_in_swarm_error(state: DockerState, message: str, *, field: str) -> InvalidInput:
+    """Return NotFound for something that the swarm lacks, or another error if the swarm could not be read."""
+    may_have_swarm = bool(state.swarm_id) or any(engine.error for engine in state.engines)
+    if may_have_swarm and not state.queried_manager:
+        return InvalidInput(_("No Swarm manager is responding."))
+    return NotFound(message, field=field)
+
+
 def require_service(state: DockerState, name: str) -> SwarmService:
     """Return the service with that name, or raise NotFound."""
     if service := state.services_by_name.get(name):
         return service
-    raise NotFound(_("There is no service “{name}”.").format(name=name), field="name")
+    raise not_in_swarm_error(state, _("There is no service “{name}”.").format(name=name), field="name")
 
 
 def require_member(state: DockerState, name: str) -> SwarmNode:
     """Return the swarm node with that name or ID, or raise NotFound."""
     if match := next((member for member in state.members if name in (member.name, member.id)), None):
         return match
-    raise NotFound(_("{node} is not in the swarm.").format(node=name), field="node")
+    raise not_in_swarm_error(state, _("{node} is not in the swarm.").format(node=name), field="node")

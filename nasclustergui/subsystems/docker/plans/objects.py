@@ -15,7 +15,14 @@ from nasclustergui.core.units import size
 from nasclustergui.subsystems.docker import postconditions
 from nasclustergui.subsystems.docker.commands import docker
 from nasclustergui.subsystems.docker.model import Container, DockerState
-from nasclustergui.subsystems.docker.plans import command_node, docker_plan, docker_step, info, warning
+from nasclustergui.subsystems.docker.plans import (
+    command_node,
+    docker_plan,
+    docker_step,
+    info,
+    not_in_swarm_error,
+    warning,
+)
 
 MAX_CONTENT_BYTES = {"secret": 500 * 1024, "config": 1000 * 1024}  # bytes
 CONTAINER_TIMEOUT = 600.0  # seconds; a container may have a long --stop-timeout
@@ -175,7 +182,12 @@ def plan_create_object(
 def plan_remove_object(state: DockerState, kind: str, name: str, node: str, cluster: str) -> Plan:
     """Plan the removal of an object. `node` is given for a volume, and is "" for a swarm object."""
     if not any((item.kind, item.name, item.node) == (kind, name, node) for item in state.objects):
-        raise NotFound(_("“{name}” does not exist.").format(name=name), field="name")
+        message = _("“{name}” does not exist.").format(name=name)
+        if not node:
+            raise not_in_swarm_error(state, message, field="name")
+        if (engine := state.engine(node)) and engine.error:
+            raise InvalidInput(engine.error)
+        raise NotFound(message, field="name")
     member_ids = {member.id for member in state.members if node in ("", member.node)}
     candidates = [
         service for service in state.services if not node or any(task.node_id in member_ids for task in service.running)

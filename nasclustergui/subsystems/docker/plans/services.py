@@ -147,11 +147,19 @@ def plan_rollback(state: DockerState, name: str, cluster: str) -> Plan:
     rollback = rollback_step(state, name)
     service = require_service(state, name)
     previous = service.previous_spec or service.spec
-    all_consequences = [*_change_consequences(state, service, previous), *_setting_changes(service.spec, previous)]
+    all_consequences = [*rollback_consequences(state, service), *_setting_changes(service.spec, previous)]
     undo = _("Roll back again to reapply the change.")
     return docker_plan(
         rollback.title, cluster, resource=("service", name), steps=[rollback], consequences=all_consequences, undo=undo
     )
+
+
+def rollback_consequences(state: DockerState, service: SwarmService) -> list[Consequence]:
+    """Return the consequences for the running tasks. Docker replaces them by the rollback policy, not the update's."""
+    restored = service.previous_spec or service.spec
+    for setting in ("order", "parallelism"):
+        restored = restored.with_setting(f"update-{setting}", *restored[f"rollback-{setting}"])
+    return _change_consequences(state, service, restored)
 
 
 def rollback_step(state: DockerState, name: str) -> Step:
@@ -160,7 +168,7 @@ def rollback_step(state: DockerState, name: str) -> Step:
     if service.previous_spec is None:
         raise NotFound(_("{name} has never been changed, so there is nothing to roll back to.").format(name=name))
     command = docker("service", "rollback", "--detach", name)
-    consequences = _change_consequences(state, service, service.previous_spec)
+    consequences = rollback_consequences(state, service)
     title = _("Roll back {name}").format(name=name)
     rollback = service_step(title, state, service, command, undo=command, consequences=consequences)
     return _with_settings_verified(rollback, service, service.previous_spec)
@@ -363,12 +371,12 @@ def replacement_consequences(
     state: DockerState, service: SwarmService, desired: ServiceSpec | None = None
 ) -> list[Consequence]:
     """Return the consequences of replacing the service's tasks, optionally by tasks with the `desired` settings."""
-    spec = service.spec
+    spec = desired or service.spec
     if spec.is_job:
         return [warning(_("Job {name} runs again").format(name=service.name))]
     if not service.running:
         return []
-    if reason := why_update_would_wait(state, desired or spec):
+    if reason := why_update_would_wait(state, spec):
         title = _(
             "The update of {name} will get stuck: there is no capacity for a new task alongside the old ones"
         ).format(name=service.name)
@@ -376,7 +384,9 @@ def replacement_consequences(
     elif spec.value("update-order") != "start-first" and (
         service.desired_tasks == 1 or spec.value("update-parallelism") == "0"
     ):
-        text = _("Its tasks are stopped before new ones start. The update order “start-first” avoids this.")
+        text = _(
+            "Its tasks are stopped before new ones start. The update and rollback order “start-first” avoids this."
+        )
         replaced = warning(_("{name} is briefly unavailable").format(name=service.name), text)
     else:
         replaced = info(_("The tasks of {name} are replaced in a rolling update").format(name=service.name))

@@ -78,15 +78,15 @@ def plan_init(state: DockerState, node: str, address: str, cluster: str) -> Plan
 def plan_join(state: DockerState, nodes: Collection[str], as_manager: bool, cluster: str) -> Plan:
     """Plan joining nodes as managers or workers. A node that is still in another swarm leaves it first."""
     address = join_address(state)
+    joining = [node for node in dict.fromkeys(nodes) if require_engine(state, node).id not in state.members_by_id]
+    if nodes and not joining:
+        raise AlreadyInEffect(_("{node} is already in the swarm.").format(node=next(iter(nodes))), field="nodes")
     steps: list[Step] = []
     consequences: list[Consequence] = []
     if as_manager:
-        consequences.append(fault_tolerance_note(state.manager_count + len(nodes)))
-    for node in nodes:
-        engine = require_engine(state, node)
-        if engine.id in state.members_by_id:
-            raise AlreadyInEffect(_("{node} is already in the swarm.").format(node=node), field="nodes")
-        if engine.local_node_state != "inactive":
+        consequences.append(fault_tolerance_note(state.manager_count + len(joining)))
+    for node in joining:
+        if require_engine(state, node).local_node_state != "inactive":
             leave = _("Leave the old swarm on {node}").format(node=node)
             steps.append(_force_leave_step(leave, node))
             consequences.append(
@@ -96,7 +96,7 @@ def plan_join(state: DockerState, nodes: Collection[str], as_manager: bool, clus
     if not steps:
         raise InvalidInput(_("Select the nodes to join."), field="nodes")
     consequences.append(info(_("Services may start tasks on these nodes immediately")))
-    title = _("Join {nodes} to the swarm").format(nodes=", ".join(nodes))
+    title = _("Join {nodes} to the swarm").format(nodes=", ".join(joining))
     return docker_plan(
         title, cluster, _SWARM_RESOURCE, steps, consequences=consequences, undo=_("Remove the nodes from the swarm.")
     )

@@ -33,6 +33,7 @@ from nasclustergui.subsystems.etcd.model import (
     Member,
     hidden_info_text,
     require_visible_alarms,
+    root_required_error,
     unknown_leader_reason,
 )
 from nasclustergui.subsystems.etcd.store import etcd_plan, etcd_step, sort_by_severity
@@ -202,6 +203,8 @@ def member_ids(state: EtcdState) -> str:
 
 def find_member(state: EtcdState, name: str) -> Member:
     """Find a member by node, name or ID. Raises NotFound with a list of the existing members."""
+    if state.members_hidden:
+        raise root_required_error(hidden_info_text(state))
     for member in state.members:
         if member.is_named(name):
             return member

@@ -101,3 +101,8 @@ def test_lock_is_held_despite_an_older_key_under_its_name():
         KeyValue(b"backup/2a", create_revision=2, lease=0x2A),
     ]
     assert VERIFIERS["lock.held"](store, plan_lock("lab", "backup", ttl=60).steps[0], Job("test")) == ""
+
+
+def test_hidden_member_does_not_count_as_removed():
+    with pytest.raises(StoreError, match="Only root"):
+        find_member(HIDDEN, "node1")
