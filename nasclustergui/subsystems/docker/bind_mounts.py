@@ -43,7 +43,11 @@ class BindMountReading(NamedTuple):
 def data_binds(container: Container) -> list[tuple[str, str]]:
     """Return the source and destination of a running container's bind mounts that may hold data."""
     binds = container.binds if container.state == "running" else ()
-    return [bind for bind in binds if bind[0] != "/" and not f"{bind[0]}/".startswith(_SYSTEM_DIRECTORIES)]
+    return [
+        (source, destination)
+        for source, destination in binds
+        if source != "/" and not f"{source}/".startswith(_SYSTEM_DIRECTORIES)
+    ]
 
 
 def mount_table_command(pid: int | None = None) -> Command:
@@ -58,10 +62,10 @@ def mount_table_command(pid: int | None = None) -> Command:
 def parse_mounts(mountinfo: str) -> list[MountInfo]:
     mounts = []
     for line in mountinfo.split("\n"):
-        left, _separator, right = (part.split(" ") for part in line.partition(" - "))
-        if len(left) > 4 and len(right) > 1:
-            target = re.sub(r"\\([0-7]{3})", lambda escape: chr(int(escape[1], 8)), left[4])
-            mounts.append(MountInfo(target, filesystem=right[0], device=right[1]))
+        mount_fields, _separator, filesystem_fields = (part.split(" ") for part in line.partition(" - "))
+        if len(mount_fields) > 4 and len(filesystem_fields) > 1:
+            target = re.sub(r"\\([0-7]{3})", lambda escape: chr(int(escape[1], 8)), mount_fields[4])
+            mounts.append(MountInfo(target, filesystem=filesystem_fields[0], device=filesystem_fields[1]))
     return mounts
 
 

@@ -35,7 +35,7 @@ def docker(*words: str, timeout: float = DEFAULT_TIMEOUT, stdin: bytes = b"", se
             assignments.append(Secret(value).quoted(f"{name}="))
     if assignments:
         argv = ["sh", "-c", _WITH_ENV_FROM_STDIN, "sh", *argv]
-        secret = Secret("\n".join(map(str.__str__, assignments)))
+        secret = Secret("\n".join(assignments))
     return Command(tuple(argv), timeout=timeout, stdin=stdin, secret=secret, recorded=not stdin)
 
 

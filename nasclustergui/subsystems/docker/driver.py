@@ -26,9 +26,10 @@ UNSCHEDULABLE_SECONDS = 4.0  # a task that is unschedulable for this long will s
 
 
 def command_error(node: str, command: Command, result: Result) -> CommandFailed:
-    (message, hint) = explain_error(result.stderr)
-    outcome = (result.status, result.stderr)
-    return CommandFailed(node, str(command), *outcome, message=message, hint=hint, stdout=result.stdout)
+    message, hint = explain_error(result.stderr)
+    return CommandFailed(
+        node, str(command), result.status, result.stderr, message=message, hint=hint, stdout=result.stdout
+    )
 
 
 def _poll_states(read: StateReader, job: Job, seconds: float = float("inf")) -> Iterator[DockerState]:
@@ -42,7 +43,8 @@ def _poll_states(read: StateReader, job: Job, seconds: float = float("inf")) -> 
         except (ServiceDown, NodeError) as error:
             job.report(str(error))
         else:
-            last_response_at = now if state.queried_manager or not state.swarm_id else last_response_at
+            if state.queried_manager or not state.swarm_id:
+                last_response_at = now
             yield state
         job.sleep(1.0)
     text = _("Timed out ({state}).")
@@ -58,7 +60,9 @@ def wait_for_service(read: StateReader, step: Step, job: Job) -> None:
     is_rollback = step.command.argv[1:3] == ("service", "rollback")
     pending = {name: _ServiceMonitor(name, is_rollback) for name in step.args["services"].split()}
     for state in _poll_states(read, job):
-        for name in tuple(pending) if state.queried_manager else ():  # otherwise the data predates the step
+        if not state.queried_manager:  # the data predates the step
+            continue
+        for name in tuple(pending):
             if pending[name].has_converged(state, job):
                 del pending[name]
         if not pending:
@@ -192,11 +196,9 @@ def wait_for_swarm_node(read: StateReader, step: Step, job: Job) -> None:
 def wait_for_quorum(read: StateReader, step: Step, job: Job) -> None:
     """Wait until the node is the leader of a swarm with quorum."""
     node = step.args["node"]
-    next(
-        state
-        for state in _poll_states(read, job, ROLE_CHANGE_TIMEOUT)
-        if state.quorum and state.leader and state.leader.node == node
-    )
+    for state in _poll_states(read, job, ROLE_CHANGE_TIMEOUT):
+        if state.quorum and state.leader and state.leader.node == node:
+            return
 
 
 # The functions that wait for the work that a step has started, selected by `Step.follow`.

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from typing import NamedTuple
 
 from nasclustergui.core.i18n import N_, _
 
@@ -84,16 +85,21 @@ _KNOWN_ERRORS = (
 )
 
 
+class ErrorExplanation(NamedTuple):
+    text: str
+    advice: str = ""
+
+
 def leaderless_advice() -> str:
     return _(
         "Check the load on the managers, and that they can reach each other on TCP port 2377: journalctl -u docker"
     )
 
 
-def explain_error(message: str) -> tuple[str, str]:
+def explain_error(message: str) -> ErrorExplanation:
     """Return the explanation and the advice for a Docker error. An unknown error is returned in Docker's own words."""
     for pattern, text, hint in _KNOWN_ERRORS:
         if match := re.search(pattern, message):
-            return _(text).format(*match.groups()), hint and _(hint)
+            return ErrorExplanation(_(text).format(*match.groups()), _(hint) if hint else "")
     last = next((line for line in reversed(message.splitlines()) if line.strip()), "")
-    return re.sub(r"^.*(?:Error response from daemon:|Error:|desc =) ", "", last).strip(), ""
+    return ErrorExplanation(re.sub(r"^.*(?:Error response from daemon:|Error:|desc =) ", "", last).strip())

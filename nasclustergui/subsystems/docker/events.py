@@ -13,7 +13,7 @@ from nasclustergui.subsystems.docker.health import is_reachable, task_failure_re
 from nasclustergui.subsystems.docker.model import DockerState, SwarmService
 from nasclustergui.subsystems.docker.spec import differences
 
-EventFields = tuple[Severity, str, str, str]  # severity, title, text, subject
+EventFields = tuple[Severity, str, str, str]  # severity, title ("{name}" stands for the subject), text, subject
 
 
 def changes(before: DockerState, state: DockerState) -> tuple[Event, ...]:
@@ -72,13 +72,13 @@ def _service_changes(before: DockerState, state: DockerState) -> Iterator[EventF
             yield Severity.INFO, _("Service {name} was created"), "", name
         elif name not in state.services_by_name:
             yield Severity.INFO, _("Service {name} was removed"), "", name
-        old = _slot_nodes(previous)
-        n = service.spec.replicas
+        previous_nodes = _slot_nodes(previous)
+        replicas = service.spec.replicas
         update_state = service.update_status.state
         changed = differences(previous.spec, service.spec) if previous.spec != service.spec else ()
-        if changed and n != previous.spec.replicas and len(changed) == 1:
-            title = ngettext("{name}: {old} → {n} replica", "{name}: {old} → {n} replicas", n)
-            yield Severity.INFO, title.format(name=name, old=previous.spec.replicas, n=n), "", name
+        if changed and replicas != previous.spec.replicas and len(changed) == 1:
+            title = ngettext("{name}: {old} → {n} replica", "{name}: {old} → {n} replicas", replicas)
+            yield Severity.INFO, title.format(name=name, old=previous.spec.replicas, n=replicas), "", name
         elif changed:
             text = ", ".join(
                 f"{difference.setting}: {difference.old or DASH} → {difference.new or DASH}" for difference in changed
@@ -89,17 +89,23 @@ def _service_changes(before: DockerState, state: DockerState) -> Iterator[EventF
             yield (
                 severity,
                 title,
-                explain_error(service.update_status.message)[0] if severity is Severity.WARN else "",
+                explain_error(service.update_status.message).text if severity is Severity.WARN else "",
                 name,
             )
-        moved = [member_id for slot, member_id in _slot_nodes(service).items() if old.get(slot, member_id) != member_id]
+        moved = [
+            member_id
+            for slot, member_id in _slot_nodes(service).items()
+            if previous_nodes.get(slot, member_id) != member_id
+        ]
         if (
             moved
             and not changed
             and not task_failure_reason(service)
             and update_state not in ("updating", "rollback_started")
         ):
-            nodes = summarize_names(state.members_by_id[id].name for id in moved if id in state.members_by_id)
+            nodes = summarize_names(
+                state.members_by_id[node_id].name for node_id in moved if node_id in state.members_by_id
+            )
             title = ngettext("{n} task of {name} moved to {nodes}", "{n} tasks of {name} moved to {nodes}", len(moved))
             yield Severity.INFO, title.format(n=len(moved), name=name, nodes=nodes), "", name
 

@@ -29,7 +29,7 @@ _DURATION_PATTERN = re.compile(r"(\d+\.?\d*)(ms|[hms])", re.ASCII)
 _DEFAULT_MONITOR_SECONDS = 5.0  # Docker uses this for a monitor period of 0
 _UNIT_SECONDS = {"h": 3600.0, "m": 60.0, "s": 1.0, "ms": 0.001}
 _SHORT_MOUNT = re.compile(
-    r"type=[bv]\w+,source=([^:=,]+),target=([^:=,]+)(?:,(r)eadonly)?(?:,volume-label=com.docker[^,]+)?"
+    r"type=[bv]\w+,source=([^:=,]+),target=([^:=,]+)(?:,(readonly))?(?:,volume-label=com.docker[^,]+)?"
 )
 _NAMED_REFERENCE = re.compile(r"^(?:name|source)=([^,]+),(?:alias|target)=")
 _KEY_ALIASES = {"src": "source", "dst": "target", "destination": "target", "ro": "readonly"}
@@ -84,23 +84,37 @@ def parse_seconds(text: str) -> float:
     return sum(float(number) * _UNIT_SECONDS[unit] for number, unit in _DURATION_PATTERN.findall(text))
 
 
-def split_options(text: str, default_key: str, *known: str) -> tuple[dict[str, str], list[str]]:
+def split_assignment(text: str) -> tuple[str, str]:
+    """Split NAME=VALUE. Without "=", the value is empty."""
+    name, _equals, value = text.partition("=")
+    return name, value
+
+
+class SplitOptions(NamedTuple):
+    known: dict[str, str]
+    others: list[str]  # each as KEY=VALUE
+
+
+def split_options(text: str, *, known: Sequence[str], default_key: str = "") -> SplitOptions:
     """Split options such as "source=/data,target=/data,readonly" into the `known` ones and the rest.
 
     A text without "=" is taken as the value of `default_key`.
     """
     pairs = (part.partition("=") for part in next(csv.reader([text if "=" in text else f"{default_key}={text}"])))
     items = [(_KEY_ALIASES.get(key, key), value if has_value else "true") for key, has_value, value in pairs]
-    return dict(item for item in items if item[0] in known), ["=".join(item) for item in items if item[0] not in known]
+    return SplitOptions(
+        known={key: value for key, value in items if key in known},
+        others=[f"{key}={value}" for key, value in items if key not in known],
+    )
 
 
 @lru_cache(4096)  # every state repeats the same texts
 def parse_ports(text: str) -> tuple[PublishedPort, ...]:
     if "=" in text:
-        fields, unknown = split_options(text, "", "target", "published", "protocol", "mode")
-        (port,) = parse_ports(
-            f"{fields.get('published', 0)}:{fields['target']}/{fields.get('protocol', 'tcp')}{' '.join(unknown)}"
-        )
+        fields, unknown = split_options(text, known=["target", "published", "protocol", "mode"])
+        if unknown:
+            raise ValueError(text)
+        (port,) = parse_ports(f"{fields.get('published', 0)}:{fields['target']}/{fields.get('protocol', 'tcp')}")
         return (port._replace(mode=require_match("ingress|host", fields.get("mode", "ingress"))),)
     if re.match(r"\[|\d+\.\d+\.\d+\.\d+:", text):
         raise InvalidInput(_("Docker publishes a service's port on all addresses of the nodes. Omit the address."))
@@ -121,7 +135,7 @@ def parse_ports(text: str) -> tuple[PublishedPort, ...]:
 def _parse_mount(text: str) -> str:
     """Parse a mount in the syntax of `--mount` or of `docker run --volume`."""
     if "=" in text:
-        fields, options = split_options(text, "", "type", "source", "target", "readonly")
+        fields, options = split_options(text, known=["type", "source", "target", "readonly"])
         kind = fields.get("type", "volume")
         source = fields.get("source", "")
         target = fields["target"]
@@ -152,13 +166,15 @@ def short_syntax(value: str) -> str:
 
 
 def _parse_file_reference(text: str) -> str:
-    fields, unknown = split_options(text, "source", "source", "target", "uid", "gid", "mode")
-    mode = int(fields.pop("mode", "444") + "".join(unknown), 8)
+    fields, unknown = split_options(text, known=["source", "target", "uid", "gid", "mode"], default_key="source")
+    if unknown:
+        raise ValueError(text)
+    mode = int(fields.pop("mode", "444"), 8)
     return format_file_reference(fields.pop("source"), mode=mode, **fields)
 
 
 def _parse_network(text: str) -> str:
-    fields, others = split_options(text, "name", "name")
+    fields, others = split_options(text, known=["name"], default_key="name")
     aliases = []
     driver_opts = {}
     for option in others:
@@ -166,7 +182,8 @@ def _parse_network(text: str) -> str:
         if kind == "alias":
             aliases.append(value)
         else:
-            name, _equals, driver_opts[name] = value.partition("=")
+            name, setting = split_assignment(value)
+            driver_opts[name] = setting
     return format_network(fields["name"], aliases, driver_opts)
 
 
@@ -187,8 +204,10 @@ def format_duration(seconds: float) -> str:
 
 def _format_size(size: int) -> str:
     """Format a size in the largest unit that represents it exactly."""
-    unit = next((unit for unit in (4, 3, 2, 1) if size and size % 1024**unit == 0), 0)
-    return f"{size // 1024**unit}{' KMGT'[unit].strip()}"
+    for suffix, factor in (("T", 1024**4), ("G", 1024**3), ("M", 1024**2), ("K", 1024)):
+        if size and size % factor == 0:
+            return f"{size // factor}{suffix}"
+    return str(size)
 
 
 def format_mount(kind: str, source: str, target: str, read_only: bool = False, options: Iterable[str] = ()) -> str:
@@ -277,16 +296,14 @@ def _file_reference_from_api(raw: Mapping[str, Any]) -> FlagValues:
     """Format a secret or config reference. A config can also be a Windows credential spec, which is not a file."""
     key = raw.get("SecretName") or raw["ConfigName"]
     file = raw.get("File")
-    return (
-        format_file_reference(
-            source=key,
-            target=file["Name"],
-            uid=file.get("UID", "0"),
-            gid=file.get("GID", "0"),
-            mode=file.get("Mode", 0o444),
-        )
-        if file
-        else ()
+    if not file:
+        return ()
+    return format_file_reference(
+        source=key,
+        target=file["Name"],
+        uid=file.get("UID", "0"),
+        gid=file.get("GID", "0"),
+        mode=file.get("Mode", 0o444),
     )
 
 

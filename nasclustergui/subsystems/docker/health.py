@@ -148,7 +148,6 @@ def _engine_problems(state: DockerState, engine: DockerEngine) -> Iterator[Probl
         advice = _("If it is not responding, restart it: systemctl restart docker")
         if engine.error == _("Docker is not running on {node}.").format(node=node):  # the state keeps only the message
             advice = _("Start it on the node: systemctl start docker")
-        refresh = Action("docker.read", subject="", label=_("Refresh"))
         text = _("Its containers may still be running.")
         text = join_sentences(engine.error, text)
         title = title.format(node=node)
@@ -158,7 +157,7 @@ def _engine_problems(state: DockerState, engine: DockerEngine) -> Iterator[Probl
             title=title,
             text=text,
             todo=(advice,),
-            action=refresh,
+            action=_refresh_action(),
             subject=node,
             explained_by=node,
         )
@@ -194,116 +193,80 @@ def _lost_managers(state: DockerState) -> tuple[str, ...]:
 
 def _quorum_problems(state: DockerState) -> Iterator[Problem]:
     """Yield the problems with the swarm's leader and quorum."""
-    usable_managers = [engine.node for engine in state.engines if engine.is_usable and engine.manager]
-    key = "docker/swarm"
-    refresh = Action("docker.read", subject="", label=_("Refresh"))
-    if state.swarm_id and state.quorum and not state.queried_manager:
-        text = _("Services are unaffected. The managers will elect a leader within seconds.")
+    if not state.swarm_id and not state.is_leaderless:
+        return
+    if not state.quorum:
+        yield _no_quorum_problem(state)
+    elif not state.queried_manager:
         yield Problem(
-            key=key,
+            key="docker/swarm",
             severity=BUSY,
             title=_("The swarm currently has no leader"),
-            text=text,
-            todo=(),
-            action=refresh,
+            text=_("Services are unaffected. The managers will elect a leader within seconds."),
+            action=_refresh_action(),
             subject="Swarm",
         )
-    elif state.swarm_id and not state.quorum and state.locked_nodes:
-        title = _("The swarm cannot be changed while its managers are locked")
-        text = _(
-            "Running tasks are unaffected, but failed tasks are not rescheduled and no changes are possible. "
-            "The data shown may be stale."
-        )
-        advice = _("Unlock {nodes}.").format(nodes=summarize_names(state.locked_nodes))
-        unlock = Action("docker.unlock", subject="", label=_("Unlock…"))
-        yield Problem(
-            key=key,
-            severity=CRITICAL,
-            title=title,
-            text=text,
-            todo=(advice,),
-            action=unlock,
-            subject="Swarm",
-            urgency=Urgency.SERVICE_OUTAGE,
-        )
-    elif state.is_leaderless:
-        title = _("The swarm has no leader, although {reachable} of {n} managers are running")
-        title = title.format(reachable=state.reachable_managers, n=state.manager_count)
-        text = _(
-            "Running tasks are unaffected, but failed tasks are not rescheduled and no changes are possible. "
-            "The data shown may be stale."
-        )
-        yield Problem(
-            key=key,
-            severity=CRITICAL,
-            title=title,
-            text=text,
-            todo=(leaderless_advice(),),
-            action=refresh,
-            subject="Swarm",
-            urgency=Urgency.SERVICE_OUTAGE,
-        )
-    elif state.swarm_id and not state.quorum and usable_managers:
-        unreachable = summarize_names(
-            member.name for member in state.members if member.manager and not is_reachable(member)
-        )
-        title = _("The swarm has lost quorum: {reachable} of {n} managers reachable")
-        text = _(
-            "Running tasks are unaffected, but failed tasks are not rescheduled and no changes are possible. "
-            "The data shown may be stale."
-        )
-        bring_back = (
-            _("Bring these managers back online: {names}.").format(names=unreachable)
-            if unreachable
-            else _("Bring a manager back online.")
-        )
-        todo = bring_back, _("Force a new cluster only if they are permanently lost.")
-        action = Action(
-            "docker.force_new_cluster", state.queried_manager or usable_managers[0], _("Force new cluster…")
-        )
-        if any(engine.autolock for engine in state.engines if engine.node in usable_managers):
-            todo = (
-                bring_back,
-                _("Autolock is enabled: have the unlock key ready. A new cluster cannot be forced for such a swarm."),
-            )
-            action = refresh
-        title = title.format(reachable=state.reachable_managers, n=state.manager_count)
-        yield Problem(
-            key=key,
-            severity=CRITICAL,
-            title=title,
-            text=text,
-            todo=todo,
-            action=action,
-            subject="Swarm",
-            urgency=Urgency.SERVICE_OUTAGE,
-        )
-    elif state.swarm_id and not state.quorum:
-        title = _("No Swarm manager is responding")
-        text = _("It is unknown whether the services are running.")
-        yield Problem(
-            key=key,
-            severity=CRITICAL,
-            title=title,
-            text=text,
-            todo=(_("Bring a manager back online."),),
-            action=refresh,
-            subject="Swarm",
-            urgency=Urgency.SERVICE_OUTAGE,
-        )
-    elif state.swarm_id and state.reachable_managers == state.manager_count and spare_managers(state) < 1:
+    elif state.reachable_managers == state.manager_count and spare_managers(state) < 1:
         workers = [
             member.name
             for member in state.members
             if not member.manager and member.ready and member.availability == "active"
         ]
-        title = _("The swarm cannot tolerate a manager failure")
-        text = _("With three managers, one may fail.")
-        for name in workers[:1]:
-            promote = Action("docker.promote", name, _("Promote {node}…").format(node=name))
+        if workers:
             yield Problem(
-                key="docker/managers", severity=INFO, title=title, text=text, todo=(), action=promote, subject="Swarm"
+                key="docker/managers",
+                severity=INFO,
+                title=_("The swarm cannot tolerate a manager failure"),
+                text=_("With three managers, one may fail."),
+                action=Action("docker.promote", workers[0], _("Promote {node}…").format(node=workers[0])),
+                subject="Swarm",
             )
+
+
+def _no_quorum_problem(state: DockerState) -> Problem:
+    usable_managers = [engine for engine in state.engines if engine.is_usable and engine.manager]
+    text = _(
+        "Running tasks are unaffected, but failed tasks are not rescheduled and no changes are possible. "
+        "The data shown may be stale."
+    )
+    advice = [_("Bring a manager back online.")]
+    action = _refresh_action()
+    if state.locked_nodes:
+        title = _("The swarm cannot be changed while its managers are locked")
+        advice = [_("Unlock {nodes}.").format(nodes=summarize_names(state.locked_nodes))]
+        action = Action("docker.unlock", subject="", label=_("Unlock…"))
+    elif state.is_leaderless:
+        title = _("The swarm has no leader, although {reachable} of {n} managers are running")
+        advice = [leaderless_advice()]
+    elif usable_managers:
+        title = _("The swarm has lost quorum: {reachable} of {n} managers reachable")
+        if unreachable := [member.name for member in state.members if member.manager and not is_reachable(member)]:
+            advice = [_("Bring these managers back online: {names}.").format(names=summarize_names(unreachable))]
+        if any(engine.autolock for engine in usable_managers):
+            advice.append(
+                _("Autolock is enabled: have the unlock key ready. A new cluster cannot be forced for such a swarm.")
+            )
+        else:
+            advice.append(_("Force a new cluster only if they are permanently lost."))
+            survivor = state.queried_manager or usable_managers[0].node
+            action = Action("docker.force_new_cluster", survivor, _("Force new cluster…"))
+    else:
+        title = _("No Swarm manager is responding")
+        text = _("It is unknown whether the services are running.")
+    return Problem(
+        key="docker/swarm",
+        severity=CRITICAL,
+        title=title.format(reachable=state.reachable_managers, n=state.manager_count),
+        text=text,
+        todo=tuple(advice),
+        action=action,
+        subject="Swarm",
+        urgency=Urgency.SERVICE_OUTAGE,
+    )
+
+
+def _refresh_action() -> Action:
+    return Action("docker.read", subject="", label=_("Refresh"))
 
 
 def _member_problems(state: DockerState, member: SwarmNode) -> Iterator[Problem]:
@@ -381,7 +344,7 @@ def service_problems(state: DockerState, service: SwarmService) -> Iterator[Prob
     explained_by = unreachable_nodes[0] if len(unreachable_nodes) == 1 and is_rescheduling else ""
     key = f"docker/service/{name}"
     urgency = Urgency.SERVICE_OUTAGE if severity is CRITICAL and not unreachable_nodes else Urgency.NORMAL
-    text = join_sentences(explain_error(reason)[0])
+    text = join_sentences(explain_error(reason).text)
     has_no_eligible_node = not paused and (not reason or reason.startswith(NO_SUITABLE_NODE))
     lost_members = [member for member in state.members if has_no_eligible_node and not is_reachable(member)]
     yield Problem(
@@ -403,7 +366,9 @@ def _global_without_tasks_problem(state: DockerState, service: SwarmService) -> 
     """Report a global service that runs on no node, and why each node is not eligible."""
     spec = service.spec
     matching = [
-        member for member in state.members if all(satisfies_constraint(item, member) for item in spec["constraint"])
+        member
+        for member in state.members
+        if all(satisfies_constraint(constraint, member) for constraint in spec["constraint"])
     ]
     unavailable = [member for member in matching if not member.ready or member.availability != "active"]
     reasons = [ineligibility_reason(spec, member, state) for member in matching or state.members]
@@ -415,7 +380,7 @@ def _global_without_tasks_problem(state: DockerState, service: SwarmService) -> 
         key=f"docker/service/{service.name}",
         severity=BUSY if is_starting else WARN,
         title=_("Global service {service} is not running on any node").format(service=service.name),
-        text=explain_error(task_failure_reason(service))[0] if has_eligible_node else summarize_reasons(reasons),
+        text=explain_error(task_failure_reason(service)).text if has_eligible_node else summarize_reasons(reasons),
         todo=(advice,),
         action=Action("docker.service", service.name, _("Show service")),
         subject=service.name,
@@ -435,7 +400,7 @@ def _remedy(service: SwarmService, reason: str) -> tuple[str, Action]:
         advice = _("Roll back to the previous version, or fix the cause and update again.")
         return advice, Action("docker.rollback", service.name, _("Roll back…"))
     if reason.startswith(NO_SUITABLE_NODE) or "image" in reason.lower():
-        return explain_error(reason)[1], show
+        return explain_error(reason).advice, show
     if reason:
         return _("Its log may have more details."), Action("docker.logs", service.name, _("Open log"))
     return _("Its tasks show the progress."), show

@@ -84,14 +84,15 @@ def _lost_managers(state: DockerState, scenario: FailureScenario) -> list[SwarmN
 def _quorum_effect(state: DockerState, scenario: FailureScenario) -> Effect:
     lost_managers = _lost_managers(state, scenario)
     spare = spare_managers(state, len(lost_managers))
-    others = (
+    remaining_managers = (
         frozenset(member.node for member in state.members if member.manager and is_reachable(member))
         - scenario.offline_nodes
     )
-    if spare >= 0:
-        text = "" if spare else _("No other manager may fail until it is back.")
-        harm, related_nodes = (Harm.NONE, frozenset[str]()) if spare else (Harm.REDUCED_REDUNDANCY, others)
-        return Effect(harm, _("The swarm would keep quorum"), text, related_nodes=related_nodes)
+    if spare > 0:
+        return Effect(Harm.NONE, _("The swarm would keep quorum"), related_nodes=frozenset())
+    if spare == 0:
+        text = _("No other manager may fail until it is back.")
+        return Effect(Harm.REDUCED_REDUNDANCY, _("The swarm would keep quorum"), text, related_nodes=remaining_managers)
     down = [
         member.name
         for member in state.members
@@ -110,16 +111,14 @@ def _quorum_effect(state: DockerState, scenario: FailureScenario) -> Effect:
         _("The swarm would lose quorum"),
         text,
         advice.format(nodes=summarize_names(down)),
-        related_nodes=others,
+        related_nodes=remaining_managers,
     )
 
 
 def _task_effects(state: DockerState, scenario: FailureScenario) -> Iterator[Effect]:
     """Report the services that stop or lose tasks, and how many tasks are rescheduled."""
-    failing_ids, offline_ids = (
-        {member.id for member in state.members if member.node in nodes}
-        for nodes in (scenario.nodes, scenario.offline_nodes)
-    )
+    failing_ids = {member.id for member in state.members if member.node in scenario.nodes}
+    offline_ids = {member.id for member in state.members if member.node in scenario.offline_nodes}
     affected = [service for service in state.services if any(task.node_id in failing_ids for task in service.running)]
     moves_by_service: dict[str, list[TaskMove]] = {service.name: [] for service in affected}
     # without quorum, no task can be started elsewhere
@@ -206,7 +205,7 @@ def _node_local_volumes(state: DockerState, spec: ServiceSpec) -> list[str]:
     eligible_nodes = {member.node for member in state.members if not ineligibility_reason(spec, member, state)}
     empty = []
     for text in spec["mount"]:
-        fields, options = split_options(text, "", "type", "source", "target")
+        fields, options = split_options(text, known=["type", "source", "target"])
         storage_options = [option for option in options if option.startswith(("volume-driver=", "volume-opt=type="))]
         name = fields.get("source", fields["target"])
         volumes = (volume for volume in state.objects if (volume.kind, volume.name) == ("volume", name))
@@ -214,9 +213,8 @@ def _node_local_volumes(state: DockerState, spec: ServiceSpec) -> list[str]:
         exists_everywhere = any(volume.scope == "global" for volume in shared) or eligible_nodes <= {
             volume.node for volume in shared
         }
-        if fields["type"] == "volume" and not (
-            any(map(_is_shared_storage_option, storage_options)) if storage_options else exists_everywhere
-        ):
+        is_shared = any(map(_is_shared_storage_option, storage_options)) if storage_options else exists_everywhere
+        if fields["type"] == "volume" and not is_shared:
             empty.append(name)
     return empty
 
@@ -230,7 +228,7 @@ def _file_servers(state: DockerState, service: SwarmService) -> list[SwarmNode]:
 
 def _is_shared_storage_option(option: str) -> bool:
     """Return whether the mount option selects a volume plugin or a network file system."""
-    name, _is, value = option.partition("=")
+    name, _equals, value = option.partition("=")
     return value != "local" if name == "volume-driver" else value.removeprefix("type=") in NETWORK_FILESYSTEMS
 
 
@@ -243,15 +241,17 @@ def critical_node_sets(state: DockerState, losses: int) -> Iterator[frozenset[st
     managers = [member.node for member in state.members if member.manager and is_reachable(member)]
     yield from quorum_breaking_sets(managers, spare_managers(state), losses)
     node_sets = (
-        {state.members_by_id[task.node_id].node for task in item.running if task.node_id in state.members_by_id}
-        for item in state.services
+        {state.members_by_id[task.node_id].node for task in service.running if task.node_id in state.members_by_id}
+        for service in state.services
     )
     for group in {frozenset(nodes) for nodes in node_sets}:
         if 0 < len(group) <= losses and any(
-            item.harm >= Harm.OUTAGE for item in _task_effects(state, FailureScenario(group))
+            effect.harm >= Harm.OUTAGE for effect in _task_effects(state, FailureScenario(group))
         ):
             yield group
     yield from (
-        frozenset({item.node}) for item in state.engines if not item.docker_missing and any(_auto_removed_volumes(item))
+        frozenset({engine.node})
+        for engine in state.engines
+        if not engine.docker_missing and any(_auto_removed_volumes(engine))
     )
     yield from (frozenset({member.node}) for service in state.services for member in _file_servers(state, service))

@@ -17,7 +17,9 @@ from nasclustergui.core.parallel import gather
 
 LogOrigin = tuple[str, str]  # the node and source of a line
 LogRequester = Callable[[Job, Mapping[str, object]], Iterator[bytes]]
-# stream numbers; 1 is stdout
+_FRAME_HEADER_BYTES = 8  # the stream number, three zeros and a 4-byte length
+# stream numbers
+_STDOUT = 1
 _STDERR = 2
 _DAEMON_STREAM = 3
 
@@ -71,7 +73,8 @@ class LogStream:
         self._resolve_origin = origin
         self._origin_by_details = {"": default_origin}
         self._newest_by_origin: dict[LogOrigin, float] = {}  # the newest timestamp by node and source
-        self._previous = 0.0, default_origin  # the time and origin of the previous line
+        self._last_time = 0.0
+        self._last_origin = default_origin
 
     def lines(self, job: Job, **options: object) -> Iterator[list[ContainerLogLine]]:
         """Yield batches of the lines that are newer than any seen before from the same task."""
@@ -95,22 +98,24 @@ class LogStream:
         if stream_number == _DAEMON_STREAM:
             missing = _("Lines from nodes that are not responding are missing.")
             return ContainerLogLine(
-                wall_time(), *self.default_origin, missing if "incomplete log stream" in line else line, True
+                wall_time(), *self.default_origin, missing if "incomplete log stream" in line else line, error=True
             )
         time, _blank, text = line.partition(" ")
         try:
-            self._previous = datetime.fromisoformat(time).timestamp(), self._previous[1]
+            self._last_time = datetime.fromisoformat(time).timestamp()
         except ValueError:  # some logging drivers store several lines as one message with a single timestamp
             return ContainerLogLine(
-                self._previous[0] or wall_time(), *self._previous[1], line, stream_number == _STDERR
+                self._last_time or wall_time(), *self._last_origin, line, error=stream_number == _STDERR
             )
         details = ""
         if self._resolve_origin is not None:
             details, _blank, text = text.partition(" ")
             if details not in self._origin_by_details:
                 self._origin_by_details[details] = self._resolve_origin(details)
-        self._previous = self._previous[0], self._origin_by_details[details]
-        return ContainerLogLine(self._previous[0], *self._origin_by_details[details], text, stream_number == _STDERR)
+        self._last_origin = self._origin_by_details[details]
+        return ContainerLogLine(
+            self._last_time, *self._origin_by_details[details], text, error=stream_number == _STDERR
+        )
 
     def tail(self, job: Job, count: int) -> list[ContainerLogLine]:
         """Return the last lines of each task. At least one is always read, to know where following should start."""
@@ -121,7 +126,7 @@ class LogStream:
         except ServiceDown as error:
             if not lines:
                 raise
-            lines.append(ContainerLogLine(wall_time(), *self.default_origin, str(error), True))
+            lines.append(ContainerLogLine(wall_time(), *self.default_origin, str(error), error=True))
         return lines if count else []
 
     def follow(self, job: Job, deliver: Callable[[Sequence[ContainerLogLine]], None]) -> None:
@@ -141,9 +146,12 @@ def _frames(data: bytes) -> Iterator[tuple[int, int, int]]:
     """Yield (stream, start, end) for each frame. A container with a terminal has a single, unframed stream."""
     offset = 0
     if data[1:4] not in (b"\0\0\0", b""):
-        yield 1, 0, data.rfind(b"\n") + 1
+        yield _STDOUT, 0, data.rfind(b"\n") + 1
         return
-    while (start := offset + 8) <= len(data) and (end := start + int.from_bytes(data[offset + 4 : start])) <= len(data):
+    while (start := offset + _FRAME_HEADER_BYTES) <= len(data):
+        end = start + int.from_bytes(data[offset + 4 : start])
+        if end > len(data):
+            return
         yield data[offset], start, end
         offset = end
 
@@ -165,7 +173,9 @@ def read_logs(
     errors = {name: answer for name, answer in results.items() if isinstance(answer, NasError)}
     if errors and len(errors) == len(logs):
         raise next(iter(errors.values()))
-    lines = [ContainerLogLine(0.0, *logs[name].default_origin, str(error), True) for name, error in errors.items()]
+    lines = [
+        ContainerLogLine(0.0, *logs[name].default_origin, str(error), error=True) for name, error in errors.items()
+    ]
     batch = (line for answer in results.values() if isinstance(answer, list) for line in answer)
     deliver([*lines, *sorted(batch, key=attrgetter("at"))])
     if query.follow:

@@ -11,7 +11,7 @@ from functools import partial
 from http import HTTPStatus
 from itertools import chain
 from operator import attrgetter
-from typing import Any, TypeVar, cast
+from typing import Any, NamedTuple, TypeVar, cast
 from urllib.parse import quote
 
 from nasclustergui.core.command import Command, Result, Secret
@@ -30,7 +30,6 @@ from nasclustergui.remote.node import run_checked, run_query
 from nasclustergui.session.driver_tables import DriverTables
 from nasclustergui.subsystem import Cluster, Manager
 from nasclustergui.subsystems.docker import parse, resource_usage
-from nasclustergui.subsystems.docker.adoption import spec_from_container
 from nasclustergui.subsystems.docker.bind_mounts import (
     BindMountReading,
     MountInfo,
@@ -39,7 +38,9 @@ from nasclustergui.subsystems.docker.bind_mounts import (
     mount_table_command,
     parse_mounts,
 )
+from nasclustergui.subsystems.docker.container_conversion import spec_from_container
 from nasclustergui.subsystems.docker.driver import command_error
+from nasclustergui.subsystems.docker.flags import split_assignment
 from nasclustergui.subsystems.docker.logs import ContainerLogLine, ContainerLogQuery, LogStream, read_logs
 from nasclustergui.subsystems.docker.model import (
     BindMount,
@@ -67,6 +68,11 @@ NO_LEADER = "does not have a leader"
 DRIVERS = DriverTables("nasclustergui.subsystems.docker", "driver", "verifiers", "compose.driver")
 
 
+class _CachedResponse(NamedTuple):
+    raw: bytes
+    parsed: Any
+
+
 class DockerManager(Manager[DockerState]):
     """Reads Docker's state and runs its plan steps. This is the application's `Manager`, not a Swarm manager.
 
@@ -81,7 +87,7 @@ class DockerManager(Manager[DockerState]):
         self._clients: dict[str, DockerNode] = {}
         self._snapshots: dict[str, EngineSnapshot] = {}
         self._no_docker_until: dict[str, float] = {}  # nodes without Docker → when to check again
-        self._response_cache: dict[tuple[str, str], tuple[bytes, Any]] = {}
+        self._response_cache: dict[tuple[str, str], _CachedResponse] = {}
         # when to sample again, and the last two samples
         self._usage_samples: dict[str, tuple[float, UsageSamples, UsageSamples]] = {}
         self._unlisted_network_names: dict[str, str] = {}  # ID → name of networks that are not listed
@@ -118,15 +124,16 @@ class DockerManager(Manager[DockerState]):
         errors = [answer for answer in results.values() if isinstance(answer, NasError)]
         for node, answer in results.items():
             before = self._snapshots.get(node, EngineSnapshot(DockerEngine(node)))
-            unknown = not before.engine.version and isinstance(answer, NodeError)
-            engine = replace(before.engine, error=str(answer), docker_missing=unknown)
+            never_seen = not before.engine.version and isinstance(answer, NodeError)
+            engine = replace(before.engine, error=str(answer), docker_missing=never_seen)
             unavailable = before._replace(engine=engine, nodes=(), leaderless=False)
             self._snapshots[node] = answer if isinstance(answer, EngineSnapshot) else unavailable
         snapshots = [self._snapshots[node] for node in results]
         if errors and len(errors) == len(results) and not all(snapshot.engine.docker_missing for snapshot in snapshots):
             raise errors[0]
         swarm = self._read_swarm(snapshots, job)
-        self._manager_seen_at = time.monotonic() if swarm else self._manager_seen_at
+        if swarm:
+            self._manager_seen_at = time.monotonic()
         self._state = parse.build_state(
             snapshots,
             swarm,
@@ -176,23 +183,26 @@ class DockerManager(Manager[DockerState]):
         known = self._auto_remove.get(node, {})
         auto_remove = {}
         deadline = time.monotonic() + INSPECT_BUDGET_SECONDS
-        for item in containers:
-            if item.id in known:
-                auto_remove[item.id] = known[item.id]
-            elif not item.service and item.state != "exited" and time.monotonic() < deadline:
+        for container in containers:
+            if container.id in known:
+                auto_remove[container.id] = known[container.id]
+            elif not container.service and container.state != "exited" and time.monotonic() < deadline:
                 try:
-                    details = self.inspect(node, "containers", item.id, job)
+                    details = self.inspect(node, "containers", container.id, job)
                 except (CommandFailed, ServiceDown):  # one stuck container; a step that stops it checks again
                     job.check()
                     details = None
-                auto_remove[item.id] = bool(details and details["HostConfig"].get("AutoRemove"))
+                auto_remove[container.id] = bool(details and details["HostConfig"].get("AutoRemove"))
         self._auto_remove[node] = auto_remove
-        return tuple(replace(item, auto_remove=True) if auto_remove.get(item.id) else item for item in containers)
+        return tuple(
+            replace(container, auto_remove=True) if auto_remove.get(container.id) else container
+            for container in containers
+        )
 
     def _with_bind_mounts(self, engine: DockerEngine, job: Job) -> DockerEngine:
         """Add the bind mounts. They are read again when the set of containers changes, or after a minute."""
-        containers = [item for item in engine.containers if data_binds(item)]
-        ids = frozenset(item.id for item in containers)
+        containers = [container for container in engine.containers if data_binds(container)]
+        ids = frozenset(container.id for container in containers)
         reading = self._bind_mounts.get(engine.node, BindMountReading())
         if not containers:
             return engine
@@ -255,7 +265,7 @@ class DockerManager(Manager[DockerState]):
     def _with_usage(self, node: str, containers: tuple[Container, ...], job: Job) -> tuple[Container, ...]:
         """Return the containers with their CPU and memory usage."""
         due, current, before = self._usage_samples.get(node, (0.0, {}, {}))
-        if time.monotonic() >= due and any(item.state == "running" for item in containers):
+        if time.monotonic() >= due and any(container.state == "running" for container in containers):
             try:
                 before = current
                 current = run_query(self._nodes[node], resource_usage.usage_query(), job)
@@ -268,10 +278,10 @@ class DockerManager(Manager[DockerState]):
         """Read the swarm from the manager with the best view of it. Return None if no manager responds."""
 
         def rank(snapshot: EngineSnapshot) -> tuple[bool, bool, bool, int]:
-            known = snapshot.swarm_id == self._state.swarm_id
+            is_same_swarm = snapshot.swarm_id == self._state.swarm_id
             is_current = snapshot.engine.node == self._state.queried_manager
             # after a forced new cluster, the old managers have the same swarm ID
-            return known, snapshot.quorum, is_current, len(snapshot.nodes)
+            return is_same_swarm, snapshot.quorum, is_current, len(snapshot.nodes)
 
         snapshot = max((snapshot for snapshot in snapshots if snapshot.nodes), key=rank, default=None)
         if snapshot is None:
@@ -279,40 +289,50 @@ class DockerManager(Manager[DockerState]):
         node = snapshot.engine.node
         try:
             kinds = "network", "secret", "config"
-            objects = [self._get_parsed(node, f"/{kind}s", job, partial(parse.parse_objects, kind)) for kind in kinds]
+            objects = {
+                kind: self._get_parsed(node, f"/{kind}s", job, partial(parse.parse_objects, kind)) for kind in kinds
+            }
             tasks = self._get_parsed(node, "/tasks", job, parse.parse_tasks)
-            services = self._get_parsed(node, "/services", job, partial(self._parse_services, node, objects[0], job))
+            services = self._get_parsed(
+                node, "/services", job, partial(self._parse_services, node, objects["network"], job)
+            )
         except (CommandFailed, ServiceDown, NodeError):
             job.check()
             return None
         known = {service.id: service.tasks for service in self._state.services}
         with_tasks = (
-            parse.with_tasks(item, reuse_unchanged(tasks.get(item.id, ()), known.get(item.id, ()))) for item in services
+            parse.with_tasks(service, reuse_unchanged(tasks.get(service.id, ()), known.get(service.id, ())))
+            for service in services
         )
-        return SwarmSnapshot(snapshot, tuple(with_tasks), tuple(chain(*objects)))
+        return SwarmSnapshot(snapshot, tuple(with_tasks), tuple(chain(*objects.values())))
 
     def _parse_services(
         self, node: str, networks: Sequence[DockerObject], job: Job, raw: Sequence[ApiObject]
     ) -> tuple[SwarmService, ...]:
         """Parse the services. The swarm's ID for the host network is in no list, so its name is looked up once."""
         names = {network.id: network.name for network in networks}
-        for id_ in {id_ for item in raw for id_ in parse.network_ids(item)} - {*names, *self._unlisted_network_names}:
-            self._unlisted_network_names[id_] = json.loads(self.docker(node).request(f"/networks/{id_}", job))["Name"]
+        for network_id in {network_id for item in raw for network_id in parse.network_ids(item)} - {
+            *names,
+            *self._unlisted_network_names,
+        }:
+            self._unlisted_network_names[network_id] = json.loads(
+                self.docker(node).request(f"/networks/{network_id}", job)
+            )["Name"]
         services = (parse.parse_service(item, self._unlisted_network_names | names) for item in raw)
         return tuple(sorted(services, key=attrgetter("name")))
 
     def _get_parsed(self, node: str, path: str, job: Job, parse: Callable[[Any], T]) -> T:
         """Return the parsed response for an API path, reusing the previous result if the response is unchanged."""
         raw = self.docker(node).request(path, job)
-        known = self._response_cache.get((node, path))
-        if known is None or known[0] != raw:
+        cached = self._response_cache.get((node, path))
+        if cached is None or cached.raw != raw:
             try:
-                known = raw, parse(json.loads(raw))
+                cached = _CachedResponse(raw, parse(json.loads(raw)))
             except (KeyError, TypeError, ValueError, AttributeError) as error:
                 text = _("{node}: Docker returned an unexpected response.").format(node=node)
                 raise UnexpectedOutput(text, details=f"GET {path}: {error!r}") from error
-            self._response_cache[node, path] = known
-        return cast(T, known[1])
+            self._response_cache[node, path] = cached
+        return cast(T, cached.parsed)
 
     def logs(self, query: ContainerLogQuery, on_lines: Callable[[Sequence[ContainerLogLine]], None], job: Job) -> None:
         """Deliver past log lines in batches to `on_lines`, then follow if requested. This call blocks.
@@ -329,9 +349,11 @@ class DockerManager(Manager[DockerState]):
 
     def _task_origin(self, job: Job, labels: str) -> tuple[str, str]:
         """Return the node and name ("web.2") of a task, given the labels in one of its log lines."""
-        task_labels = dict(part.partition("=")[::2] for part in labels.replace("com.docker.swarm.", "").split(","))
+        task_labels = dict(split_assignment(part) for part in labels.replace("com.docker.swarm.", "").split(","))
         member = self._state.members_by_id.get(task_labels["node.id"])
-        service = next((item.name for item in self._state.services if item.id == task_labels["service.id"]), "")
+        service = next(
+            (service.name for service in self._state.services if service.id == task_labels["service.id"]), ""
+        )
         node_name = member.name if member else ""
         try:
             slot = json.loads(
@@ -343,9 +365,10 @@ class DockerManager(Manager[DockerState]):
 
     def _manager_node(self, job: Job) -> str:
         """Return the manager node to query about the swarm."""
-        if not (node := (self._state if self._state.queried_manager else self.read(job)).queried_manager):
+        state = self._state if self._state.queried_manager else self.read(job)
+        if not state.queried_manager:
             raise ServiceDown(_("No Swarm manager is responding."))
-        return node
+        return state.queried_manager
 
     # ---- Plan steps
 
@@ -360,7 +383,7 @@ class DockerManager(Manager[DockerState]):
             return self._join(node, argv, job)
         if argv[1:3] == ("swarm", "unlock"):
             return self._unlock(node, command, job)
-        if argv[1:2] and (argv[1] in SWARM_COMMANDS or argv[1:3] == ("swarm", "join-token")):
+        if len(argv) > 1 and (argv[1] in SWARM_COMMANDS or argv[1:3] == ("swarm", "join-token")):
             node = self._responsive_manager(node, job)
         for _try in range(MAX_ATTEMPTS):
             result = self._nodes[node].run(command, job)
@@ -374,8 +397,10 @@ class DockerManager(Manager[DockerState]):
 
     def _responsive_manager(self, node: str, job: Job) -> str:
         """Return this node, or another manager if its Docker is not responding."""
-        managers = [item for item in self._state.engines if item.manager and item.id in self._state.members_by_id]
-        others = [item.node for item in managers if item.node != node]
+        managers = [
+            engine for engine in self._state.engines if engine.manager and engine.id in self._state.members_by_id
+        ]
+        others = [engine.node for engine in managers if engine.node != node]
         for other in (node, *others):
             try:
                 self.docker(other).request("/swarm", job, LEADER_TIMEOUT)

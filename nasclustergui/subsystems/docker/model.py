@@ -162,8 +162,12 @@ class ServiceSpec:
         An anonymous mount is named by its target.
         """
         keys = {"network": "name", "secret": "source", "config": "source"}
-        named = [(kind, split_options(text, key, key)[0][key]) for kind, key in keys.items() for text in self[kind]]
-        mounts = (split_options(text, "", "type", "source", "target")[0] for text in self["mount"])
+        named = [
+            (kind, split_options(text, known=[key], default_key=key).known[key])
+            for kind, key in keys.items()
+            for text in self[kind]
+        ]
+        mounts = (split_options(text, known=["type", "source", "target"]).known for text in self["mount"])
         return (*named, *((mount["type"], mount.get("source", mount["target"])) for mount in mounts))
 
     @cached_property
@@ -532,7 +536,7 @@ class DockerState:
         """Return the mount points of the volumes that Docker deletes with each task, including those declared by the
         image.
         """
-        mounts = [split_options(text, "", "type", "source", "target")[0] for text in service.spec["mount"]]
+        mounts = [split_options(text, known=["type", "source", "target"]).known for text in service.spec["mount"]]
         named = {mount["target"] for mount in mounts if "source" in mount}
         targets = {mount["target"] for mount in mounts if mount["type"] == "volume"}
         return sorted((targets | self._task_volumes.get(service.name, set())) - named)

@@ -27,6 +27,7 @@ from nasclustergui.subsystems.docker.object_settings import object_settings
 from nasclustergui.subsystems.docker.spec import spec_from_api
 
 ELECTION_TIMEOUT = 60.0  # time within which the managers elect a new leader, if they can
+_UNKNOWN_SWARM_ID = "?"  # nodes are in a swarm, but no manager has reported its ID
 SERVICE_LABEL = "com.docker.swarm.service.name"  # the label on a task's container
 ApiObject = Mapping[str, Any]
 _WILDCARD_ADDRESS = re.compile(r"^(0\.0\.0\.0|::)?:$")  # the address of a port that is published on all interfaces
@@ -135,7 +136,7 @@ def _parse_container(raw: ApiObject) -> Container:
         ports=tuple(f"{ip}{public}→{private}/{kind}" for private, public, kind, ip in sorted(ports)),
         service=dict(raw.get("Labels") or {}).get(SERVICE_LABEL, ""),
         anonymous_volumes=tuple(sorted(item["Destination"] for item in anonymous)),
-        binds=tuple(sorted((item["Source"], item["Destination"]) for item in binds)),
+        binds=tuple(sorted((bind["Source"], bind["Destination"]) for bind in binds)),
     )
 
 
@@ -209,7 +210,7 @@ def parse_service(raw: ApiObject, networks: Mapping[str, str]) -> SwarmService:
         spec_hash=_template_hash(get_path(raw, "Spec.TaskTemplate") or {}),
         job_iteration=get_path(raw, "JobStatus.JobIteration.Index") or 0,
         force_update=get_path(raw, "Spec.TaskTemplate.ForceUpdate") or 0,
-        platforms=tuple(f"{item.get('OS', '')}/{item.get('Architecture', '')}" for item in platforms),
+        platforms=tuple(f"{platform.get('OS', '')}/{platform.get('Architecture', '')}" for platform in platforms),
     )
 
 
@@ -311,7 +312,7 @@ def build_state(
     minute, or at once if a manager reports no leader and too few managers respond.
     """
     engines = reuse_unchanged((snapshot.engine for snapshot in snapshots), before.engines, "node")
-    volumes = tuple(parsed for snapshot in snapshots for parsed in snapshot.volumes)
+    volumes = tuple(docker_object for snapshot in snapshots for docker_object in snapshot.volumes)
     state = DockerState(engines, objects=reuse_unchanged(volumes, before.objects), read_at=wall_time())
     if swarm is not None:
         reachable, managers = swarm.reporting_manager.manager_counts
@@ -339,13 +340,15 @@ def build_state(
     )
     return replace(
         state,
-        swarm_id=before.swarm_id or "?",
+        swarm_id=before.swarm_id or _UNKNOWN_SWARM_ID,
         quorum=not quorum_lost and (before.quorum or not before.swarm_id),
         manager_count=managers,
         reachable_managers=reachable,
         members=reuse_unchanged(members, before.members),
         services=before.services,
-        objects=reuse_unchanged((*(parsed for parsed in before.objects if not parsed.node), *volumes), before.objects),
+        objects=reuse_unchanged(
+            (*(docker_object for docker_object in before.objects if not docker_object.node), *volumes), before.objects
+        ),
         swarm_read_at=before.swarm_read_at,
     )
 

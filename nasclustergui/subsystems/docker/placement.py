@@ -44,7 +44,9 @@ def ineligibility_reason_with_tasks(spec: ServiceSpec, member: SwarmNode, assign
     if member.availability != "active":
         drained = member.availability == "drain"
         return (_("{node} is drained.") if drained else _("{node} does not accept new tasks.")).format(node=name)
-    if violated := next((item for item in spec["constraint"] if not satisfies_constraint(item, member)), ""):
+    if violated := next(
+        (constraint for constraint in spec["constraint"] if not satisfies_constraint(constraint, member)), ""
+    ):
         return _("{node} does not satisfy “{constraint}”.").format(constraint=violated, node=name)
     for resource in spec["generic-resource"]:
         kind = resource.partition("=")[0]
@@ -55,21 +57,21 @@ def ineligibility_reason_with_tasks(spec: ServiceSpec, member: SwarmNode, assign
     reserved = spec.reserved_resources
     max_per_node = int(spec.value("replicas-max-per-node"))
     neighbours = [*assigned]
-    if max_per_node and sum(item.name == spec.name for item in neighbours) >= max_per_node:
+    if max_per_node and sum(neighbour.name == spec.name for neighbour in neighbours) >= max_per_node:
         return _("{node} already runs the maximum number of tasks of {service}.").format(node=name, service=spec.name)
-    cpus = member.cpus - sum(item.reserved_resources.cpus for item in neighbours)
-    memory = member.memory - sum(item.reserved_resources.memory for item in neighbours)
-    if reserved.cpus > cpus + 1e-9:
+    free_cpus = member.cpus - sum(neighbour.reserved_resources.cpus for neighbour in neighbours)
+    free_memory = member.memory - sum(neighbour.reserved_resources.memory for neighbour in neighbours)
+    if reserved.cpus > free_cpus + 1e-9:
         text = _("{node} has {free} CPUs free, but {required} are needed.")
-        return text.format(node=name, free=decimal(max(cpus, 0), 2), required=decimal(reserved.cpus, 2))
-    if reserved.memory > memory:
+        return text.format(node=name, free=decimal(max(free_cpus, 0), 2), required=decimal(reserved.cpus, 2))
+    if reserved.memory > free_memory:
         text = _("{node} has {free} of memory free, but {required} is needed.")
-        return text.format(node=name, free=size(max(memory, 0)), required=size(reserved.memory))
-    for item in neighbours:
-        for used_port in item.host_ports:
-            if used_port in spec.host_ports:
+        return text.format(node=name, free=size(max(free_memory, 0)), required=size(reserved.memory))
+    for neighbour in neighbours:
+        for port, protocol in neighbour.host_ports:
+            if (port, protocol) in spec.host_ports:
                 text = _("Port {port} on {node} is in use by {service}.")
-                return text.format(port=used_port[0], node=name, service=item.name)
+                return text.format(port=port, node=name, service=neighbour.name)
     return ""
 
 
@@ -88,10 +90,10 @@ def satisfies_constraint(constraint: str, member: SwarmNode) -> bool:
 
     Only label names are case-sensitive. An unknown key never matches, whatever the operator.
     """
-    equal = "==" in constraint
-    key, _operator, value = map(str.strip, constraint.partition("==" if equal else "!="))
+    must_equal = "==" in constraint
+    key, _operator, value = map(str.strip, constraint.partition("==" if must_equal else "!="))
     system, _slash, architecture = member.platform.partition("/")
-    known = {
+    attributes = {
         "node.id": member.id,
         "node.hostname": member.hostname,
         "node.role": "manager" if member.manager else "worker",
@@ -100,13 +102,13 @@ def satisfies_constraint(constraint: str, member: SwarmNode) -> bool:
     }
     if key.lower() == "node.ip":
         try:
-            return (ip_address(member.address) in ip_network(value)) is equal
+            return (ip_address(member.address) in ip_network(value)) is must_equal
         except ValueError:
             return False
     for prefix, labels in (("node.labels.", member.labels), ("engine.labels.", member.engine_labels)):
         if key.lower().startswith(prefix):
-            known[key.lower()] = dict(labels).get(key[len(prefix) :], "")
-    return key.lower() in known and (known[key.lower()].lower() == value.lower()) is equal
+            attributes[key.lower()] = dict(labels).get(key[len(prefix) :], "")
+    return key.lower() in attributes and (attributes[key.lower()].lower() == value.lower()) is must_equal
 
 
 def runs_on_platform(service: SwarmService, member: SwarmNode) -> bool:
@@ -169,7 +171,7 @@ def _service_moves(
         return
     refusals = [refusal for task in leaving if (refusal := why_not_restarted(service, task, now))]
     if refusals:
-        yield TaskMove(service.name, len(refusals), (), refusals[0])
+        yield TaskMove(service.name, len(refusals), target_nodes=(), reason=refusals[0])
     to_place = len(leaving) - len(refusals)
     no_image = _("The image does not exist for the platform of {node}.")
     wrong_platform = {
@@ -184,7 +186,7 @@ def _service_moves(
         eligible = [member for member in remaining if not reasons[member.id]]
         if not eligible:
             reason = summarize_reasons([*reasons.values()]) or _("There is no other node.")
-            yield TaskMove(service.name, to_place - placed_count, (), reason)
+            yield TaskMove(service.name, to_place - placed_count, target_nodes=(), reason=reason)
             break
         best = min(eligible, key=lambda member: (tasks_by_node[member.id].count(spec), len(tasks_by_node[member.id])))
         tasks_by_node[best.id].append(spec)

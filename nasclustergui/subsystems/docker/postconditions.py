@@ -38,7 +38,7 @@ def comparable_values(spec: ServiceSpec, flag: str) -> list[str]:
     if flag == "image":
         return [value.partition("@")[0] for value in values]
     if flag == "mount":
-        mounts = (split_options(value, "", "type", "source", "target", "readonly")[0] for value in values)
+        mounts = (split_options(value, known=["type", "source", "target", "readonly"]).known for value in values)
         return sorted(json.dumps(mount, sort_keys=True) for mount in mounts)
     return sorted(values)
 

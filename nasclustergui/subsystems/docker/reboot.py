@@ -125,7 +125,7 @@ def pending_recovery(
     if engine.local_node_state == "locked":
         yield _("the swarm's unlock key")
         return
-    states = {item.name: item.state for item in engine.standalone_containers}
+    states = {container.name: container.state for container in engine.standalone_containers}
     for container in engine_before.standalone_containers if engine_before else ():
         if container.state != "running" or states.get(container.name, "running") == "running":  # or it was removed
             continue
@@ -162,7 +162,7 @@ def _expected_tasks(before: DockerState | None, state: DockerState, service: Swa
     waiting = sum(task.desired_state == "running" and not task.node_id for task in service.tasks) if drained else 0
     desired = service.desired_tasks - waiting
     if service.spec.is_global:
-        desired = sum(not ineligibility_reason(service.spec, item, state) for item in state.members)
+        desired = sum(not ineligibility_reason(service.spec, member, state) for member in state.members)
     if before is None:
         return desired if any(task.node_id == member.id for task in service.tasks) else 0
     earlier = before.services_by_name.get(service.name)

@@ -175,7 +175,7 @@ def _bind_mounts(service: SwarmService) -> dict[str, bool]:
     """Map each bind mount source to whether it is mounted read-only."""
     read_only_by_source: dict[str, bool] = {}
     for text in service.spec["mount"]:
-        mount = split_options(text, "", "type", "source", "readonly")[0]
+        mount = split_options(text, known=["type", "source", "readonly"]).known
         if mount["type"] == "bind":
             read_only_by_source[mount["source"]] = "readonly" in mount and read_only_by_source.get(
                 mount["source"], True

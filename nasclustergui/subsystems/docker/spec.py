@@ -21,6 +21,7 @@ from nasclustergui.subsystems.docker.flags import (
     extract_settings,
     get_path,
     short_syntax,
+    split_assignment,
     split_options,
 )
 from nasclustergui.subsystems.docker.model import STACK_LABEL, ServiceSpec
@@ -57,10 +58,11 @@ def _flag_arguments(flag: str, values: Iterable[str]) -> Iterator[str]:
     for value in values:
         if (flag, value) == ("health-cmd", NO_HEALTHCHECK):
             yield "--no-healthcheck"
-        else:  # a boolean flag takes no separate argument
-            yield from (
-                (f"--{flag}={value}",) if value in ("true", "false") else (f"--{flag}", protect_secret(value, flag))
-            )
+        elif value in ("true", "false"):  # a boolean flag takes no separate argument
+            yield f"--{flag}={value}"
+        else:
+            yield f"--{flag}"
+            yield protect_secret(value, flag)
 
 
 def update_arguments(old: ServiceSpec, new: ServiceSpec) -> tuple[str, ...]:
@@ -71,7 +73,7 @@ def update_arguments(old: ServiceSpec, new: ServiceSpec) -> tuple[str, ...]:
     arguments: list[str] = []
     # "--no-healthcheck" excludes all other health flags
     has_no_healthcheck = new.value("health-cmd") == NO_HEALTHCHECK
-    immutable = ("name", "mode", "replicas", "max-concurrent") if new.mode.endswith("job") else ("name", "mode")
+    immutable = ("name", "mode", "replicas", "max-concurrent") if new.is_job else ("name", "mode")
     for flag in {**old.by_flag, **new.by_flag}:
         before = old[flag]
         after = new[flag]
@@ -125,7 +127,7 @@ def _removal_key(flag: str, value: str) -> str:
         return value.partition("=")[0]
     if key == flags.REMOVE_BY_TARGET_PORT:
         return ",".join(item for item in value.split(",") if "published=" not in item).rpartition(":")[2]
-    fields, _others = split_options(value, key, key)
+    fields, _others = split_options(value, known=[key], default_key=key)
     return fields[key]
 
 
@@ -140,15 +142,10 @@ def differences(old: ServiceSpec, new: ServiceSpec) -> tuple[SettingChange, ...]
         new_values = new[flag]
         common = {*old_values} & {*new_values}
         only_reordered = {*old_values} == {*new_values} and old_values != new_values
-        both = (
-            (old_values, new_values)
-            if only_reordered
-            else (
-                [value for value in old_values if value not in common],
-                [value for value in new_values if value not in common],
-            )
-        )
-        for lines, values in zip(by_title.setdefault(title, ([], [])), both, strict=True):
+        if not only_reordered:
+            old_values = tuple(value for value in old_values if value not in common)
+            new_values = tuple(value for value in new_values if value not in common)
+        for lines, values in zip(by_title.setdefault(title, ([], [])), (old_values, new_values), strict=True):
             lines += [
                 f"{subtitle} {masked_value(short_syntax(value), flag)}".strip()
                 for value in values
@@ -171,12 +168,11 @@ def spec_from_api(raw: Mapping[str, Any], networks: Mapping[str, str]) -> Servic
     (mode, mode_options), *_others = (raw.get("Mode") or {"Replicated": {}}).items()
     attached = task.get("Networks") or raw.get("Networks") or ()
     replicas = mode_options.get("TotalCompletions", mode_options.get("Replicas", 1))
+    max_concurrent = mode_options.get("MaxConcurrent", replicas)
     settings |= {
         "mode": [mode.replace("Job", "-job").lower()],
         "replicas": [str(replicas)],
-        "max-concurrent": [str(max_concurrent)]
-        if (max_concurrent := mode_options.get("MaxConcurrent", replicas)) != replicas
-        else [],
+        "max-concurrent": [str(max_concurrent)] if max_concurrent != replicas else [],
         "network": [
             flags.format_network(
                 networks.get(attachment["Target"], attachment["Target"]),
@@ -234,7 +230,7 @@ def spec_from_input(fields: Mapping[str, str | Sequence[str]], base: ServiceSpec
         )
         settings[flag] = parse_setting(flag, typed, dict(unchanged))
     if "option" in settings:
-        options = [option.partition("=")[::2] for option in settings.pop("option")]
+        options = [split_assignment(option) for option in settings.pop("option")]
         settings = {flag: values for flag, values in settings.items() if flag in FORM_FLAGS}
         settings |= {flag: [value for name, value in options if name == flag] for flag, _value in options}
     spec = ServiceSpec.from_settings(settings, base.digest)
@@ -260,7 +256,7 @@ def parse_setting(flag: str, typed: str | Sequence[str], unchanged: Mapping[str,
 
 
 def parse_labels(typed: Sequence[str]) -> dict[str, str]:
-    return dict(label.partition("=")[::2] for label in parse_setting("label", typed))
+    return dict(split_assignment(label) for label in parse_setting("label", typed))
 
 
 def _parse_line(flag: str, text: str, line: int) -> Sequence[str]:

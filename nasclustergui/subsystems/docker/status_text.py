@@ -38,21 +38,26 @@ def print_status(state: DockerState | None, error: NasError | None) -> None:
 def list_rows(state: DockerState, kind: str) -> list[JsonRow]:
     """Return all objects of a kind, as the command line names it."""
     if kind == "service":
-        return [_service_row(item) for item in state.services]
+        return [_service_row(service) for service in state.services]
     if kind == "node":
-        return [_member_row(state, item) for item in state.members]
+        return [_member_row(state, member) for member in state.members]
     if kind == "stack":
         degraded_by_stack = {
-            name: [item.name for item in services if lacks_tasks(item)] for name, services in state.stacks.items()
+            name: [service.name for service in services if lacks_tasks(service)]
+            for name, services in state.stacks.items()
         }
         return [
             {"name": name, "services": len(state.stacks[name]), "lacking": degraded}
             for name, degraded in degraded_by_stack.items()
         ]
     if kind == "container":
-        pairs = ((engine.node, item) for engine in state.engines for item in engine.containers)
+        pairs = ((engine.node, container) for engine in state.engines for container in engine.containers)
         return [_container_row(node, container) for node, container in pairs]
-    objects = ((item, f"{item.node}/{item.name}".lstrip("/")) for item in state.objects if item.kind == kind)
+    objects = (
+        (docker_object, f"{docker_object.node}/{docker_object.name}".lstrip("/"))
+        for docker_object in state.objects
+        if docker_object.kind == kind
+    )
     return [{"name": name} | pick_fields(item, "driver scope stack") for item, name in objects if not item.internal]
 
 
@@ -135,7 +140,7 @@ def _cell(name: str, value: Any) -> str:
     if value is None:
         return DASH
     if name == "error":
-        text = explain_error(value)[0]
+        text = explain_error(value).text
     elif name == "since":
         text = short_time(value)
     elif isinstance(value, list | tuple):

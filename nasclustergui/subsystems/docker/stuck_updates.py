@@ -25,7 +25,7 @@ def stuck_update_problems(service: SwarmService) -> Iterator[Problem]:
             key=f"docker/service/{service.name}",
             severity=Severity.WARN,
             title=_("The update of service {service} is stuck").format(service=service.name),
-            text=join_sentences(explain_error(waiting[0].error)[0], _("The old tasks keep running.")),
+            text=join_sentences(explain_error(waiting[0].error).text, _("The old tasks keep running.")),
             todo=(start_first_advice(),),
             action=Action("docker.service", service.name, _("Show service")),
             subject=service.name,

@@ -50,11 +50,11 @@ class DockerSubsystem(Subsystem[DockerState, "DockerManager"]):
 
     def settings(self, state: DockerState) -> Mapping[str, str]:
         """Return the non-default settings of the services and the availability of the nodes."""
-        settings = {f"{item.name}: {_('availability')}": item.availability for item in state.members}
-        for item in state.services:
+        settings = {f"{member.name}: {_('availability')}": member.availability for member in state.members}
+        for service in state.services:
             settings |= {
-                f"{item.name}: {change.setting}": change.new
-                for change in differences(ServiceSpec(), item.spec.without_settings("name"))
+                f"{service.name}: {change.setting}": change.new
+                for change in differences(ServiceSpec(), service.spec.without_settings("name"))
             }
         return settings
 
@@ -63,12 +63,14 @@ class DockerSubsystem(Subsystem[DockerState, "DockerManager"]):
         engine = state.engine(node.name) if state is not None and node.name in unreachable else None
         if state is None or engine is None:
             return ""
-        standalone = summarize_names(item.name for item in engine.standalone_containers if item.state == "running")
+        standalone = summarize_names(
+            container.name for container in engine.standalone_containers if container.state == "running"
+        )
         text = _("Standalone containers on this node: {names}.").format(names=standalone) if standalone else ""
         if (member := state.member_on(node.name)) is None or not state.quorum:
             return text
         lost_managers = sum(
-            item.manager and health.is_reachable(item) and item.node in unreachable for item in state.members
+            member.manager and health.is_reachable(member) and member.node in unreachable for member in state.members
         )
         loses_quorum = member.manager and health.spare_managers(state, lost_managers) < 0
         return join_sentences(
@@ -128,21 +130,24 @@ class DockerSubsystem(Subsystem[DockerState, "DockerManager"]):
 
     def online_nodes(self, state: DockerState) -> frozenset[str]:
         return frozenset(
-            item.node for item in state.members if state.queried_manager and item.node and health.is_reachable(item)
+            member.node
+            for member in state.members
+            if state.queried_manager and member.node and health.is_reachable(member)
         )
 
     def charts(self) -> Mapping[str, tuple[Chart, ...]]:
         def tasks(state: DockerState) -> dict[str, float]:
-            return {item.name: len(item.running) if state.queried_manager else nan for item in state.services}
+            return {service.name: len(service.running) if state.queried_manager else nan for service in state.services}
 
         def containers(state: DockerState) -> dict[str, float]:
             running = {
-                item.node: sum(container.state == "running" for container in item.containers) for item in state.engines
+                engine.node: sum(container.state == "running" for container in engine.containers)
+                for engine in state.engines
             }
             return {
-                item.node: nan if item.error else running[item.node]
-                for item in state.engines
-                if not item.docker_missing
+                engine.node: nan if engine.error else running[engine.node]
+                for engine in state.engines
+                if not engine.docker_missing
             }
 
         charts = (
@@ -162,7 +167,7 @@ class DockerSubsystem(Subsystem[DockerState, "DockerManager"]):
     def overview_tiles(self, state: DockerState | None, error: NasError | None) -> tuple[OverviewTile, ...]:
         if state is None or not state.services:
             return ()
-        healthy = sum(not health.lacks_tasks(item) for item in state.services)
+        healthy = sum(not health.lacks_tasks(service) for service in state.services)
         total = len(state.services)
         tile = OverviewTile("container", _("Services"), str(healthy), _("of {total} healthy").format(total=total))
         if error is not None or not state.queried_manager:
@@ -189,19 +194,23 @@ def _usage_by_container(state: DockerState, metric: str, unit: int = 1) -> dict[
     """Return a usage value per container. A task keeps its series name when it restarts, even on another node."""
     usage: dict[str, float] = {}
     for engine in state.engines:
-        for item in engine.containers:
-            if getattr(item, metric) is None or item.state != "running":
+        for container in engine.containers:
+            if getattr(container, metric) is None or container.state != "running":
                 continue
-            service = item.service
-            number = item.name.removeprefix(f"{item.service}.").partition(".")[0]
-            name = f"{service}.{number}" if service and number.isdigit() else f"{service or item.name} ({engine.node})"
-            usage[name] = nan if engine.error else getattr(item, metric) / unit
+            service = container.service
+            number = container.name.removeprefix(f"{container.service}.").partition(".")[0]
+            name = (
+                f"{service}.{number}"
+                if service and number.isdigit()
+                else f"{service or container.name} ({engine.node})"
+            )
+            usage[name] = nan if engine.error else getattr(container, metric) / unit
     return usage
 
 
 def _node_component(state: DockerState, engine: DockerEngine, member: SwarmNode | None) -> NodeComponent:
     """Return the node's Docker row: its role in the swarm and its number of running containers."""
-    running = [item for item in engine.containers if item.state == "running"]
+    running = [container for container in engine.containers if container.state == "running"]
     container_count = ngettext("{n} container", "{n} containers", len(running)).format(n=count(len(running)))
     component = NodeComponent(
         engine.node, name="Docker", icon="container", key="docker", row=("ok", _("Running"), container_count)
@@ -211,7 +220,7 @@ def _node_component(state: DockerState, engine: DockerEngine, member: SwarmNode 
         availability_text = {"drain": _("Drained"), "pause": _("Paused")}.get(member.availability)
         tone, text = ("drain", availability_text) if availability_text else ("ok", role)
         removal_blocker = _("{node} is in the swarm: remove it from the swarm first.").format(node=engine.node)
-        is_only_host = any({task.node_id for task in item.running} == {member.id} for item in state.services)
+        is_only_host = any({task.node_id for task in service.running} == {member.id} for service in state.services)
         component = component._replace(
             row=(tone, text, container_count), removal_blocker=removal_blocker, vital=member.manager or is_only_host
         )

@@ -76,7 +76,7 @@ def _service_tasks(manager: DockerManager, condition: Postcondition, job: Job) -
     if len(tasks) >= service.desired_tasks:
         return ""
     progress = _("{running} of {desired} tasks running").format(running=len(tasks), desired=service.desired_tasks)
-    return join_sentences(progress, explain_error(task_failure_reason(service))[0])
+    return join_sentences(progress, explain_error(task_failure_reason(service)).text)
 
 
 def _tasks_replaced(manager: DockerManager, condition: Postcondition, job: Job) -> str:
@@ -164,7 +164,10 @@ def _has_resource(manager: DockerManager, condition: Postcondition, job: Job) ->
         _usable_engine(state, node)
     else:
         state = _read_swarm(manager, job)
-    return any((item.kind, item.name, item.node) == (kind, name, node) for item in state.objects)
+    return any(
+        (docker_object.kind, docker_object.name, docker_object.node) == (kind, name, node)
+        for docker_object in state.objects
+    )
 
 
 def _resource_exists(manager: DockerManager, condition: Postcondition, job: Job) -> str:
@@ -218,11 +221,9 @@ def _members_removed(manager: DockerManager, condition: Postcondition, job: Job)
 
 def _left_swarm(manager: DockerManager, condition: Postcondition, job: Job) -> str:
     engine = _usable_engine(manager.read(job), condition.args["node"])
-    return (
-        ""
-        if engine.local_node_state == "inactive"
-        else _("Docker reports “{value}”.").format(value=engine.local_node_state)
-    )
+    if engine.local_node_state == "inactive":
+        return ""
+    return _("Docker reports “{value}”.").format(value=engine.local_node_state)
 
 
 def _join_token_digest(manager: DockerManager, role: str, job: Job) -> str:
@@ -238,11 +239,9 @@ def _join_token_rotated(manager: DockerManager, condition: Postcondition, job: J
 def _manager_unlocked(manager: DockerManager, condition: Postcondition, job: Job) -> str:
     """Verify the unlock. A manager stays "pending" until enough managers for quorum are unlocked."""
     engine = _usable_engine(manager.read(job), condition.args["node"])
-    return (
-        ""
-        if engine.local_node_state in ("active", "pending")
-        else _("Docker reports “{value}”.").format(value=engine.local_node_state)
-    )
+    if engine.local_node_state in ("active", "pending"):
+        return ""
+    return _("Docker reports “{value}”.").format(value=engine.local_node_state)
 
 
 def _autolock_disabled(manager: DockerManager, _condition: Postcondition, job: Job) -> str:

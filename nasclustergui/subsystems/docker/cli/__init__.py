@@ -227,5 +227,5 @@ def _add_spec_options(parser: argparse.ArgumentParser) -> None:
             continue
         action, text = ("append", repeated_help) if flag.is_repeatable else ("store", single_help)
         text = text.format(example=flag.example).replace("%", "%%")
-        # The "=" in `dest` keeps these apart from the command's other options.
+        # The prefix in `dest` keeps these apart from the command's other options.
         group.add_argument(f"--{name}", action=action, dest=f"service_flag_{name}", metavar="VALUE", help=text)

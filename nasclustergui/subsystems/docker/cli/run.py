@@ -11,7 +11,7 @@ from typing import Any
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_query
 from nasclustergui.console.plan_command import run_plan_command
-from nasclustergui.console.table import pick_fields, print_result, print_table
+from nasclustergui.console.table import print_result, print_table
 from nasclustergui.console.terminal import print_line, print_note
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, ServiceDown
 from nasclustergui.core.i18n import _
@@ -26,28 +26,6 @@ from nasclustergui.subsystems.docker.model import Availability, DockerState
 from nasclustergui.subsystems.docker.plans import images, objects, require_member, require_service, services, swarm
 from nasclustergui.subsystems.docker.spec import masked_form_values, parse_labels, spec_from_input
 from nasclustergui.subsystems.docker.subsystem import DOCKER
-
-PLANS: dict[str, tuple[Any, ...]] = {  # command → (plan function, names of the options to pass, further arguments)
-    "service scale": (services.plan_scale, "service replicas"),
-    "service rollback": (services.plan_rollback, "service"),
-    "service restart": (services.plan_restart, "service"),
-    "service pull": (images.plan_pull, "service"),
-    "service rebalance": (services.plan_rebalance, "services"),
-    "service remove": (services.plan_remove, "service"),
-    "node promote": (swarm.plan_role, "node", True),
-    "node demote": (swarm.plan_role, "node", False),
-    "node drain": (swarm.plan_availability, "node", Availability.DRAIN),
-    "node pause": (swarm.plan_availability, "node", Availability.PAUSE),
-    "node activate": (swarm.plan_availability, "node", Availability.ACTIVE),
-    "swarm init": (swarm.plan_init, "node address"),
-    "swarm join": (swarm.plan_join, "nodes manager"),
-    "swarm leave": (swarm.plan_leave, "node"),
-    "swarm rotate-tokens": (swarm.plan_rotate_tokens, ""),
-    "swarm force-new-cluster": (swarm.plan_force_new_cluster, "node"),
-    "container": (objects.plan_container, "object_node object_name action"),
-    "create": (objects.plan_create_object, "kind object_name content"),
-    "remove": (objects.plan_remove_object, "kind object_name object_node"),
-}
 
 
 def read_state(session: Session) -> DockerState:
@@ -128,21 +106,68 @@ def _one_line(text: str) -> str:
 
 
 def change(session: Session, options: Namespace) -> Exit:
-    """Run the plan that `PLANS` lists for the whole command, or else for its group or its action."""
-    kind = options.kind
-    action = options.action
-    planner, names, *extra_args = PLANS.get(f"{kind} {action}") or PLANS.get(kind) or PLANS[action]
-    options.object_name = getattr(options, "name", "")
-    options.object_node = ""
-    if kind in ("container", "volume"):
-        options.object_node, options.object_name = split_node_and_name(session, options.name)
-    if action == "init":
-        node = session.profile.node(options.node)
-        options.address = options.address or (node.host if node else "")
-    options.content = _read_content(options.file) if "file" in options else b""
-    return _run_planner(
-        session, options, planner, read_state(session), *pick_fields(options, names).values(), *extra_args
-    )
+    """Run a command that needs nothing but its arguments and the current state."""
+    planners = {"service": _service_plan, "node": _node_plan, "swarm": _swarm_plan}
+    return run_plan_command(session, planners.get(options.kind, _object_plan)(session, options), options)
+
+
+def _service_plan(session: Session, options: Namespace) -> Plan:
+    state = read_state(session)
+    cluster = session.profile.name
+    if options.action == "scale":
+        return services.plan_scale(state, options.service, options.replicas, cluster)
+    if options.action == "rebalance":
+        return services.plan_rebalance(state, options.services, cluster)
+    planners = {
+        "rollback": services.plan_rollback,
+        "restart": services.plan_restart,
+        "pull": images.plan_pull,
+        "remove": services.plan_remove,
+    }
+    return planners[options.action](state, options.service, cluster)
+
+
+def _node_plan(session: Session, options: Namespace) -> Plan:
+    state = read_state(session)
+    cluster = session.profile.name
+    if options.action in ("promote", "demote"):
+        return swarm.plan_role(state, options.node, manager=options.action == "promote", cluster=cluster)
+    availabilities = {"drain": Availability.DRAIN, "pause": Availability.PAUSE, "activate": Availability.ACTIVE}
+    return swarm.plan_availability(state, options.node, availabilities[options.action], cluster)
+
+
+def _swarm_plan(session: Session, options: Namespace) -> Plan:
+    state = read_state(session)
+    cluster = session.profile.name
+    match options.action:
+        case "init":
+            node = session.profile.node(options.node)
+            default_address = node.host if node else ""
+            return swarm.plan_init(state, options.node, options.address or default_address, cluster)
+        case "join":
+            return swarm.plan_join(state, options.nodes, as_manager=options.manager, cluster=cluster)
+        case "leave":
+            return swarm.plan_leave(state, options.node, cluster)
+        case "rotate-tokens":
+            return swarm.plan_rotate_tokens(state, cluster)
+        case "force-new-cluster":
+            return swarm.plan_force_new_cluster(state, options.node, cluster)
+    raise ValueError(options.action)
+
+
+def _object_plan(session: Session, options: Namespace) -> Plan:
+    """Plan a command on a container, network, secret, config or volume."""
+    cluster = session.profile.name
+    node = ""
+    name = options.name
+    if options.kind in ("container", "volume"):
+        node, name = split_node_and_name(session, options.name)
+    if options.kind == "container":
+        return objects.plan_container(read_state(session), node, name, options.action, cluster)
+    if options.action == "create":
+        content = _read_content(options.file) if "file" in options else b""
+        return objects.plan_create_object(read_state(session), options.kind, name, content, cluster)
+    return objects.plan_remove_object(read_state(session), options.kind, name, node, cluster)
 
 
 def _run_planner(session: Session, options: Namespace, planner: Callable[..., Plan], *args: object) -> Exit:

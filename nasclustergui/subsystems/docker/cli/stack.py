@@ -27,6 +27,7 @@ from nasclustergui.subsystems.docker.compose.source import (
     remembered_source,
 )
 from nasclustergui.subsystems.docker.compose.versions import manager_version
+from nasclustergui.subsystems.docker.flags import split_assignment
 from nasclustergui.subsystems.docker.model import DockerState
 
 
@@ -109,7 +110,10 @@ def diff(session: Session, options: Namespace) -> Exit:
     data = [
         {
             **change._asdict(),
-            "differences": [{"setting": item.setting, "was": item.old, "now": item.new} for item in change.differences],
+            "differences": [
+                {"setting": difference.setting, "was": difference.old, "now": difference.new}
+                for difference in change.differences
+            ],
         }
         for change in changes
     ]
@@ -123,7 +127,7 @@ def diff(session: Session, options: Namespace) -> Exit:
 
 
 def _given_variables(options: Namespace) -> dict[str, str]:
-    return dict(text.partition("=")[::2] for text in options.variables)
+    return dict(split_assignment(text) for text in options.variables)
 
 
 def _read_stack(state: DockerState, name: str, files: Sequence[str], variables: Mapping[str, str]) -> ComposeStack:

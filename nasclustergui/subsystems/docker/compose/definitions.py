@@ -143,7 +143,9 @@ def _compare_settings(docker_object: DockerObject, entry: Mapping[str, Any]) -> 
 
 def _display_value(value: str | None) -> str:
     """Format a value for display. An option such as "encrypted" takes effect even if its value is empty."""
-    return DASH if value is None else value or '""'
+    if value is None:
+        return DASH
+    return value or '""'
 
 
 def _desired_settings(kind: str, entry: Mapping[str, Any]) -> dict[str, str]:
@@ -164,7 +166,8 @@ def _desired_settings(kind: str, entry: Mapping[str, Any]) -> dict[str, str]:
         for name, value in object_settings(kind, as_created)
         if value or name.startswith(DRIVER_OPTION_PREFIX)
     }
-    if ":" not in desired.get("driver", ":") and "/" in desired["driver"]:
+    driver = desired.get("driver", "")
+    if "/" in driver and ":" not in driver:
         del desired["driver"]  # Docker may append a tag to a plugin's name
     return desired
 

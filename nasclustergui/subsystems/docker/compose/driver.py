@@ -70,13 +70,18 @@ def verify_deployed(manager: SwarmReader, condition: Postcondition, job: Job) ->
         elif change.kind == "changed":
             observed.append(_describe(change.service, change.differences))
     definitions = compare_definitions(state, file)
-    observed += [_describe(item.name, item.differences) for item in definitions if item.differences]
+    observed += [
+        _describe(definition.name, definition.differences) for definition in definitions if definition.differences
+    ]
     return join_sentences(*observed)
 
 
 def _describe(name: str, differences: Iterable[SettingChange]) -> str:
     text = _("{setting} is “{actual}” instead of “{expected}”")
-    listed = "; ".join(text.format(setting=item.setting, actual=item.old, expected=item.new) for item in differences)
+    listed = "; ".join(
+        text.format(setting=difference.setting, actual=difference.old, expected=difference.new)
+        for difference in differences
+    )
     return f"{name}: {listed}."
 
 

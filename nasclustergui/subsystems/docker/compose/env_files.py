@@ -15,7 +15,9 @@ from nasclustergui.subsystems.docker.compose.limits import ExpansionBudget
 
 _SPACE = " \t\v\f\r\x85\xa0"
 _BLANKS_AND_COMMENTS = re.compile(r"\s*+(?:#[^\n]*+\s*+)*+")
-_NAME_PATTERN = re.compile(rf"(?:export[ \t]++(?=\w))?([\w.\[\]-]++)[{_SPACE}]*+(?:([=:])[{_SPACE}]*+|(?=\n)|\Z)")
+_NAME_PATTERN = re.compile(
+    rf"(?:export[ \t]++(?=\w))?(?P<name>[\w.\[\]-]++)[{_SPACE}]*+(?:(?P<separator>[=:])[{_SPACE}]*+|(?=\n)|\Z)"
+)
 _QUOTED = {quote: re.compile(rf"{quote}((?:[^{quote}\\]++|\\.)*+){quote}", re.DOTALL) for quote in "'\""}
 _ESCAPE_PATTERN = re.compile(r"\\(0[0-3][0-7]{2}|.)", re.DOTALL)
 _ESCAPED_CHARACTERS = {
@@ -66,9 +68,9 @@ def parse_dotenv(text: str, external: Mapping[str, str], budget: ExpansionBudget
             head = _NAME_PATTERN.match(text, start)
             if head is None:
                 raise ValueError(_("Expected NAME=value."))
-            name = head[1]
+            name = head["name"]
             position = head.end()
-            if head[2]:
+            if head["separator"]:
                 template, position = _read_value(text, position)
                 assignments[name] = _assign(template, external, assignments, budget)
             elif name in external:

@@ -3,15 +3,18 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
+from typing import Protocol
 
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.docker.compose.limits import MAX_NESTING, ExpansionBudget
 
-Lookup = Callable[[str, bool], str | None]
-"""Returns the value of the named variable, or None. The second argument is True for a form such as `${A:-b}`."""
 
-_VARIABLE_REFERENCE = re.compile(r"\$(?:(\$)|([A-Za-z_]\w*)|(\{))", re.ASCII)
+class Lookup(Protocol):
+    def __call__(self, name: str, *, has_fallback: bool) -> str | None:
+        """Return the variable's value, or None. `has_fallback` is true for a form such as `${A:-b}`."""
+
+
+_VARIABLE_REFERENCE = re.compile(r"\$(?:(?P<dollar>\$)|(?P<name>[A-Za-z_]\w*)|(\{))", re.ASCII)
 _BRACED_VARIABLE = re.compile(r"([A-Za-z_]\w*)(\}|:?[-+?])", re.ASCII)
 _BRACE_PATTERN = re.compile(r"[{}]")
 
@@ -31,10 +34,10 @@ def interpolate(template: str, lookup: Lookup, budget: ExpansionBudget, depth: i
     while reference := _VARIABLE_REFERENCE.search(template, position):
         pieces.append(template[position : reference.start()])
         position = reference.end()
-        if reference[1]:
+        if reference["dollar"]:
             value = "$"
-        elif reference[2]:
-            value = lookup(reference[2], False) or ""
+        elif reference["name"]:
+            value = lookup(reference["name"], has_fallback=False) or ""
         else:
             value, position = _expand_braces(template, start=position, lookup=lookup, budget=budget, depth=depth)
         budget.spend(len(value))
@@ -50,10 +53,10 @@ def _expand_braces(template: str, start: int, lookup: Lookup, budget: ExpansionB
         raise _malformed_error()
     name, operator = head.groups()
     if operator == "}":
-        return lookup(name, False) or "", head.end()
+        return lookup(name, has_fallback=False) or "", head.end()
 
     closing = _closing_brace(template, head.end())
-    value = lookup(name, True)
+    value = lookup(name, has_fallback=True)
     is_set = bool(value) if operator.startswith(":") else value is not None
     is_alternative = operator.endswith("+")
     if is_set != is_alternative:  # The text after the operator is not used.

@@ -6,6 +6,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.units import size
 from nasclustergui.core.yaml_lines import LineMessage, yaml_error
 
+NO_LINE = 0  # the line number of a message about a whole file or stack
 MAX_FILE_BYTES = 1 << 20  # for a Compose file, `.env`, an env_file, a secret or a config
 MAX_EXPANDED_BYTES = 16 << 20  # for all of them together, with variables and port ranges expanded
 MAX_COMPOSE_FILES = 20
@@ -24,4 +25,4 @@ class ExpansionBudget:
         self._remaining -= amount
         if self._remaining < 0:
             text = _("With its variables, port ranges and files, the stack is larger than {size}.")
-            raise yaml_error(LineMessage(0, text.format(size=size(MAX_EXPANDED_BYTES))))  # 0: no particular line
+            raise yaml_error(LineMessage(NO_LINE, text.format(size=size(MAX_EXPANDED_BYTES))))

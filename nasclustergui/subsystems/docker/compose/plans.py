@@ -61,7 +61,11 @@ _IN_PLACE_SETTINGS = ("replicas", "label", "update-", "rollback-")
 
 
 def _format_changes(changes: Iterable[SettingChange]) -> str:
-    return "\n".join(f"{item.setting}: {item.old and f'{item.old} → '}{item.new}" for item in changes)
+    lines = []
+    for change in changes:
+        value = f"{change.old} → {change.new}" if change.old else change.new
+        lines.append(f"{change.setting}: {value}")
+    return "\n".join(lines)
 
 
 @replannable
@@ -127,7 +131,9 @@ def _reject_conflicts(definitions: Iterable[ComparedDefinition]) -> None:
     message = text.format(name=first.name, settings=_format_changes(first.differences).replace("\n", "; "))
     hint = _("Give it a new name in the file: “name: {name}-2”.").format(name=first.name)
     details = "\n".join(
-        f"{item.name}: {_format_changes([difference])}" for item in conflicts for difference in item.differences
+        f"{conflict.name}: {_format_changes([difference])}"
+        for conflict in conflicts
+        for difference in conflict.differences
     )
     raise NameTaken(message, field="text", hint=hint, details=details)
 
@@ -140,14 +146,14 @@ def _prune_step(state: DockerState, names: Sequence[str], consequences: list[Con
     consequences += losses
     title = _("Remove {names}").format(names=listed)
     remove = docker_step(
-        title, command_node(state), docker("service", "rm", *names), None, Risk.DESTRUCTIVE if losses else Risk.CAUTION
+        title, command_node(state), docker("service", "rm", *names), risk=Risk.DESTRUCTIVE if losses else Risk.CAUTION
     )
     return remove.verified_by(driver.services_are_removed(names))
 
 
 def _mount_sources(spec: ServiceSpec) -> dict[str, str]:
     """Map each mount target to its source."""
-    mounts = (split_options(text, "", "source", "target")[0] for text in spec["mount"])
+    mounts = (split_options(text, known=["source", "target"]).known for text in spec["mount"])
     return {mount["target"]: mount.get("source", "") for mount in mounts}
 
 
@@ -242,7 +248,15 @@ def _deploy_steps(state: DockerState, stack: ComposeStack, specs: Sequence[Servi
         title = _("Deploy {names}").format(names=listed)
         undo = _remove_command(stack.name) if is_new else None
         # `follow="service"` makes the step wait until the tasks of these services are running.
-        deploy = docker_step(title, command_node(state), command, undo, Risk.CAUTION, follow="service", services=listed)
+        deploy = docker_step(
+            title,
+            command_node(state),
+            command,
+            undo=undo,
+            risk=Risk.CAUTION,
+            follow="service",
+            args={"services": listed},
+        )
         converged = observed_by_follow(_("The requested tasks of {names} are running").format(names=", ".join(names)))
         conditions = [converged, driver.matches_deployed_file(stack.name, names, command)]
         if pull:
@@ -316,12 +330,12 @@ def _label_step(state: DockerState, stack: str, definition: ComparedDefinition, 
 
 def _state_after_deploy(state: DockerState, stack: ComposeStack, changed: Collection[str]) -> DockerState:
     """Return the expected state after the deployment, with the file's objects and the changed services."""
-    new = [(section[:-1], item) for section in OBJECT_SECTIONS for item in stack.file[section].values()]
+    new = [(section.removesuffix("s"), item) for section in OBJECT_SECTIONS for item in stack.file[section].values()]
     objects = [
         DockerObject(kind, id="", name=item["name"]) for kind, item in new if "data" in item or not item["external"]
     ]
-    services = [item for item in state.services if item.name not in changed]
-    services += [SwarmService("", 0, spec) for spec in stack.services if spec.name in changed]
+    services = [service for service in state.services if service.name not in changed]
+    services += [SwarmService(id="", version=0, spec=spec) for spec in stack.services if spec.name in changed]
     return replace(state, services=tuple(services), objects=(*state.objects, *objects))
 
 
@@ -360,7 +374,11 @@ def plan_stack_rollback(state: DockerState, name: str, cluster: str) -> Plan:
 @replannable
 def plan_stack_remove(state: DockerState, name: str, cluster: str) -> Plan:
     names = ", ".join(service.name for service in _require_stack(state, name))
-    deleted = ", ".join(item.name for item in state.objects if item.stack == name and item.kind in ("secret", "config"))
+    deleted = ", ".join(
+        docker_object.name
+        for docker_object in state.objects
+        if docker_object.stack == name and docker_object.kind in ("secret", "config")
+    )
     consequences = [warning(_("{name} will no longer be available").format(name=names))]
     if deleted:
         text = _("Docker never reveals the content of a secret. Keep the source files.")
@@ -371,7 +389,7 @@ def plan_stack_remove(state: DockerState, name: str, cluster: str) -> Plan:
     title = _("Remove stack {name}").format(name=name)
     risk = Risk.DESTRUCTIVE if deleted or anonymous else Risk.CAUTION
     steps = [
-        docker_step(title, command_node(state), _remove_command(name), None, risk).verified_by(
+        docker_step(title, command_node(state), _remove_command(name), risk=risk).verified_by(
             driver.stack_is_removed(name)
         )
     ]

@@ -1,7 +1,7 @@
 """Read Compose files into a stack as `docker stack deploy` interprets them, and report what it ignores.
 
-A `Path` is a sequence of YAML keys, such as ("services", "web", "image"). A `LineMessage` with line 0 refers to no
-particular line. The long form is the file with all of Compose's short syntax expanded.
+A `Path` is a sequence of YAML keys, such as ("services", "web", "image").
+The long form is the file with all of Compose's short syntax expanded.
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from nasclustergui.core.units import count, size
 from nasclustergui.core.yaml_lines import LineMessage, Path, yaml_error
 from nasclustergui.subsystems.docker.commands import masked_value
 from nasclustergui.subsystems.docker.compose import env_files, versions
-from nasclustergui.subsystems.docker.compose.limits import MAX_COMPOSE_FILES, MAX_FILE_BYTES, ExpansionBudget
+from nasclustergui.subsystems.docker.compose.limits import MAX_COMPOSE_FILES, MAX_FILE_BYTES, NO_LINE, ExpansionBudget
 from nasclustergui.subsystems.docker.compose.merge import merge_files
 from nasclustergui.subsystems.docker.compose.schema import ComposeText, UserMapping, normalize
 from nasclustergui.subsystems.docker.compose.source import StackSource
@@ -89,7 +89,9 @@ def read_compose(
         InvalidInput: With the line of the first error. Its `details` list all errors.
     """
     if len(overrides) >= MAX_COMPOSE_FILES:
-        raise yaml_error(LineMessage(0, _("A stack can have at most {n} Compose files.").format(n=MAX_COMPOSE_FILES)))
+        raise yaml_error(
+            LineMessage(NO_LINE, _("A stack can have at most {n} Compose files.").format(n=MAX_COMPOSE_FILES))
+        )
     budget = ExpansionBudget()
     all_variables = ComposeVariables(variables, _read_dotenv(read_file, variables, budget))
     folder = posixpath.dirname(source) if source.startswith("/") else f"/srv/{stack}"
@@ -111,7 +113,9 @@ def read_compose(
     _raise_errors(compose_files)
 
     services = tuple(service_spec(merged.file, key, stack) for key in merged.file["services"])
-    remarks = [LineMessage(0, _("Variable {name} has no value.").format(name=name)) for name in all_variables.unset]
+    remarks = [
+        LineMessage(NO_LINE, _("Variable {name} has no value.").format(name=name)) for name in all_variables.unset
+    ]
     remarks += [
         compose_file.with_file_name(remark)
         for compose_file in compose_files
@@ -139,9 +143,9 @@ def _read_dotenv(
     except FileNotFoundError:
         return {}
     except _UnreadableFileError as error:
-        raise yaml_error(LineMessage(0, str(error))) from None
+        raise yaml_error(LineMessage(NO_LINE, str(error))) from None
     except env_files.EnvFileError as error:
-        raise yaml_error(LineMessage(0, f".env: {LineMessage(error.line, str(error))}")) from None
+        raise yaml_error(LineMessage(NO_LINE, f".env: {LineMessage(error.line, str(error))}")) from None
 
 
 class _UnreadableFileError(Exception):
@@ -172,7 +176,7 @@ def _errors_prefixed_with(path: str) -> Iterator[None]:
     try:
         yield
     except InvalidInput as error:
-        raise yaml_error(LineMessage(0, f"{posixpath.basename(path)}: {error}")) from None
+        raise yaml_error(LineMessage(NO_LINE, f"{posixpath.basename(path)}: {error}")) from None
 
 
 def _raise_errors(compose_files: Sequence[_ComposeFile]) -> None:
@@ -239,7 +243,7 @@ class _ComposeFile(ComposeText):
 
     def with_file_name(self, remark: LineMessage) -> LineMessage:
         """Prefix a message with the name of the override file. A bare line number refers to the main file."""
-        return LineMessage(0, f"{self._override_name}: {remark}") if self._override_name else remark
+        return LineMessage(NO_LINE, f"{self._override_name}: {remark}") if self._override_name else remark
 
     def depth_of(self, path: Path) -> int:
         """Return how many leading keys of the path exist in this file."""
@@ -346,12 +350,14 @@ class _ComposeFile(ComposeText):
 def _check_counts(file: Mapping[str, Any]) -> None:
     if len(file.get("services", ())) > MAX_ENTRIES:
         raise yaml_error(
-            LineMessage(0, _("The application supports at most {n} services per stack.").format(n=count(MAX_ENTRIES)))
+            LineMessage(
+                NO_LINE, _("The application supports at most {n} services per stack.").format(n=count(MAX_ENTRIES))
+            )
         )
     for section in OBJECT_SECTIONS:
         if len(file.get(section, ())) > MAX_ENTRIES:
             text = _("A stack can have at most {n} entries under “{section}”.")
-            raise yaml_error(LineMessage(0, text.format(n=count(MAX_ENTRIES), section=section)))
+            raise yaml_error(LineMessage(NO_LINE, text.format(n=count(MAX_ENTRIES), section=section)))
 
 
 class _MergedFiles:
@@ -439,7 +445,7 @@ class _MergedFiles:
         used = [(section, item["source"]) for section in ("secrets", "configs") for item in service.get(section, ())]
         used += [("networks", key) for key in service.get("networks", ())]
         mounts = service.get("volumes", ())
-        used += [("volumes", item["source"]) for item in mounts if item["type"] == "volume" and item["source"]]
+        used += [("volumes", mount["source"]) for mount in mounts if mount["type"] == "volume" and mount["source"]]
         for section, key in used:
             if key not in self.file[section]:
                 self.file[section][key] = {"external": False, "name": f"{self._stack}_{key}"}

@@ -21,9 +21,16 @@ from nasclustergui.core.text import decode_text
 from nasclustergui.core.units import size
 from nasclustergui.core.yaml_lines import LineMessage, Path, YamlLines, yaml_error
 from nasclustergui.subsystems.docker.compose.interpolation import InterpolationError, interpolate
-from nasclustergui.subsystems.docker.compose.limits import MAX_COMMAND_LENGTH, MAX_FILE_BYTES, ExpansionBudget
+from nasclustergui.subsystems.docker.compose.limits import MAX_COMMAND_LENGTH, MAX_FILE_BYTES, NO_LINE, ExpansionBudget
 from nasclustergui.subsystems.docker.compose.variables import ComposeVariables
 from nasclustergui.subsystems.docker.flags import VALUE_KINDS, parse_ports
+
+# Keys with a special meaning in the schema's rule for a mapping.
+_ANY_KEY = "*"
+_SHORT_SYNTAX_KEY = ""
+_REQUIRED_KEYS = "!"
+_NULL_ALLOWED = "?"
+_UNSUPPORTED = "-"  # As a key's rule, it rejects the key. As a prefix, the key is validated but ignored with a warning.
 
 _PORT_COST = 1024  # bytes of the expansion budget charged for each port of a range
 _MAX_NUMBER_LENGTH = 64  # characters
@@ -80,7 +87,7 @@ class ComposeText(YamlLines):
         self.budget = budget
         if len(raw) > MAX_FILE_BYTES:
             raise yaml_error(
-                LineMessage(0, _("A Compose file can be at most {size}.").format(size=size(MAX_FILE_BYTES)))
+                LineMessage(NO_LINE, _("A Compose file can be at most {size}.").format(size=size(MAX_FILE_BYTES)))
             )
         super().__init__(decode_text(raw))
 
@@ -114,7 +121,7 @@ class ComposeText(YamlLines):
 
     def _compose_value(self, text: str) -> str | None:
         try:
-            return interpolate(text, lambda name, _has_fallback: self.variables.values.get(name), self.budget)
+            return interpolate(text, lambda name, has_fallback: self.variables.values.get(name), self.budget)
         except InterpolationError:
             return None
 
@@ -245,6 +252,13 @@ def _capabilities(value: Any) -> list[str]:
     return ["ALL"] if "ALL" in names else sorted(f"CAP_{name}" for name in names)
 
 
+def _external_setting(value: Any) -> Any:
+    """Parse `external`, which is a boolean or a mapping that may give the object's name."""
+    if isinstance(value, dict):
+        return value.get("name") or True
+    return _require_type(value, "boolean")
+
+
 _VALUE_PARSERS: dict[str, Callable[[Any], Any]] = {
     "any": lambda value: value,
     "list": _unique_strings,
@@ -258,7 +272,7 @@ _VALUE_PARSERS: dict[str, Callable[[Any], Any]] = {
     "duration": _quantity_parser("duration", N_("a duration such as 10s or 1m30s"), r"0|.*\D"),
     "size": _quantity_parser("size", N_("a size such as 512M")),
     "cpus": _quantity_parser("cpus", N_('a number of CPUs in quotes, such as "0.5"')),
-    "external": lambda value: value.get("name") or True if isinstance(value, dict) else _require_type(value, "boolean"),
+    "external": _external_setting,
 }
 
 
@@ -281,7 +295,7 @@ def _expand_mount(value: Any) -> Iterator[dict[str, Any]]:
     source = parts[1] or ""
     target = parts[2]
     options = (parts[3] or "").split(",")
-    mount = {"type": "bind" if source[:1] in tuple("/.~") else "volume", "source": source, "target": target}
+    mount = {"type": "bind" if source.startswith(("/", ".", "~")) else "volume", "source": source, "target": target}
     extras: dict[str, Any] = {"read_only": "ro" in options, "volume": {"nocopy": True} if "nocopy" in options else None}
     extras["bind"] = next(({"propagation": option} for option in options if option in _PROPAGATION_MODES), None)
     yield mount | {key: item for key, item in extras.items() if item}
@@ -316,13 +330,13 @@ def normalize(text: ComposeText, value: Any, rule: Any = "file", path: Path = ()
         remark = _("A stack reads mode {mode} from a variable as a decimal number. Write 0o{octal}.")
         text.report(text.warnings, path, remark, mode=value, octal=value[1:])
     try:
-        if isinstance(rule, dict) and (isinstance(value, dict) or (value is None and "?" in rule)):
+        if isinstance(rule, dict) and (isinstance(value, dict) or (value is None and _NULL_ALLOWED in rule)):
             yield _normalize_mapping(text, value or {}, rule, path)
         elif isinstance(rule, dict):
-            if "" not in rule or value is None:
+            if _SHORT_SYNTAX_KEY not in rule or value is None:
                 raise ValueError(N_("a mapping"))
-            for long_form in _SHORT_SYNTAX[rule[""]](value):
-                text.budget.spend(_PORT_COST if rule[""] == "port" else 0)
+            for long_form in _SHORT_SYNTAX[rule[_SHORT_SYNTAX_KEY]](value):
+                text.budget.spend(_PORT_COST if rule[_SHORT_SYNTAX_KEY] == "port" else 0)
                 yield long_form
         elif isinstance(rule, list):
             if not isinstance(value, list):
@@ -344,32 +358,37 @@ def normalize(text: ComposeText, value: Any, rule: Any = "file", path: Path = ()
 
 
 def _normalize_mapping(text: ComposeText, value: dict[str, Any], rule: dict[str, Any], path: Path) -> dict[str, Any]:
-    """Normalize a mapping.
-
-    Special keys in a rule: "*" matches any key, "" names the short syntax, "!" lists the required keys, and "?" allows
-    null. A key whose rule is "-" or missing is rejected. With "-RULE", it is validated, but ignored with a warning.
-    """
     result: dict[str, Any] = {}
-    for key in sorted({*rule.get("!", ())} - {*value}):
+    for key in sorted({*rule.get(_REQUIRED_KEYS, ())} - {*value}):
         text.report(text.errors, path, _("“{name}” is missing."), name=key)
     for key, item in value.items():
         key_path = (*path, key)
-        key_rule = rule.get("*") if re.fullmatch(r"[\w.-]+", key, re.ASCII) else None
-        key_rule = key_rule or (key not in "?*!" and rule.get(key)) or "-"
-        is_kept = not isinstance(key_rule, str) or key_rule[0] != "-"
-        for long_form in normalize(text, item, key_rule if is_kept else key_rule[1:] or "any", key_path):
-            result |= {key: long_form} if is_kept else {}
-        if not is_kept and key[:2] != "x-":
-            suggestions = (
-                get_close_matches(key, rule, 1, 0.75) if key_rule == "-" and len(text.errors) < _MAX_SUGGESTIONS else ()
-            )
-            advice = ""
-            if key in _ADVICE:
-                advice = _(_ADVICE[key])
-            elif suggestions:
-                advice = _("Did you mean “{name}”?").format(name=suggestions[0])
-            message = _("Docker stacks do not support “{name}”.") if key_rule == "-" else _("Docker ignores “{name}”.")
-            text.report(
-                text.errors if key_rule == "-" else text.warnings, key_path, f"{message} {advice}".strip(), name=key
-            )
+        key_rule = _rule_for_key(rule, key)
+        is_supported = not (isinstance(key_rule, str) and key_rule.startswith(_UNSUPPORTED))
+        value_rule = key_rule if is_supported else key_rule.removeprefix(_UNSUPPORTED)
+        for long_form in normalize(text, item, "any" if value_rule == "" else value_rule, key_path):
+            if is_supported:
+                result[key] = long_form
+        if not is_supported and not key.startswith("x-"):
+            _report_unsupported_key(text, key_path, rule, is_rejected=key_rule == _UNSUPPORTED)
     return result
+
+
+def _rule_for_key(rule: dict[str, Any], key: str) -> Any:
+    if rule.get(_ANY_KEY) and re.fullmatch(r"[\w.-]+", key, re.ASCII):
+        return rule[_ANY_KEY]
+    if key in (_ANY_KEY, _SHORT_SYNTAX_KEY, _REQUIRED_KEYS, _NULL_ALLOWED):
+        return _UNSUPPORTED
+    return rule.get(key) or _UNSUPPORTED
+
+
+def _report_unsupported_key(text: ComposeText, path: Path, rule: dict[str, Any], *, is_rejected: bool) -> None:
+    key = str(path[-1])
+    may_suggest = is_rejected and len(text.errors) < _MAX_SUGGESTIONS
+    advice = ""
+    if key in _ADVICE:
+        advice = _(_ADVICE[key])
+    elif may_suggest and (similar := get_close_matches(key, rule, n=1, cutoff=0.75)):
+        advice = _("Did you mean “{name}”?").format(name=similar[0])
+    message = _("Docker stacks do not support “{name}”.") if is_rejected else _("Docker ignores “{name}”.")
+    text.report(text.errors if is_rejected else text.warnings, path, f"{message} {advice}".strip(), name=key)

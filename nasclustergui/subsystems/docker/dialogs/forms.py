@@ -79,7 +79,8 @@ class JoinSwarmDialog(PlanForm):
         self.role = combo(((_("Workers"), False), (_("Managers"), True)))
         selected = sum(check.isChecked() for check in self.nodes.values())
         # join as managers if that makes the swarm fault-tolerant
-        self.role.setCurrentIndex(context.state.manager_count < 3 <= context.state.manager_count + selected <= 5)
+        if context.state.manager_count < 3 <= context.state.manager_count + selected <= 5:
+            self.role.setCurrentText(_("Managers"))
         self.watch(*self.nodes.values())
         nodes = self.nodes.values() or [Label(_("All nodes with Docker are already in a swarm."), wrap=True)]
         node_list = col(Label(_("Nodes"), "label", "text2"), *nodes, gap=6)

@@ -40,10 +40,13 @@ from nasclustergui.ui.dialogs.form import FormDialog
 from nasclustergui.ui.jobs.runner import Jobs
 from nasclustergui.ui.pages.flow import Flow
 from nasclustergui.ui.tables.cell import CellKind
+from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.theme.states import STATES, DisplayState
 from nasclustergui.ui.timers import single_shot_timer
 from nasclustergui.ui.widgets.list_fields import FilesField, LinesEdit, PathField
 from nasclustergui.ui.widgets.parts import Cell, Row, TextArea, Tree, col, side_by_side
+
+_PREVIEW_DELAY_MS = 250
 
 
 class StackFormInput(NamedTuple):
@@ -86,10 +89,10 @@ class StackDialog(FormDialog):
         self.fields["overrides"] = self.overrides
         self._file_text: str | None = None
         self._secret_variables: tuple[str, ...] = ()
-        self.findings = Tree([(_("Consequences"), -1)], name=_("Consequences"), severity_first=False)
+        self.findings = Tree([(_("Consequences"), STRETCH)], name=_("Consequences"), severity_first=False)
         self.findings.clicked.connect(self._go_to_line)
         self.findings.row_activated.connect(lambda _key: self._go_to_line())
-        self._preview_timer = single_shot_timer(self, 250, self._request_preview)
+        self._preview_timer = single_shot_timer(self, _PREVIEW_DELAY_MS, self._request_preview)
         self.file.edit.textChanged.connect(self._load)
         self.watch(self.prune, self.pull, self.overrides.lines, self.file.edit)
         self.setAcceptDrops(True)
@@ -165,7 +168,7 @@ class StackDialog(FormDialog):
 
     def form_input(self) -> StackFormInput:
         given = (line.partition("=") for line in self.variables.lines())
-        variables = tuple((name.strip(), value) for name, _is, value in given if value)
+        variables = tuple((name.strip(), value) for name, _equals, value in given if value)
         text = self.text.toPlainText()
         return StackFormInput(
             text=text,
@@ -181,7 +184,7 @@ class StackDialog(FormDialog):
     def make_plan(self) -> Plan:
         """Return the plan that was built in the background for the current input."""
         entered = self.form_input()
-        (previewed, plan) = self._preview
+        previewed, plan = self._preview
         if not entered.text.strip() or not entered.name:
             raise InvalidInput(_("A stack needs a Compose file and a name."))
         if missing := [name for name in self._secret_variables if f"{name}=" in self.variables.lines()]:
@@ -198,9 +201,11 @@ class StackDialog(FormDialog):
         entered = self.form_input()
         state = self._state
         cluster = self._cluster_name
-        work = lambda _manager, _job: _build_preview(entered, state, cluster)  # noqa: E731
         self._reader.read(
-            self, work, partial(self._show_preview, entered), lambda error: self._show_preview(entered, (None, error))
+            self,
+            lambda _manager, _job: _build_preview(entered, state, cluster),
+            partial(self._show_preview, entered),
+            lambda error: self._show_preview(entered, (None, error)),
         )
 
     def _show_preview(self, entered: StackFormInput, preview: tuple[ComposeStack | None, Plan | NasError]) -> None:
@@ -240,11 +245,14 @@ def _build_preview(entered: StackFormInput, state: DockerState, cluster: str) ->
         return stack, error
 
 
-def _consequence_row(index: int, line: Consequence) -> Row:
-    icon, role = STATES[line.severity.name.lower()]
-    title = Cell(line.title, CellKind.NAME, icon, role="" if line.severity is Severity.INFO else role)
+def _consequence_row(index: int, consequence: Consequence) -> Row:
+    icon, role = STATES[consequence.severity.name.lower()]
+    title = Cell(consequence.title, CellKind.NAME, icon, role="" if consequence.severity is Severity.INFO else role)
     return Row(
-        f"{index}", (title,), tuple(Row(f"{index}/{text}", (Cell(text),)) for text in line.text.splitlines()), open=True
+        f"{index}",
+        (title,),
+        tuple(Row(f"{index}/{text}", (Cell(text),)) for text in consequence.text.splitlines()),
+        open=True,
     )
 
 

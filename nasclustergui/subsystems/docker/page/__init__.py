@@ -5,6 +5,7 @@ from __future__ import annotations
 import shlex
 from collections.abc import Callable, Sequence
 from functools import partial
+from typing import NamedTuple
 
 from PySide6.QtCore import QModelIndex
 from PySide6.QtWidgets import QWidget
@@ -57,6 +58,11 @@ def make(session: Session, jobs: Jobs) -> DockerPage:
     return DockerPage(session.profile, BackgroundReader(jobs, lambda: session.require_manager(DOCKER)))
 
 
+class _ButtonAction(NamedTuple):
+    text: str
+    run: Callable[[], object]
+
+
 class DockerPage(ServicePage):
     """The page does no I/O: it receives states and emits plans.
 
@@ -92,7 +98,8 @@ class DockerPage(ServicePage):
         self.set_page_layout(PageLayout(_("Docker views"), tabs, banners=[self.banner]))
         self.tabs = self.page_layout.tabs
         deploy = button(_("Deploy stack…"), icon="boxes", on_click=partial(self.body.start_action, StackDialog))
-        self.header_buttons = [deploy, button(_("Create service…"), "primary", "plus", on_click=self._create_service)]
+        self._create_button = button(_("Create service…"), "primary", "plus", on_click=self._create_service)
+        self.header_buttons = [deploy, self._create_button]
         self.tabs.tab_changed.connect(lambda _tab_id: self._update_view())
         self.tabs.filter.textChanged.connect(lambda _text: self._update_view())  # a filter also searches the tasks
         self.type_filter.currentIndexChanged.connect(lambda _index: self._update_view())
@@ -106,7 +113,7 @@ class DockerPage(ServicePage):
         def flat_table(
             title: str, content: Callable[[DockerState, bool], rows.TableContent], row_actions: Sequence[RowAction]
         ) -> actions.DockerTable:
-            tree = build_table(title, content(DockerState(), False)[0], flat=True, severity_first=False)
+            tree = build_table(title, content(DockerState(), False).columns, flat=True, severity_first=False)
             return actions.DockerTable(*common, tree, partial(_table_rows, content), row_actions)
 
         def filtered_objects(state: DockerState, is_stale: bool) -> rows.TableContent:
@@ -131,7 +138,7 @@ class DockerPage(ServicePage):
         self.tables = {"services": self.body, "nodes": nodes, "containers": containers, "objects": objects}
         self.connect_sections(*self.tables.values())
         for table in self.tables.values():
-            table.empty_button = button("", "primary", on_click=lambda: self._empty_state_action()[1]())
+            table.empty_button = button("", "primary", on_click=lambda: self._empty_state_action().run())
             table.action_requested.connect(self._on_row_action)
         titles = (_("Services"), _("Nodes"), _("Containers"), _("Networks and data"))
         return [Tab(tab_id, title, table) for (tab_id, table), title in zip(self.tables.items(), titles, strict=True)]
@@ -244,7 +251,7 @@ class DockerPage(ServicePage):
             self.details.show_row(DockerState(), None)
             return
         self.body.state = state  # its dialogs can be opened from every tab
-        table.empty_button.set_text(self._empty_state_action()[0])
+        table.empty_button.set_text(self._empty_state_action().text)
         self._update_subtitle()
         for page in self._embedded_pages:
             page.set_host_objects([service.name for service in state.services if service.spec.mode == "replicated"])
@@ -281,27 +288,27 @@ class DockerPage(ServicePage):
         if self.body.tree.rows.key(index) in self.service_rows.collapsed:
             self._update_view()
 
-    def _empty_state_action(self) -> tuple[str, Callable[[], object]]:
+    def _empty_state_action(self) -> _ButtonAction:
         """Return the text and handler of the button that an empty table offers."""
         state = self.body.state
         is_working = state.swarm_id and state.quorum and state.queried_manager
         if is_working and self.tabs.current_id != "objects":
-            return _("Create service…"), self._create_service
+            return _ButtonAction(_("Create service…"), self._create_service)
         objects = self.tables["objects"]
         kind = self.type_filter.currentData() or "network"
         create = next((action for action in objects.row_actions.values() if action.id == kind), None)
         if is_working and create is not None:
-            return create.text, partial(objects.press, kind)
+            return _ButtonAction(create.text, partial(objects.press, kind))
         if not state.swarm_id and any(engine.is_usable for engine in state.engines):
-            return _("Create swarm…"), partial(self.body.start_action, CreateSwarmDialog)
+            return _ButtonAction(_("Create swarm…"), partial(self.body.start_action, CreateSwarmDialog))
         if not any(engine.is_usable or engine.error for engine in state.engines):
-            return _("Install Docker…"), partial(self.command.emit, "service.install:docker")
-        return _("Refresh"), partial(self.command.emit, "docker.read")
+            return _ButtonAction(_("Install Docker…"), partial(self.command.emit, "service.install:docker"))
+        return _ButtonAction(_("Refresh"), partial(self.command.emit, "docker.read"))
 
     # ---- Actions
 
     def _create_service(self) -> None:
-        if self.header_buttons[1].isEnabled():
+        if self._create_button.isEnabled():
             self.body.start_action(ServiceDialog)
 
     def _run_row_action(self, action_id: str, key: str) -> bool:

@@ -183,14 +183,19 @@ def _setting_columns() -> tuple[Column[tuple[str, str]], ...]:
     """Return the columns for (flag, value) pairs. Values that may be secret are masked."""
 
     def title(setting: tuple[str, str]) -> tuple[str, str]:
-        flag = FLAGS.get(setting[0])
-        return (_(flag.title), flag.subtitle and _(flag.subtitle)) if flag and flag.title else (setting[0], "")
+        name, _value = setting
+        flag = FLAGS.get(name)
+        if flag is None or not flag.title:
+            return name, ""
+        return _(flag.title), _(flag.subtitle) if flag.subtitle else ""
 
     def option(setting: tuple[str, str]) -> str | None:
-        return None if setting[0] in ("image", "args") else f"--{setting[0]}"
+        name, _value = setting
+        return None if name in ("image", "args") else f"--{name}"
 
     def value(setting: tuple[str, str]) -> str:
-        return masked_value(short_syntax(setting[1]), setting[0])
+        name, text = setting
+        return masked_value(short_syntax(text), name)
 
     return (
         Column(_("Setting"), title, width=260),

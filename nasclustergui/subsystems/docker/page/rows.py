@@ -33,8 +33,13 @@ from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
 from nasclustergui.ui.tables.tree import Tree, state_column_width
 from nasclustergui.ui.theme.states import SEVERITY, DisplayState
 
-# the columns, the items, and a function that returns an item's key
-TableContent = tuple[Sequence[Column[Any]], Sequence[Any], Callable[[Any], str]]
+
+class TableContent(NamedTuple):
+    columns: Sequence[Column[Any]]
+    items: Sequence[Any]
+    key_of: Callable[[Any], str]
+
+
 STATUS_COLUMN = 1  # in the rows of stacks, services and tasks
 PROBLEM_STATES = ("critical", "warn")  # services in these states are expanded when they first appear
 # Docker's task state → badge state; all other states are "busy"
@@ -47,7 +52,7 @@ FULL_RATIO = 0.9  # the reserved share of CPU or memory above which a node count
 
 def status_cell(badge_state: str, text: str, error: str, stale: bool) -> Cell:
     """Return a status cell. `error` is Docker's raw message."""
-    error = error and explain_error(error)[0]
+    error = error and explain_error(error).text
     return Cell(text, CellKind.STATE, state=DisplayState.STALE if stale else badge_state, sub=error, tip=error)
 
 
@@ -79,7 +84,7 @@ def stack_key(name: str) -> str:
 
 def service_tree() -> Tree:
     headers = [
-        (_("Stack, service, task"), -1),
+        (_("Stack, service, task"), STRETCH),
         (_("Tasks"), state_column_width(("Preparing",), "No such image: registry")),
     ]
     headers += [(_("Placement"), 150), (_("Image"), 210), (_("Ports"), 104), (_("Last change"), 124)]
@@ -118,12 +123,16 @@ class ServiceRowBuilder:
         before = self._cache if cache_key == self._cache_key else {}
         self.collapsed = {service.name for service in state.services if not self._is_expanded(service.name)}
         by_key = {(id(service), service.name in self.collapsed): service for service in state.services}
-        self._cache = {key: before.get(key) or _service_row(state, item, key[1], stale) for key, item in by_key.items()}
+        self._cache = {
+            key: before.get(key)
+            or _service_row(state, service, is_collapsed=service.name in self.collapsed, stale=stale)
+            for key, service in by_key.items()
+        }
         self._cache_key = cache_key
         rows_by_name = {row.key: row for row in self._cache.values()}
         stacks = [
-            _stack_row(name, item, [rows_by_name.pop(entry.name) for entry in item])
-            for name, item in state.stacks.items()
+            _stack_row(name, services, [rows_by_name.pop(service.name) for service in services])
+            for name, services in state.stacks.items()
         ]
         self.rows_by_key = {row.key: row for row in (*stacks, *self._cache.values())}
         return [*stacks, *rows_by_name.values()]
@@ -134,7 +143,7 @@ def _stack_row(name: str, services: tuple[SwarmService, ...], children: list[Row
     text = _("{n} of {total} services").format(n=sum(not lacks_tasks(entry) for entry in services), total=len(services))
     cells = (
         Cell(name, CellKind.NAME, "boxes", strong=True),
-        Cell(text, CellKind.STATE, state=worst.cells[1].state),
+        Cell(text, CellKind.STATE, state=worst.cells[STATUS_COLUMN].state),
         *(EMPTY_CELL,) * 4,
     )
     return Row(
@@ -169,7 +178,7 @@ def service_status(service: SwarmService) -> tuple[str, str]:
 
 def _service_row(state: DockerState, service: SwarmService, is_collapsed: bool, stale: bool) -> Row:
     spec = service.spec
-    (badge_state, error) = service_status(service)
+    badge_state, error = service_status(service)
     members = [state.members_by_id[task.node_id] for task in service.running if task.node_id in state.members_by_id]
     nodes = {member.name for member in members}
     unreachable = [member.name for member in members if not is_reachable(member)]
@@ -191,7 +200,7 @@ def _service_row(state: DockerState, service: SwarmService, is_collapsed: bool, 
     brief = ", ".join(str(port._replace(mode="ingress")) for port in published)  # the tooltip has the details
     ports = Cell(brief, CellKind.MONO, tip="\n".join(map(str, published)))
     details = (Cell(node_text, stale=stale), image, ports, age_cell(service.updated, stale))
-    sort = (spec.name, SEVERITY[badge_state], node_text, spec.image, details[2].text, service.updated)
+    sort = (spec.name, SEVERITY[badge_state], node_text, spec.image, ports.text, service.updated)
     rank = SEVERITY[badge_state]
     return Row(
         key=spec.name,
@@ -211,7 +220,7 @@ def _newest_task_ids(service: SwarmService) -> set[str]:
 
 def task_tree() -> Tree:
     """Return the table for `task_rows`."""
-    headers = [(_("Task"), 200), (_("Status"), -1), (_("Node"), 120), (_("Image"), 210), (_("Container"), 130)]
+    headers = [(_("Task"), 200), (_("Status"), STRETCH), (_("Node"), 120), (_("Image"), 210), (_("Container"), 130)]
     headers.append((_("Last change"), 124))
     return Tree(headers, flat=True, hide_below={4: 1000, 3: 800}, name=_("Tasks"), severity_first=False)
 
@@ -313,7 +322,7 @@ def member_table(state: DockerState, is_stale: bool) -> TableContent:
             hide_below=1000,
         ),
     )
-    return columns, state.members, lambda member: member.name
+    return TableContent(columns, state.members, lambda member: member.name)
 
 
 class NodeContainer(NamedTuple):
@@ -329,7 +338,7 @@ def container_table(state: DockerState, is_stale: bool) -> TableContent:
 
     def name(item: NodeContainer) -> Cell:
         """Return the name without the task ID."""
-        short = item.container.name.rsplit(".", bool(item.container.service))[0]
+        short = item.container.name.rsplit(".", maxsplit=1)[0] if item.container.service else item.container.name
         return Cell(short, CellKind.NAME, "container", strong=not item.container.service, tip=item.container.name)
 
     def container_status(item: NodeContainer) -> Cell:
@@ -374,7 +383,7 @@ def container_table(state: DockerState, is_stale: bool) -> TableContent:
             natural_sort_key(item.container.name),
         )
     )
-    return columns, placed, lambda item: f"{item.node}/{item.container.name}"
+    return TableContent(columns, placed, lambda item: f"{item.node}/{item.container.name}")
 
 
 def object_table(state: DockerState, _is_stale: bool, only_kind: str = "") -> TableContent:
@@ -402,7 +411,7 @@ def object_table(state: DockerState, _is_stale: bool, only_kind: str = "") -> Ta
         ),
     )
     objects = sorted(
-        (item for item in state.objects if only_kind in ("", item.kind)),
+        (docker_object for docker_object in state.objects if only_kind in ("", docker_object.kind)),
         key=lambda item: ([*OBJECT_ICONS].index(item.kind), natural_sort_key(item.name), item.node),
     )
-    return columns, objects, lambda item: f"{item.kind}/{item.name}/{item.node}"
+    return TableContent(columns, objects, lambda item: f"{item.kind}/{item.name}/{item.node}")

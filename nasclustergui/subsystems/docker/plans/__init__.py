@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Iterable, Mapping
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import InvalidInput, NotFound
@@ -25,31 +25,38 @@ def warning(title: str, text: str = "") -> Consequence:
 
 
 def docker_step(
-    title: str, node: str, command: Command, undo: Command | None = None, risk: Risk = Risk.SAFE, /, **args: str
+    title: str,
+    node: str,
+    command: Command,
+    /,
+    *,
+    undo: Command | None = None,
+    risk: Risk = Risk.SAFE,
+    check: str = "",
+    follow: str = "",
+    args: Mapping[str, str] | None = None,
 ) -> Step:
     """Build a Docker step.
 
-    The keyword `check` names a precondition in verifiers.py that is tested just before the command runs, and `follow`
-    a function in driver.py that waits for its work to finish. All others become the `args` that those functions read.
+    `check` names a precondition in verifiers.py that is tested just before the command runs, and `follow`
+    a function in driver.py that waits for its work to finish. Both read `args`.
     """
-    text = ""
+    undo_text = ""
     if undo:
-        text = _("Reversible")
+        undo_text = _("Reversible")
     elif risk is Risk.DESTRUCTIVE:
-        text = _("Cannot be undone")
-    check = args.pop("check", "")
-    follow = args.pop("follow", "")
+        undo_text = _("Cannot be undone")
     return Step(
         title=title,
         node=node,
         command=command,
         driver=DRIVER,
         risk=risk,
-        undo_text=text,
+        undo_text=undo_text,
         undo=undo,
         check=check,
         follow=follow,
-        args=args,
+        args=args or {},
     )
 
 
@@ -67,7 +74,7 @@ def docker_plan(
     is required.
     """
     names = tuple(resource)
-    ordered = tuple(sorted(consequences, key=lambda line: -line.severity))
+    ordered = tuple(sorted(consequences, key=lambda consequence: -consequence.severity))
     undo = undo or _("Make the reverse change.")
     cancel_effect = _("Docker continues what it has already started.")
     touches = (resource_path(DRIVER, *names),)  # locked against other plans while this one runs

@@ -55,7 +55,7 @@ def plan_login(
         title = _("Log {node} in to {registry}").format(node=node, registry=registry)
         accepted = _("{registry} accepts the credentials stored on {node}").format(node=node, registry=registry)
         steps.append(
-            docker_step(title, node, login, None, Risk.CAUTION).verified_by(command_succeeds(accepted, login_again))
+            docker_step(title, node, login, risk=Risk.CAUTION).verified_by(command_succeeds(accepted, login_again))
         )
     consequences = [
         warning(
@@ -113,7 +113,7 @@ def plan_disable_autolock(state: DockerState, cluster: str) -> Plan:
     if not any(engine.autolock for engine in state.engines):
         raise AlreadyInEffect(_("Autolock is already disabled."))
     title = _("Disable the swarm's autolock")
-    disable = docker_step(title, node, docker("swarm", "update", "--autolock=false"), None, Risk.CAUTION)
+    disable = docker_step(title, node, docker("swarm", "update", "--autolock=false"), risk=Risk.CAUTION)
     disable = replace(disable, undo_text=_("Cannot be undone")).verified_by(postconditions.autolock_disabled())
     text = _("Anyone with access to a manager's disk can then read the swarm's secrets.")
     consequences = [warning(_("Managers store their keys unencrypted"), text)]

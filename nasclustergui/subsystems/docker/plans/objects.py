@@ -33,12 +33,9 @@ def require_container(state: DockerState, node: str, name: str) -> Container:
     engine = state.engine(node)
     if engine and engine.error:
         raise InvalidInput(engine.error)
-    if (
-        container := next((item for item in engine.standalone_containers if item.name == name), None)
-        if engine
-        else None
-    ):
-        return container
+    for container in engine.standalone_containers if engine else ():
+        if container.name == name:
+            return container
     raise NotFound(_("There is no container “{name}” on {node}.").format(name=name, node=node), field="name")
 
 
@@ -84,9 +81,9 @@ def _start_step(node: str, container: Container) -> Step:
     start = docker("start", name, timeout=CONTAINER_TIMEOUT)
     started = postconditions.container_started(node, name)
     if container.auto_remove:
-        return docker_step(title, node, start, None, Risk.CAUTION).verified_by(started)
+        return docker_step(title, node, start, risk=Risk.CAUTION).verified_by(started)
     stop = docker("stop", name, timeout=CONTAINER_TIMEOUT)
-    change = docker_step(title, node, start, stop, undo_check="container_is_kept", container=name)
+    change = docker_step(title, node, start, undo=stop, args={"undo_check": "container_is_kept", "container": name})
     return change.verified_by(started, undo=[postconditions.container_stopped(node, name)])
 
 
@@ -96,12 +93,14 @@ def stop_step(node: str, container: Container) -> Step:
     stop = docker("stop", name, timeout=CONTAINER_TIMEOUT)
     if container.auto_remove:
         title = _("Stop and delete container {name}").format(name=name)
-        return docker_step(title, node, stop, None, Risk.DESTRUCTIVE).verified_by(
+        return docker_step(title, node, stop, risk=Risk.DESTRUCTIVE).verified_by(
             postconditions.container_removed(node, name)
         )
     title = _("Stop container {name}").format(name=name)
     start = docker("start", name, timeout=CONTAINER_TIMEOUT)
-    change = docker_step(title, node, stop, start, Risk.CAUTION, check="container_is_kept", container=name)
+    change = docker_step(
+        title, node, stop, undo=start, risk=Risk.CAUTION, check="container_is_kept", args={"container": name}
+    )
     stopped = postconditions.container_stopped(node, name)
     return change.verified_by(stopped, undo=[postconditions.container_started(node, name)])
 
@@ -113,7 +112,7 @@ def _restart_step(node: str, container: Container) -> Step:
     restart = docker("restart", name, timeout=CONTAINER_TIMEOUT)
     check = "" if container.auto_remove else "container_is_kept"
     change = docker_step(
-        _("Restart container {name}").format(name=name), node, restart, None, risk, check=check, container=name
+        _("Restart container {name}").format(name=name), node, restart, risk=risk, check=check, args={"container": name}
     )
     return change.verified_by(postconditions.container_started(node, name))
 
@@ -123,7 +122,7 @@ def _remove_step(node: str, container: Container) -> Step:
     remove = docker("rm", "--force", name, timeout=CONTAINER_TIMEOUT)
     check = "" if container.auto_remove else "container_is_kept"
     title = _("Remove container {name}").format(name=name)
-    change = docker_step(title, node, remove, None, Risk.DESTRUCTIVE, check=check, container=name)
+    change = docker_step(title, node, remove, risk=Risk.DESTRUCTIVE, check=check, args={"container": name})
     return change.verified_by(postconditions.container_removed(node, name))
 
 
@@ -151,7 +150,10 @@ def plan_create_object(
     """
     if not re.fullmatch(r"[A-Za-z0-9]([\w.-]{0,62}[A-Za-z0-9])?", name, re.ASCII):
         raise InvalidInput(_("A name may contain up to 64 letters, digits, “-”, “_” and “.”."), field="name")
-    if any((item.kind, item.name) == (kind, name) and not item.node for item in state.objects):
+    if any(
+        (docker_object.kind, docker_object.name) == (kind, name) and not docker_object.node
+        for docker_object in state.objects
+    ):
         raise NameTaken(_("The name “{name}” is already in use.").format(name=name), field="name")
     stdin = content.encode() if isinstance(content, Secret) else content
     if kind in MAX_CONTENT_BYTES and not 0 < len(stdin) <= MAX_CONTENT_BYTES[kind]:
@@ -165,7 +167,7 @@ def plan_create_object(
     arguments = ("--driver", "overlay", *options, name) if kind == "network" else (*options, name, "-")
     command = docker(kind, "create", *arguments, stdin=stdin)
     undo = docker(kind, "rm", name)
-    create = docker_step(title.format(name=name), command_node(state), command, undo)
+    create = docker_step(title.format(name=name), command_node(state), command, undo=undo)
     exists = postconditions.resource_exists(kind, name)
     steps = [create.verified_by(exists, undo=[postconditions.resource_removed(kind, name)])]
     return docker_plan(
@@ -181,7 +183,10 @@ def plan_create_object(
 @replannable
 def plan_remove_object(state: DockerState, kind: str, name: str, node: str, cluster: str) -> Plan:
     """Plan the removal of an object. `node` is given for a volume, and is "" for a swarm object."""
-    if not any((item.kind, item.name, item.node) == (kind, name, node) for item in state.objects):
+    if not any(
+        (docker_object.kind, docker_object.name, docker_object.node) == (kind, name, node)
+        for docker_object in state.objects
+    ):
         message = _("“{name}” does not exist.").format(name=name)
         if not node:
             raise not_in_swarm_error(state, message, field="name")
@@ -201,7 +206,7 @@ def plan_remove_object(state: DockerState, kind: str, name: str, node: str, clus
         "volume": (_("Remove volume {name}"), _("All data in it is lost")),
     }[kind]
     risk = Risk.CAUTION if kind == "network" else Risk.DESTRUCTIVE
-    remove = docker_step(title.format(name=name), node or command_node(state), docker(kind, "rm", name), None, risk)
+    remove = docker_step(title.format(name=name), node or command_node(state), docker(kind, "rm", name), risk=risk)
     steps = [remove.verified_by(postconditions.resource_removed(kind, name, node))]
     return docker_plan(
         steps[0].title,

@@ -45,7 +45,7 @@ def plan_create(state: DockerState, spec: ServiceSpec, cluster: str) -> Plan:
     title = _("Create service {name}").format(name=spec.name)
     remove = docker("service", "rm", spec.name)
     create = docker_step(
-        title, command_node(state), _create_command(spec), remove, follow="service", services=spec.name
+        title, command_node(state), _create_command(spec), undo=remove, follow="service", args={"services": spec.name}
     ).verified_by(
         postconditions.tasks_converged(spec),
         postconditions.service_has_settings(spec),
@@ -187,10 +187,10 @@ def plan_remove(state: DockerState, name: str, cluster: str) -> Plan:
     command = docker("service", "rm", name)
     removed = postconditions.service_removed(name)
     if lost_data:
-        remove = docker_step(title, command_node(state), command, None, Risk.DESTRUCTIVE).verified_by(removed)
+        remove = docker_step(title, command_node(state), command, risk=Risk.DESTRUCTIVE).verified_by(removed)
     else:
         create = _create_command(spec.with_setting("image", spec.pinned_image))
-        remove = docker_step(title, command_node(state), command, create, Risk.CAUTION)
+        remove = docker_step(title, command_node(state), command, undo=create, risk=Risk.CAUTION)
         remove = remove.verified_by(removed, undo=_restored_conditions(service, changed_to=None))
     undo = _("Create it again with the same settings.")
     return docker_plan(
@@ -250,7 +250,7 @@ def plan_convert_container(
     `shared` lists the directories that are identical on all nodes.
     """
     existing = require_container(state, node, container)
-    command_node(state)
+    command_node(state)  # raises if the swarm cannot be changed
     if existing.auto_remove:
         text = _("{name} was started with --rm: Docker deletes it when it stops.").format(name=container)
         if existing.anonymous_volumes:
@@ -304,7 +304,7 @@ def _is_pinned(spec: ServiceSpec, node: str, state: DockerState) -> bool:
     allowed = {
         member.node
         for member in state.members
-        if all(satisfies_constraint(item, member) for item in spec["constraint"])
+        if all(satisfies_constraint(constraint, member) for constraint in spec["constraint"])
     }
     return bool(spec["constraint"]) and (allowed == {node} or node not in allowed)
 
@@ -331,9 +331,11 @@ def service_step(
 
     Its risk is raised if a consequence is a warning.
     """
-    risk = Risk.CAUTION if any(line.severity is Severity.WARN for line in consequences) else Risk.SAFE
-    change = docker_step(title, command_node(state), command, undo, risk, follow="service", services=service.name)
-    if undo and any(line in consequences for line in _anonymous_volumes_lost(state, service)):
+    risk = Risk.CAUTION if any(consequence.severity is Severity.WARN for consequence in consequences) else Risk.SAFE
+    change = docker_step(
+        title, command_node(state), command, undo=undo, risk=risk, follow="service", args={"services": service.name}
+    )
+    if undo and any(consequence in consequences for consequence in _anonymous_volumes_lost(state, service)):
         change = replace(change, undo_text=_("The settings can be restored, but not the data"))
     return change.verified_by(postconditions.tasks_converged(service.spec))
 
@@ -421,12 +423,11 @@ def spec_warnings(state: DockerState, spec: ServiceSpec, old_spec: ServiceSpec |
         if not port.published and port not in former_ports:
             text = _("To choose it yourself, enter {port}:{port}.").format(port=port.target)
             yield info(_("Docker assigns the published port for target port {port}").format(port=port.target), text)
-    known = {(item.kind, item.name) for item in state.objects} | {("network", "host")}
-    if missing := next(
-        (item for item in spec.used_objects if item[0] in _SWARM_OBJECT_KINDS and item not in known), None
-    ):
-        text = _("“{name}” does not exist in the swarm.").format(name=missing[1])
-        raise NotFound(text, field=missing[0], hint=_("Create it first."))
+    known = {(docker_object.kind, docker_object.name) for docker_object in state.objects} | {("network", "host")}
+    for kind, name in spec.used_objects:
+        if kind in _SWARM_OBJECT_KINDS and (kind, name) not in known:
+            text = _("“{name}” does not exist in the swarm.").format(name=name)
+            raise NotFound(text, field=kind, hint=_("Create it first."))
     reasons = [ineligibility_reason(spec, member, state) for member in state.members]
     if reasons and all(reasons):
         yield warning(

@@ -61,7 +61,7 @@ def plan_init(state: DockerState, node: str, address: str, cluster: str) -> Plan
     ]
     ports = _("Any firewall between the nodes must allow TCP 2377, TCP and UDP 7946, and UDP 4789.")
     consequences = [
-        fault_tolerance_note(1),
+        fault_tolerance_note(managers=1),
         info(_("The other nodes reach it at {address}").format(address=address), ports),
     ]
     return docker_plan(
@@ -159,7 +159,7 @@ def plan_leave(state: DockerState, name: str, cluster: str) -> Plan:
         )
     remove_command = docker("node", "rm", "--force", target.id)
     remove = docker_step(
-        _("Remove {node} from the node list").format(node=target.name), node, remove_command, None, Risk.CAUTION
+        _("Remove {node} from the node list").format(node=target.name), node, remove_command, risk=Risk.CAUTION
     )
     steps.append(remove.verified_by(postconditions.members_removed([target])))
     return docker_plan(
@@ -170,7 +170,9 @@ def plan_leave(state: DockerState, name: str, cluster: str) -> Plan:
 def _plan_destroy(state: DockerState, last: SwarmNode, cluster: str) -> Plan:
     """Plan the destruction of the swarm. All nodes leave, the last manager at the end."""
     others = [
-        item.node for item in state.engines if item.is_usable and item.id in state.members_by_id and item.id != last.id
+        engine.node
+        for engine in state.engines
+        if engine.is_usable and engine.id in state.members_by_id and engine.id != last.id
     ]
     title = _("Leave the swarm on {node}")
     steps = [_force_leave_step(title.format(node=node), node) for node in (*others, last.node)]
@@ -245,7 +247,9 @@ def plan_labels(state: DockerState, name: str, labels: Mapping[str, str], cluste
     command = _label_command(target, old_labels, labels)
     undo_command = _label_command(target, labels, old_labels)
     risk = Risk.CAUTION if consequences else Risk.SAFE
-    change = docker_step(title.format(node=target.name), command_node(state), command, undo_command, risk).verified_by(
+    change = docker_step(
+        title.format(node=target.name), command_node(state), command, undo=undo_command, risk=risk
+    ).verified_by(
         postconditions.member_labels(target, present=labels, absent=old_labels),
         undo=[postconditions.member_labels(target, present=old_labels, absent=labels)],
     )
@@ -271,7 +275,11 @@ def plan_rotate_tokens(state: DockerState, cluster: str) -> Plan:
     steps = []
     for role, title in titles.items():
         rotate = docker_step(
-            title, node, docker("swarm", "join-token", "--rotate", "--quiet", role), check="note_join_token", role=role
+            title,
+            node,
+            docker("swarm", "join-token", "--rotate", "--quiet", role),
+            check="note_join_token",
+            args={"role": role},
         )
         steps.append(
             replace(rotate, undo_text=_("Cannot be undone")).verified_by(postconditions.join_token_rotated(role))
@@ -294,13 +302,14 @@ def plan_force_new_cluster(state: DockerState, node: str, cluster: str) -> Plan:
     the state.
     """
     engine = require_engine(state, node)
-    if state.quorum or not engine.manager:
+    if state.quorum:
+        raise InvalidInput(_("The swarm has quorum, so there is no need to force a new cluster."), field="node")
+    if not engine.manager:
         text = _("{node} is not a Swarm manager.") if state.swarm_id else _("There is no swarm.")
-        text = _("The swarm has quorum, so there is no need to force a new cluster.") if state.quorum else text
         raise InvalidInput(text.format(node=node), field="node")
     if engine.autolock or state.locked_nodes:
         raise autolock_error(node)
-    others = [item for item in state.members if item.manager and item.id != engine.id]
+    others = [member for member in state.members if member.manager and member.id != engine.id]
     swarm_dir = f"{engine.data_root}/swarm"  # the manager's Raft state and keys
     backup_dir = f"{swarm_dir}.before-{time.strftime('%Y%m%d-%H%M%S', time.localtime(plan_time()))}"
     title = _("Back up the swarm data on {node}").format(node=node)
@@ -309,36 +318,44 @@ def plan_force_new_cluster(state: DockerState, node: str, cluster: str) -> Plan:
     steps = [
         docker_step(title, node, Command(("cp", "-a", swarm_dir, backup_dir)), check="no_autolock").verified_by(copied)
     ]
-    responding = [item.node for item in state.engines if item.is_usable and item.id in {other.id for other in others}]
+    responding = [
+        engine.node for engine in state.engines if engine.is_usable and engine.id in {other.id for other in others}
+    ]
     steps += [_force_leave_step(leave.format(node=other), other) for other in responding]
     force_init = docker("swarm", "init", "--force-new-cluster", "--advertise-addr", engine.address, timeout=60)
     title = _("Restart the swarm with {node} as its only manager").format(node=node)
     is_leader = observed_by_follow(_("{node} leads a swarm with quorum").format(node=node))
     steps.append(
-        docker_step(title, node, force_init, None, Risk.DESTRUCTIVE, follow="quorum", node=node).verified_by(is_leader)
+        docker_step(title, node, force_init, risk=Risk.DESTRUCTIVE, follow="quorum", args={"node": node}).verified_by(
+            is_leader
+        )
     )
     remove_command = docker("node", "rm", "--force", *(item.id for item in others))
     if others:
-        remove = docker_step(
-            _("Remove the other managers from the node list"), node, remove_command, None, Risk.CAUTION
-        )
+        remove = docker_step(_("Remove the other managers from the node list"), node, remove_command, risk=Risk.CAUTION)
         steps.append(remove.verified_by(postconditions.members_removed(others)))
     # Until Docker is restarted, it can neither create nor use swarm networks on this node.
     title = _("Restart Docker on {node}")
     restart = Command(("systemctl", "restart", "docker"), timeout=120)
-    auto_removal_warnings = [auto_removal_warning(item) for item in engine.standalone_containers if item.auto_remove]
+    auto_removal_warnings = [
+        auto_removal_warning(container) for container in engine.standalone_containers if container.auto_remove
+    ]
     risk = Risk.DESTRUCTIVE if auto_removal_warnings else Risk.CAUTION
     steps.append(
-        docker_step(title.format(node=node), node, restart, None, risk, follow="quorum", node=node).verified_by(
-            is_leader
-        )
+        docker_step(
+            title.format(node=node), node, restart, risk=risk, follow="quorum", args={"node": node}
+        ).verified_by(is_leader)
     )
     text = _(
         "Together they would continue as the old swarm, with all its services. "
         "Rejoin each of them as soon as it is back."
     )
     abandoned = _("These managers are abandoned: {names}").format(names=", ".join(item.name for item in others))
-    consequences = [Consequence(Severity.CRITICAL, abandoned, text), *auto_removal_warnings, fault_tolerance_note(1)]
+    consequences = [
+        Consequence(Severity.CRITICAL, abandoned, text),
+        *auto_removal_warnings,
+        fault_tolerance_note(managers=1),
+    ]
     if state.is_leaderless:
         title = _("Most managers are running: the swarm may recover by itself")
         consequences.insert(0, Consequence(Severity.CRITICAL, title, leaderless_advice()))
@@ -418,10 +435,12 @@ def _availability_step(node: str, target: SwarmNode, availability: Availability)
         for item in (availability.value, target.availability)
     )
     if availability == Availability.DRAIN:
-        change = docker_step(title, node, command, undo_command, Risk.CAUTION, follow="drained", member=target.id)
+        change = docker_step(
+            title, node, command, undo=undo_command, risk=Risk.CAUTION, follow="drained", args={"member": target.id}
+        )
         change = change.verified_by(observed_by_follow(_("No task is left on {node}").format(node=target.name)))
     else:
-        change = docker_step(title, node, command, undo_command)
+        change = docker_step(title, node, command, undo=undo_command)
     undo_condition = postconditions.member_availability(target, target.availability)
     return change.verified_by(postconditions.member_availability(target, availability.value), undo=[undo_condition])
 
@@ -467,7 +486,7 @@ def _role_change_step(state: DockerState, target: SwarmNode, manager: bool) -> S
 
 
 def _force_leave_step(title: str, node: str) -> Step:
-    return docker_step(title, node, _FORCE_LEAVE, None, Risk.DESTRUCTIVE).verified_by(postconditions.left_swarm(node))
+    return docker_step(title, node, _FORCE_LEAVE, risk=Risk.DESTRUCTIVE).verified_by(postconditions.left_swarm(node))
 
 
 def _membership_step(
@@ -476,10 +495,13 @@ def _membership_step(
     """Build a step that waits until `target_node` has the role: "manager", "worker", or "gone" for having left the
     swarm.
     """
-    # A join is undone only by cancelling the running plan, not later from the audit log.
-    args = {"node": target_node, "is": role} | ({} if "node" in command.argv else {"undo": ONLY_WHILE_IT_RUNS})
-    change = docker_step(title, node, command, undo_command, follow="member" if target_node else "", **args)
-    if "node" in command.argv:  # a promotion or demotion
+    changes_role_only = "node" in command.argv  # `docker node promote` or `docker node demote`
+    args = {"node": target_node, "is": role}
+    if not changes_role_only:
+        # A join is undone only by cancelling the running plan, not later from the audit log.
+        args["undo"] = ONLY_WHILE_IT_RUNS
+    change = docker_step(title, node, command, undo=undo_command, follow="member" if target_node else "", args=args)
+    if changes_role_only:
         return change
     if role == "gone":
         return change.verified_by(postconditions.left_swarm(target_node))

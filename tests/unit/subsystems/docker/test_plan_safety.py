@@ -12,7 +12,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Plan, Risk
 from nasclustergui.core.plan_json import plan_data, stored_undo
 from nasclustergui.subsystems.docker import status_text
-from nasclustergui.subsystems.docker.adoption import spec_from_container
+from nasclustergui.subsystems.docker.container_conversion import spec_from_container
 from nasclustergui.subsystems.docker.driver import wait_for_service
 from nasclustergui.subsystems.docker.health import problems
 from nasclustergui.subsystems.docker.model import DockerState

@@ -9,8 +9,8 @@ import pytest
 
 from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import InvalidInput
-from nasclustergui.subsystems.docker.adoption import spec_from_container
 from nasclustergui.subsystems.docker.commands import docker
+from nasclustergui.subsystems.docker.container_conversion import spec_from_container
 from nasclustergui.subsystems.docker.flags import normalize_image
 from nasclustergui.subsystems.docker.model import ServiceSpec
 from nasclustergui.subsystems.docker.spec import create_arguments, differences, spec_from_api, update_arguments

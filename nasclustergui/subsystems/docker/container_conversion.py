@@ -60,7 +60,7 @@ _OPTION_NAMES = {
 }
 _DEFAULTS: dict[str, tuple[Any, ...]] = {
     "IpcMode": ("private", "shareable"),
-    "ShmSize": (2**26,),
+    "ShmSize": (64 * 1024**2,),
     "Runtime": ("runc",),
     "MemorySwappiness": (-1,),
 }
@@ -95,8 +95,8 @@ def spec_from_container(raw: InspectData, image: InspectData | None = None) -> t
         "env": [entry for entry in settings["env"] if entry not in (inherited.get("Env") or ())],
         "container-label": [label for label in labels if not label.startswith("com.docker.compose.")],
         "publish": [
-            str(PublishedPort(int(port), int(host_binding.get("HostPort") or 0), kind))
-            for port, kind, host_binding in ports
+            str(PublishedPort(int(port), int(host_binding.get("HostPort") or 0), protocol))
+            for port, protocol, host_binding in ports
         ],
         "mount": [*_mounts(raw), *(text for text, _dropped in tmpfs)],
         "network": ["host"] if host_config.get("NetworkMode") == "host" else [],
@@ -112,7 +112,7 @@ def spec_from_container(raw: InspectData, image: InspectData | None = None) -> t
         settings |= {"restart-condition": ["on-failure"], "restart-max-attempts": [str(attempts)]}
 
     options = [*_unsupported_options(raw), *(option for _text, dropped in tmpfs for option in dropped)]
-    addresses = {host_binding.get("HostIp") for _port, _kind, host_binding in ports} - {None, "", "0.0.0.0", "::"}
+    addresses = {host_binding.get("HostIp") for _port, _protocol, host_binding in ports} - {None, "", "0.0.0.0", "::"}
     networks = {*(get_path(raw, "NetworkSettings.Networks") or ())} - {"bridge", "host", "none"}
     directories = [entry["Source"] for entry in raw["Mounts"] if entry["Type"] == "bind"]
     caveats: dict[str, Iterable[str]] = {
@@ -176,10 +176,11 @@ def _tmpfs(target: str, options: str) -> tuple[str, list[str]]:
                 dropped.append(f"--tmpfs {target}:{option}")
         except (ValueError, InvalidInput):  # a size in percent
             dropped.append(f"--tmpfs {target}:{option}")
-    written = [f"{name}={retained[name]}" for name in ("tmpfs-size", "tmpfs-mode") if name in retained]
-    return format_mount(
-        kind="tmpfs", source="", target=target, read_only="ro" in options.split(","), options=written
-    ), dropped
+    mount_options = [f"{name}={retained[name]}" for name in ("tmpfs-size", "tmpfs-mode") if name in retained]
+    mount = format_mount(
+        kind="tmpfs", source="", target=target, read_only="ro" in options.split(","), options=mount_options
+    )
+    return mount, dropped
 
 
 def _unsupported_options(raw: InspectData) -> Iterator[str]:
@@ -197,6 +198,6 @@ def _unsupported_options(raw: InspectData) -> Iterator[str]:
     if network == "none" or network.startswith("container:"):
         yield f"--network {network.partition(':')[0]}"
     for entry in raw["Mounts"]:
-        labels = {"z", "Z"} & {*(entry.get("Mode") or "").split(",")}
-        if entry["Type"] == "bind" and labels:
-            yield f"--volume {entry['Destination']}:{labels.pop()}"
+        selinux_labels = {"z", "Z"} & {*(entry.get("Mode") or "").split(",")}
+        if entry["Type"] == "bind" and selinux_labels:
+            yield f"--volume {entry['Destination']}:{selinux_labels.pop()}"
