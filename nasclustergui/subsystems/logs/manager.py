@@ -361,6 +361,9 @@ class LogSession:
             self._condition.wait_for(lambda: len(self._new_entries) < MAX_QUEUED_ENTRIES or self.closed)
             self._job.check()
             self._new_entries.extend(batch.entries)
+            if batch.journal_ended:
+                text = _("{node}: journalctl has exited, so new journal entries are missing.").format(node=name)
+                self._update_status(name, omission=NasError(text, hint=_("Reload the logs.")))
             before = self._status[name]
             if before.phase is not LogPhase.LIVE or batch.dropped:
                 dropped = before.dropped + sum(batch.dropped.values())

@@ -177,7 +177,7 @@ def _with_report(engine: ScalingEngine, report: Mapping[str, Any]) -> ScalingEng
     """Merge in the engine's report. It may be running even if its node is too busy to respond over SSH."""
     with suppress(*PARSE_ERRORS):
         engine = engine._replace(reported_at=float(report["at"]))
-        if engine.error and not engine.version:
+        if engine.is_unknown:
             number = int(report["version"])
             manages = bool(report["manages"])
             engine = engine._replace(version=number, up_to_date=number == shipped_version(), running=True)

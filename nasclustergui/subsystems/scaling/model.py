@@ -141,6 +141,11 @@ class ScalingEngine(NamedTuple):
     store: StoreKind = StoreKind.ETCD
 
     @property
+    def is_unknown(self) -> bool:
+        """Whether its node could not be read, so that it may or may not be installed."""
+        return bool(self.error) and not self.version
+
+    @property
     def is_failing(self) -> bool:
         """Whether its unit is active but fails before it can report."""
         return self.running and not self.reported_at and bool(self.error)

@@ -221,7 +221,7 @@ def plan_install_engine(state: ScalingState, nodes: Sequence[str], cluster: str)
 def _store_switch_consequences(state: ScalingState) -> Iterator[Consequence]:
     if not state.stray_engines:
         return
-    if unknown := [engine.node for engine in state.engines if engine.error and not engine.version]:
+    if unknown := [engine.node for engine in state.engines if engine.is_unknown]:
         title = _("Not checked: {nodes}").format(nodes=", ".join(unknown))
         yield Consequence(
             WARN, title, _("An engine there would keep applying the old policies until it is reinstalled.")
@@ -242,8 +242,12 @@ def _start_consequences(state: ScalingState) -> Iterator[Consequence]:
 
 @replannable
 def plan_remove_engine(state: ScalingState, nodes: Sequence[str], cluster: str) -> Plan:
-    """Plan removing the engine from `nodes`, or from all nodes if none are given. Raises AlreadyInEffect."""
-    selected = [engine for engine in state.engines if engine.version and (engine.node in nodes or not nodes)]
+    """Plan removing the engine from `nodes`, or from all nodes if none are given. Raises InvalidInput."""
+    requested = [engine for engine in state.engines if not nodes or engine.node in nodes]
+    selected = [engine for engine in requested if engine.version]
+    unknown = [engine for engine in requested if engine.is_unknown]
+    if unknown and (nodes or not selected):
+        raise InvalidInput(unknown[0].error, field="nodes")
     if not selected:
         raise AlreadyInEffect(_("No scaling engine is installed."))
     delete = _("Delete the scaling engine's scripts and systemd unit")
@@ -268,6 +272,9 @@ def plan_remove_engine(state: ScalingState, nodes: Sequence[str], cluster: str) 
         )
         if any(engine.uses_heartbeat_user for engine in selected):
             steps.append(_permission_step("revoke"))
+    for engine in unknown:
+        skipped = _("{node} is skipped because it is not responding").format(node=engine.node)
+        consequences.insert(0, Consequence(WARN, skipped, _("Repeat this when it is back online.")))
     title = _("Remove the scaling engine")
     undo = _("Use “Install…” on the Scaling tab.")
     return Plan(

@@ -79,11 +79,12 @@ class Scaling(Subsystem[ScalingState, "ScalingManager"]):
         for engine in state.engines:
             if engine.version:
                 # The severity, status text and remark of the engine's row below its node
-                row = (
-                    ("ok", _("Leader") if engine.is_leader else _("Running"), "")
-                    if engine.running
-                    else ("warn", _("Stopped"), "")
-                )
+                if not engine.running:
+                    row = ("warn", _("Stopped"), "")
+                elif engine.is_failing:
+                    row = ("warn", _("Not reporting"), engine.error)
+                else:
+                    row = ("ok", _("Leader") if engine.is_leader else _("Running"), "")
                 yield NodeComponent(engine.node, name=_("Scaling"), icon="trending-up", key="scaling", row=row)
 
 

@@ -141,7 +141,11 @@ def _read_timeline(
         errors += [error for page in pages for error in (page.error, page.omission) if error is not None]
         for page in pages:
             timeline.add_page(page)
-        if sum(map(match, timeline.entries[timeline.first_visible_index :])) >= count or timeline.is_full():
+        if sum(map(match, timeline.entries[timeline.first_visible_index :])) >= count:
+            break
+        if timeline.is_full():
+            if timeline.has_older():
+                print_note(_("Older entries were not searched. Select an earlier time range or fewer sources."))
             break
         failed = {(page.node, page.source) for page in pages if page.error is not None}
         next_pages = {

@@ -82,7 +82,10 @@ def plan_collect(state: LogCollectionState, node: str, address: str, days: int, 
     senders = [setup for setup in state.setups if setup is not collector]
     if not senders:
         raise InvalidInput(_("There are no other nodes to collect logs from."), field="node")
-    config = None if accepts_exactly(collector, senders) else collector_config(senders)
+    if days < 1:
+        raise InvalidInput(_("The retention must be at least one day."), field="days")
+    admitted = [*senders, *_unreachable_senders(state, collector)]
+    config = None if accepts_exactly(collector, admitted) else collector_config(admitted)
     steps = [
         *_role_steps(
             setup=collector,
@@ -121,6 +124,15 @@ def plan_collect(state: LogCollectionState, node: str, address: str, days: int, 
     return collection_plan(
         title, cluster, steps, consequences, undo=_("Stop the log collection, which removes everything.")
     )
+
+
+def _unreachable_senders(state: LogCollectionState, collector: NodeLogSetup) -> Iterator[NodeLogSetup]:
+    """Yield one stand-in for all unreachable nodes, with the accepted addresses that may be theirs."""
+    if state.unreachable:
+        known = {address for setup in state.setups for address in (*setup.addresses, *setup.floating_addresses)}
+        yield NodeLogSetup(
+            node="", addresses=tuple(address for address in collector.allowed_senders if address not in known)
+        )
 
 
 def plan_promtail(state: LogCollectionState, node: str, address: str, cluster: str) -> Plan:

@@ -34,6 +34,7 @@ class LogBatch:
     entries: list[LogEntry] = field(default_factory=list)
     dropped: Counter[str] = field(default_factory=Counter)
     is_keepalive: bool = False
+    journal_ended: bool = False  # journalctl has exited, while the files are still followed
 
 
 class FileFollowState:
@@ -125,7 +126,7 @@ class LogFollower:
             self._handle_line(line, batch)
         for file in self.files:
             batch.entries += [entry for entry in file.assembler.take_entries() if self._query.matches(entry)]
-        if batch.entries or batch.dropped or batch.is_keepalive:
+        if batch.entries or batch.dropped or batch.is_keepalive or batch.journal_ended:
             self._sink(batch)
 
     def _handle_line(self, line: bytes, batch: LogBatch) -> None:
@@ -151,6 +152,7 @@ class LogFollower:
             self._partial_line += rest
         elif kind == b".":
             self.journal_ended = True
+            batch.journal_ended = True
         elif kind == b" ":
             text = self._partial_line + rest
             self._partial_line = b""
