@@ -17,7 +17,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather
 from nasclustergui.remote.ssh.link import LinkState
-from nasclustergui.remote.ssh.node import SshNode as StreamNode
+from nasclustergui.remote.ssh.node import SshNode
 from nasclustergui.remote.ssh.nodes import SshNodes
 from nasclustergui.subsystems.logs.commands.follow import follow_command
 from nasclustergui.subsystems.logs.model import JOURNAL, LogEntry, LogPage, LogPosition, LogQuery, NodeLogs
@@ -206,7 +206,7 @@ class LogSession:
         except Cancelled:
             pass
 
-    def _list_logs(self, node: StreamNode) -> NodeLogs | None:
+    def _list_logs(self, node: SshNode) -> NodeLogs | None:
         """List the node's logs, retrying until it responds. Return None if it fails and the session is not live.
 
         In the meantime, its logs are read from the log collector if there is one.
@@ -240,7 +240,7 @@ class LogSession:
             ):
                 pass
 
-    def _read_first_pages(self, node: StreamNode, logs: NodeLogs) -> tuple[dict[str, LogPosition], dict[str, LogEntry]]:
+    def _read_first_pages(self, node: SshNode, logs: NodeLogs) -> tuple[dict[str, LogPosition], dict[str, LogEntry]]:
         positions = dict(logs.end_positions)
         last_entries = {}
         start_positions: dict[tuple[str, str], LogPosition | None] = {}
@@ -304,7 +304,7 @@ class LogSession:
         with self._condition:
             self._older_done = True
 
-    def _follow(self, node: StreamNode, follower: LogFollower) -> None:
+    def _follow(self, node: SshNode, follower: LogFollower) -> None:
         delay = RETRY_DELAY
         while not self.closed:
             job = self._wait_while_suspended(node.name)

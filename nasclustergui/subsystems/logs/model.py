@@ -29,6 +29,10 @@ class LogSeverity(IntEnum):
     ERROR = 4
     CRITICAL = 5
 
+    @classmethod
+    def from_syslog_priority(cls, priority: int) -> LogSeverity:
+        return cls(min(7 - priority, cls.CRITICAL))
+
 
 def severity_label(severity: LogSeverity) -> str:
     return {
@@ -39,6 +43,14 @@ def severity_label(severity: LogSeverity) -> str:
         LogSeverity.INFO: _("Info"),
         LogSeverity.DEBUG: _("Debug"),
     }[severity]
+
+
+class SeverityCounts(NamedTuple):
+    """The numbers of entries in one bar of the histogram. `errors` includes critical entries."""
+
+    below_warning: int
+    warnings: int
+    errors: int
 
 
 class SourceKind(StrEnum):

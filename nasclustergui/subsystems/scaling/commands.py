@@ -104,19 +104,19 @@ def parse_engine_status(node: str, result: Result, store: StoreKind) -> ScalingE
     """Parse the output of `status_command`. Raises UnexpectedOutput."""
     if "swarm" not in (tags := parse_tagged_lines(result)):
         raise unexpected_output_error(node, result)
-    first = {tag: values[0] for tag, values in tags.items()}
-    number = first.get("version", "0")
-    swarm = first["swarm"].split()
+    fields = {tag: values[0] for tag, values in tags.items()}
+    version = fields.get("version", "0")
+    swarm_state, _space, is_manager = fields["swarm"].strip().partition(" ")
     return ScalingEngine(
         node,
-        int(number) if number.isdigit() else 0,
-        first.get("digest") == engine_digest(node, store),
-        first.get("active") == "active",
-        is_manager=swarm[1:] == ["true"],
-        in_swarm=swarm[:1] == ["active"],
-        outside_swarm=swarm[:1] == ["inactive"],
+        version=int(version) if version.isdigit() else 0,
+        up_to_date=fields.get("digest") == engine_digest(node, store),
+        running=fields.get("active") == "active",
+        is_manager=is_manager == "true",
+        in_swarm=swarm_state == "active",
+        outside_swarm=swarm_state == "inactive",
         missing_prerequisites=tuple(tags.get("lacks", ())),
         uses_heartbeat_user="own_user" in tags,
         store=StoreKind.CONSUL if "uses_consul" in tags else StoreKind.ETCD,
-        error=first.get("error", ""),
+        error=fields.get("error", ""),
     )

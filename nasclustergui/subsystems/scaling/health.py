@@ -23,7 +23,8 @@ class ClusterLoadTracker:
 
     def __init__(self) -> None:
         self._means: dict[str, float] = {}
-        self._updated_at = self._busy_since = 0.0
+        self._updated_at = 0.0
+        self._busy_since = 0.0
 
     def update(self, cpu: Mapping[str, float], at: float) -> float:
         """Add the current CPU percentages by node. Return the Unix time since which all nodes have been busy, or 0."""
@@ -31,9 +32,8 @@ class ClusterLoadTracker:
             self._means = {}
             self._busy_since = 0.0
         weight = min(1.0, (at - self._updated_at) / SMOOTHING_SECONDS)
-        self._means = {
-            name: (old := self._means.get(name, current)) + weight * (current - old) for name, current in cpu.items()
-        }
+        previous = {**cpu, **self._means}
+        self._means = {name: previous[name] + weight * (current - previous[name]) for name, current in cpu.items()}
         self._updated_at = at
         busy = bool(self._means) and min(self._means.values()) >= BUSY_CPU_PERCENT
         self._busy_since = (self._busy_since or at) if busy else 0.0
@@ -42,6 +42,14 @@ class ClusterLoadTracker:
 
 def problems(state: ScalingState, unreachable: Collection[str]) -> Iterator[Problem]:
     """Yield the scaling problems. Nodes in `unreachable` are already reported elsewhere."""
+    yield from _store_problems(state)
+    yield from _leader_problems(state)
+    yield from _engine_problems(state, unreachable)
+    yield from _policy_problems(state)
+    yield from _capacity_problems(state)
+
+
+def _store_problems(state: ScalingState) -> Iterator[Problem]:
     if state.store_error and (state.policies or state.engines):
         refresh = Action("scaling.read", subject="", label=_("Refresh"))
         yield Problem(
@@ -52,17 +60,19 @@ def problems(state: ScalingState, unreachable: Collection[str]) -> Iterator[Prob
             todo=(),
             action=refresh,
         )
-    if stray := state.stray_engines:
+    if stray := state.engines_on_old_store:
         title = _("The scaling engine still uses {store} on {nodes}")
         title = title.format(store=stray[0].store.label, nodes=", ".join(engine.node for engine in stray))
         text = _("It applies the old copy of the policies, and cannot be paused. Update the heartbeats first.")
         action = Action("scaling.install", subject="", label=_("Reinstall…"))
         yield Problem("scaling/store", Severity.WARN, title, text, action=action)
-    enabled_policies = [item for item in state.policies if item.enabled]
+
+
+def _leader_problems(state: ScalingState) -> Iterator[Problem]:
     if (
-        enabled_policies
+        state.enabled_policies
         and not state.leader
-        and any(item.running and item.is_manager and item.reported_at for item in state.engines)
+        and any(engine.running and engine.is_manager and engine.reported_at for engine in state.engines)
     ):
         title = _("The scaling engines have no leader at the moment")
         text = _("Another scaling engine takes over within 30 seconds.")
@@ -74,77 +84,87 @@ def problems(state: ScalingState, unreachable: Collection[str]) -> Iterator[Prob
             todo=(),
             action=Action("scaling.read", subject="", label=_("Refresh")),
         )
-    elif enabled_policies and not state.leader and not state.pause:
+    elif state.enabled_policies and not state.leader and not state.pause:
         text = _("Services keep their current number of replicas.")
         action = Action("scaling.install", subject="", label=_("Install scaling engine…"))
         yield Problem(
             "scaling/leader", Severity.WARN, _("No scaling engine is applying the policies"), text, action=action
         )
+
+
+def _engine_problems(state: ScalingState, unreachable: Collection[str]) -> Iterator[Problem]:
     without_engine = [
-        item.node for item in state.engines if item.in_swarm and not item.version and not item.missing_prerequisites
+        engine.node
+        for engine in state.engines
+        if engine.in_swarm and not engine.version and not engine.missing_prerequisites
     ]
-    if without_engine and any(item.running for item in state.engines):
+    if without_engine and any(engine.running for engine in state.engines):
         title = _("No scaling engine on {nodes}")
         text = _("The resource usage of tasks on these nodes is not measured.")
         action = Action("scaling.install", subject="", label=_("Install scaling engine…"))
         yield Problem(
             "scaling/lacking", Severity.INFO, title.format(nodes=", ".join(without_engine)), text, action=action
         )
-    for item in state.engines:
-        if item.version and item.outside_swarm:
-            title = _("{node} has left the swarm but still has a scaling engine").format(node=item.node)
-            action = Action("scaling.remove", item.node, _("Remove scaling engine…"))
+    for engine in state.engines:
+        if engine.version and engine.outside_swarm:
+            title = _("{node} has left the swarm but still has a scaling engine").format(node=engine.node)
+            action = Action("scaling.remove", engine.node, _("Remove scaling engine…"))
             text = _("The scaling engine has nothing to measure there.")
             yield Problem(
-                key=f"scaling/engine/{item.node}",
+                key=f"scaling/engine/{engine.node}",
                 severity=Severity.INFO,
                 title=title,
                 text=text,
                 todo=(),
                 action=action,
-                subject=item.node,
+                subject=engine.node,
             )
-        elif item.version and not item.running and item.node not in unreachable:
-            title = _("The scaling engine on {node} is not running").format(node=item.node)
-            action = Action("scaling.install", item.node, _("Reinstall…"))
-            text = item.error or _("The resource usage of tasks on this node is not measured.")
+        elif engine.version and not engine.running and engine.node not in unreachable:
+            title = _("The scaling engine on {node} is not running").format(node=engine.node)
+            action = Action("scaling.install", engine.node, _("Reinstall…"))
+            text = engine.error or _("The resource usage of tasks on this node is not measured.")
             yield Problem(
-                key=f"scaling/engine/{item.node}",
+                key=f"scaling/engine/{engine.node}",
                 severity=Severity.WARN,
                 title=title,
                 text=text,
                 todo=(),
                 action=action,
-                subject=item.node,
+                subject=engine.node,
             )
-        elif item.is_failing and item.node not in unreachable:
-            title = _("The scaling engine on {node} is running but not working").format(node=item.node)
+        elif engine.is_failing and engine.node not in unreachable:
+            title = _("The scaling engine on {node} is running but not working").format(node=engine.node)
             action = Action("scaling.read", subject="", label=_("Refresh"))
             yield Problem(
-                key=f"scaling/engine/{item.node}",
+                key=f"scaling/engine/{engine.node}",
                 severity=Severity.WARN,
                 title=title,
-                text=item.error,
+                text=engine.error,
                 todo=(),
                 action=action,
-                subject=item.node,
+                subject=engine.node,
             )
     outdated = [
-        item.node for item in state.engines if item.running and item.is_manager and _may_drop_service_settings(item)
+        engine.node
+        for engine in state.engines
+        if engine.running and engine.is_manager and _may_drop_service_settings(engine)
     ]
-    if outdated and any(not policy.observe_only for policy in enabled_policies):
+    if outdated and any(not policy.observe_only for policy in state.enabled_policies):
         title = _("Update the scaling engine on {nodes}").format(nodes=", ".join(outdated))
         text = _(
             "With Docker newer than 20.10, it can remove service settings such as security options when it scales."
         )
         action = Action("scaling.install", subject="", label=_("Reinstall…"))
         yield Problem("scaling/outdated", Severity.WARN, title, text, action=action)
+
+
+def _policy_problems(state: ScalingState) -> Iterator[Problem]:
     for status in state.statuses:
         if status.fault and state.policy(status.service):
             title = _("The scaling policy of {service} cannot be applied").format(service=status.service)
             yield _policy_problem(status.service, title, status.text)
-    for policy in enabled_policies:
-        last = next((item for item in state.decisions if item.service == policy.service), None)
+    for policy in state.enabled_policies:
+        last = next((decision for decision in state.decisions if decision.service == policy.service), None)
         if last is not None and last.state == "failed" and state.read_at - last.at < SUSTAINED_SECONDS:
             yield _policy_problem(
                 policy.service, _("Service {service} could not be scaled").format(service=policy.service), last.error
@@ -155,6 +175,9 @@ def problems(state: ScalingState, unreachable: Collection[str]) -> Iterator[Prob
         page = "config" if state.store is StoreKind.ETCD else "consul"
         action = Action("page", page, _("Show {store}").format(store=state.store.label))
         yield Problem("scaling/wrong", Severity.WARN, title, text, action=action)
+
+
+def _capacity_problems(state: ScalingState) -> Iterator[Problem]:
     if state.at_capacity_since and state.read_at - state.at_capacity_since >= SUSTAINED_SECONDS:
         time = duration(round(state.read_at - state.at_capacity_since))
         title = _("All nodes are heavily loaded; consider adding one")

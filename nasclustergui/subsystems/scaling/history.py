@@ -43,7 +43,7 @@ def load_metric_history(
     Raises NasError if there is no data.
     """
     usage_history = list(_recorded_usage(cluster, policy.service, since, job))
-    tasks = int(usage_history[0][1]["tasks"]) if usage_history else policy.minimum
+    tasks = next((int(usage["tasks"]) for _at, usage in usage_history), policy.minimum)
     if policy.metric == "query":
         return _query_prometheus(cluster, policy.query, since, until, job=job), tasks
     if not usage_history:
@@ -54,27 +54,26 @@ def load_metric_history(
         raise NasError(_("No usage has been recorded for {service} yet.").format(service=policy.service), hint=hint)
     # Normalize the CPU usage to the initial number of tasks.
     factors = [usage["tasks"] / tasks if policy.metric == "cpu" else 1.0 for _at, usage in usage_history]
-    return [
-        (at, usage[policy.metric] * factor) for (at, usage), factor in zip(usage_history, factors, strict=True)
-    ], tasks
+    values = [(at, usage[policy.metric] * factor) for (at, usage), factor in zip(usage_history, factors, strict=True)]
+    return values, tasks
 
 
 def _recorded_usage(cluster: Cluster, service: str, since: float, job: Job) -> Iterator[tuple[float, dict[str, Any]]]:
     """Yield (Unix time, `ServiceUsage` as a dict) from the recordings."""
     # A recording can run past midnight
-    first = str(date.fromtimestamp(since - 86400))
-    last = 0.0
+    first_day = str(date.fromtimestamp(since - 86400))
+    last_sample_at = 0.0
     with suppress(InvalidRecording):
-        for file in open_files(path for path in cluster_recordings(cluster.profile.name) if path.name >= first):
+        for file in open_files(path for path in cluster_recordings(cluster.profile.name) if path.name >= first_day):
             with closing(file):
                 for at in file.change_times("scaling", STATE, since):
                     job.check()
-                    if at < last + STEP_SECONDS or (record := file.answer("scaling", STATE, at)) is None:
+                    if at < last_sample_at + STEP_SECONDS or (record := file.answer("scaling", STATE, at)) is None:
                         continue
                     for usage in json.loads(record.body).get("uses", ()):  # The stored name of `ScalingState.usage`
                         if usage["service"] == service:
                             yield at, usage
-                            last = at
+                            last_sample_at = at
 
 
 def _query_prometheus(cluster: Cluster, query: str, since: float, until: float, job: Job) -> TimedValues:
@@ -90,8 +89,8 @@ def _query_prometheus(cluster: Cluster, query: str, since: float, until: float, 
         "/api/v1/query_range", job, params, seconds=30.0
     )
     with suppress(KeyError, TypeError, ValueError):
-        (only,) = json.loads(response)["data"]["result"]
-        return [(float(at), float(value)) for at, value in only["values"]]
+        (series,) = json.loads(response)["data"]["result"]
+        return [(float(at), float(value)) for at, value in series["values"]]
     raise NasError(_("The query does not return a single number."))
 
 
@@ -99,6 +98,6 @@ def _count_targets(server: HttpNode, job: Job) -> float:
     """Return the server's number of scrape targets. Raises NasError."""
     response = server.request("/api/v1/query", job, {"query": "count(up) or vector(0)"})
     with suppress(KeyError, TypeError, ValueError):
-        (only,) = json.loads(response)["data"]["result"]
-        return float(only["value"][1])
+        (series,) = json.loads(response)["data"]["result"]
+        return float(series["value"][1])
     raise NasError(_("The query does not return a single number."))

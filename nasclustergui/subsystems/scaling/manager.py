@@ -111,14 +111,17 @@ class ScalingManager(Manager[ScalingState]):
         validate_policy(policy)
         now = wall_time()
         history, tasks = load_metric_history(self._cluster, policy, since=now - days * 86400, until=now, job=job)
-        return PolicyPreview(history[0][0], history[-1][0], simulate_policy(policy, history, tasks))
+        times = [at for at, _value in history]
+        return PolicyPreview(since=times[0], until=times[-1], decisions=simulate_policy(policy, history, tasks))
 
     def verify(self, condition: Postcondition, step: Step, job: Job) -> str:
         """Check that the etcd role's access to the engine's keys was granted or revoked. Return "" or what is wrong."""
         from nasclustergui.remote.etcd.users import role_permissions
 
         permissions = role_permissions(self._cluster.etcd_client(), HEARTBEAT_ROLE, job)
-        is_granted = any(item.key == KEY_PREFIX.encode() and item.kind == "readwrite" for item in permissions)
+        is_granted = any(
+            permission.key == KEY_PREFIX.encode() and permission.kind == "readwrite" for permission in permissions
+        )
         if is_granted == (condition.args["verb"] == "grant"):
             return ""
         return _("etcd still lists that permission.") if is_granted else _("etcd does not list that permission.")
@@ -158,8 +161,10 @@ def build_state(
     usage = list(_service_usage(_json_value(values, name, dict) for name in values if name.startswith("engines/")))
     leader = _json_value(values, "leader", str).partition(" ")[0]
     pause = _json_value(values, "stopped", dict)
-    reports = {item.node: _json_value(values, f"engines/{item.node}", dict) for item in engines}
-    merged = (_with_report(item, reports[item.node])._replace(is_leader=item.node == leader) for item in engines)
+    reports = {engine.node: _json_value(values, f"engines/{engine.node}", dict) for engine in engines}
+    merged = (
+        _with_report(engine, reports[engine.node])._replace(is_leader=engine.node == leader) for engine in engines
+    )
     return ScalingState(
         engines=tuple(merged),
         policies=tuple(policies),
@@ -178,26 +183,26 @@ def _with_report(engine: ScalingEngine, report: Mapping[str, Any]) -> ScalingEng
     with suppress(*PARSE_ERRORS):
         engine = engine._replace(reported_at=float(report["at"]))
         if engine.is_unknown:
-            number = int(report["version"])
-            manages = bool(report["manages"])
-            engine = engine._replace(version=number, up_to_date=number == shipped_version(), running=True)
-            engine = engine._replace(is_manager=manages, in_swarm=True)
+            version = int(report["version"])
+            is_manager = bool(report["manages"])
+            engine = engine._replace(version=version, up_to_date=version == shipped_version(), running=True)
+            engine = engine._replace(is_manager=is_manager, in_swarm=True)
         engine = engine._replace(peak_usage=from_plain(PeakUsage, report["week"]))  # The peak of the past week
     return engine
 
 
-def _service_usage(engines: Iterable[Mapping[str, Any]]) -> Iterator[ServiceUsage]:
+def _service_usage(reports: Iterable[Mapping[str, Any]]) -> Iterator[ServiceUsage]:
     """Yield each service's mean usage from the measurements of all engines."""
     samples = defaultdict[str, list[tuple[float, float]]](list)
-    for item in engines:
+    for report in reports:
         with suppress(*PARSE_ERRORS):
-            for service, uses in item["uses"].items():
-                samples[service] += [(float(cpu), float(memory)) for cpu, memory in uses]
-    for service, uses in samples.items():
-        if uses:
-            yield ServiceUsage(
-                service, len(uses), *(round(sum(column) / len(uses), 1) for column in zip(*uses, strict=True))
-            )
+            for service, task_usage in report["uses"].items():
+                samples[service] += [(float(cpu), float(memory)) for cpu, memory in task_usage]
+    for service, task_usage in samples.items():
+        if task_usage:
+            mean_cpu = sum(cpu for cpu, _memory in task_usage) / len(task_usage)
+            mean_memory = sum(memory for _cpu, memory in task_usage) / len(task_usage)
+            yield ServiceUsage(service, tasks=len(task_usage), cpu=round(mean_cpu, 1), memory=round(mean_memory, 1))
 
 
 def _json_value(texts: Mapping[str, str], name: str, kind: type[Any]) -> Any:
@@ -215,6 +220,6 @@ def _policy_statuses(report: Mapping[str, Any]) -> Iterator[PolicyStatus]:
     """
     for name, text in report.get("faults", {}).items():
         yield PolicyStatus(name, text=error_text(text), fault=True)
-    for name, item in report.get("verdicts", {}).items():
+    for name, verdict in report.get("verdicts", {}).items():
         with suppress(*PARSE_ERRORS):
-            yield PolicyStatus(name, item["before"], reason_text(item))
+            yield PolicyStatus(name, verdict["before"], reason_text(verdict))

@@ -213,14 +213,18 @@ class ScalingState:
     store: StoreKind = StoreKind.ETCD
 
     @property
-    def stray_engines(self) -> list[ScalingEngine]:
+    def engines_on_old_store(self) -> list[ScalingEngine]:
         """The engines that still use the store from which the cluster has switched."""
         return [engine for engine in self.engines if engine.version and engine.store is not self.store]
 
     @property
+    def enabled_policies(self) -> list[ScalingPolicy]:
+        return [policy for policy in self.policies if policy.enabled]
+
+    @property
     def leader(self) -> str:
         """The node whose engine makes the decisions, or "" if there is none."""
-        return next((item.node for item in self.engines if item.is_leader), "")
+        return next((engine.node for engine in self.engines if engine.is_leader), "")
 
     def task_count(self, service: str) -> int:
         """Return the service's number of tasks, or 0 if it is unknown."""
@@ -228,4 +232,4 @@ class ScalingState:
         return (measured | {item.service: item.tasks for item in self.statuses if item.tasks}).get(service, 0)
 
     def policy(self, service: str) -> ScalingPolicy | None:
-        return next((item for item in self.policies if item.service == service), None)
+        return next((policy for policy in self.policies if policy.service == service), None)

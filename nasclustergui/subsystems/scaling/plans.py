@@ -179,7 +179,9 @@ def plan_install_engine(state: ScalingState, nodes: Sequence[str], cluster: str)
         if (engine.node in nodes if nodes else engine.in_swarm and not engine.missing_prerequisites)
     ]
     selected = [
-        engine for engine in requested if engine in state.stray_engines or not (engine.up_to_date and engine.running)
+        engine
+        for engine in requested
+        if engine in state.engines_on_old_store or not (engine.up_to_date and engine.running)
     ]
     if not nodes and not any(engine.in_swarm for engine in state.engines):
         hint = _("Create one on the Docker Swarm page.")
@@ -191,11 +193,11 @@ def plan_install_engine(state: ScalingState, nodes: Sequence[str], cluster: str)
     for engine in selected:
         _require_prerequisites(engine, state.store)
     steps = [_permission_step("grant")] if any(engine.uses_heartbeat_user for engine in selected) else []
-    stray = state.stray_engines
-    steps += [_stop_step(engine) for engine in stray]  # otherwise each store would have a leader
+    on_old_store = state.engines_on_old_store
+    steps += [_stop_step(engine) for engine in on_old_store]  # otherwise each store would have a leader
     steps += [step for engine in selected for step in _install_steps(engine, state.store)]
     running_after = [
-        engine for engine in state.engines if (engine.running and engine not in stray) or engine in selected
+        engine for engine in state.engines if (engine.running and engine not in on_old_store) or engine in selected
     ]
     consequences = [*_store_switch_consequences(state), *_start_consequences(state)]
     if sum(engine.is_manager for engine in running_after) < 2:
@@ -219,14 +221,14 @@ def plan_install_engine(state: ScalingState, nodes: Sequence[str], cluster: str)
 
 
 def _store_switch_consequences(state: ScalingState) -> Iterator[Consequence]:
-    if not state.stray_engines:
+    if not state.engines_on_old_store:
         return
     if unknown := [engine.node for engine in state.engines if engine.is_unknown]:
         title = _("Not checked: {nodes}").format(nodes=", ".join(unknown))
         yield Consequence(
             WARN, title, _("An engine there would keep applying the old policies until it is reinstalled.")
         )
-    title = _("All engines that use {store} are stopped first").format(store=state.stray_engines[0].store.label)
+    title = _("All engines that use {store} are stopped first").format(store=state.engines_on_old_store[0].store.label)
     yield Consequence(INFO, title, _("Otherwise two leaders would scale the same services."))
 
 
@@ -293,7 +295,7 @@ def lifecycle_steps(state: ScalingState, node: str, event: LifecycleEvent) -> Li
     """Return the steps that remove the engine from a leaving node, or install it on a joining one if others run it."""
     target = next((engine for engine in state.engines if engine.node == node), ScalingEngine(node))
     if event == LifecycleEvent.LEAVE and target.version:
-        plan = plan_remove_engine(state, (node,), "")
+        plan = plan_remove_engine(state, (node,), cluster="")
         return LifecycleSteps(
             plan.steps, tuple(consequence for consequence in plan.consequences if consequence.severity >= WARN)
         )
@@ -303,7 +305,7 @@ def lifecycle_steps(state: ScalingState, node: str, event: LifecycleEvent) -> Li
         and not target.version
         and {*target.missing_prerequisites} <= {"login"}
     )
-    is_in_use = any(engine.running for engine in state.engines) and not state.stray_engines
+    is_in_use = any(engine.running for engine in state.engines) and not state.engines_on_old_store
     if event == LifecycleEvent.JOIN and is_eligible and is_in_use:
         return LifecycleSteps(tuple(_install_steps(target, state.store)))
     return LifecycleSteps()

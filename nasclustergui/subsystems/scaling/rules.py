@@ -97,7 +97,7 @@ def simulate_policy(
     change_type = _engine_rules()["Change"]
     policy_data = to_plain(policy)
     points = [(at, value) for at, value in measurements if isfinite(value)]
-    max_gap = 3 * median([b[0] - a[0] for a, b in pairwise(points)] or [10.0])
+    max_gap = 3 * median([later - earlier for earlier, later in pairwise(at for at, _value in points)] or [10.0])
     current_tasks = tasks
     samples: list[tuple[float, float]] = []
     changes: list[Any] = []

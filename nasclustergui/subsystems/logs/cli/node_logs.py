@@ -6,6 +6,7 @@ import re
 from argparse import Namespace
 from collections.abc import Callable
 from dataclasses import replace
+from functools import partial
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.console.job_runner import run_job
@@ -92,7 +93,7 @@ def _read_timeline(
 ) -> tuple[LogTimeline, list[NasError]]:
     """Read pages from all sources until there are enough entries without a gap."""
     nodes = {name: session.nodes[name] for name in query.nodes}
-    listed = gather({name: lambda j, n=node: read_logs(n, j) for name, node in nodes.items()}, job)  # type: ignore[misc]
+    listed = gather({name: partial(read_logs, node) for name, node in nodes.items()}, job)
     errors = [answer for answer in listed.values() if isinstance(answer, NasError)]
     logs = {name: answer for name, answer in listed.items() if isinstance(answer, NodeLogs)}
     for name in [name for name in nodes if name not in logs]:
@@ -115,10 +116,11 @@ def _read_timeline(
             errors.append(SudoRefused(node_logs.node, _("read as the login user, who may see fewer entries than root")))
 
     def task(source_key: SourceKey, position: LogPosition | None) -> Callable[[Job], LogPage]:
-        node = nodes[source_key[0]]
-        query = queries[source_key[0]]
-        node_logs = logs[source_key[0]]
-        source = next(source for source in node_logs.sources if source.id == source_key[1])
+        name, source_id = source_key
+        node = nodes[name]
+        query = queries[name]
+        node_logs = logs[name]
+        source = next(source for source in node_logs.sources if source.id == source_id)
         return lambda inner: read_page(
             node, node_logs, source, query, before=position, count=max(200, count), job=inner
         )
@@ -131,10 +133,7 @@ def _read_timeline(
     }
     while next_pages:
         answers = gather(
-            {
-                f"{source_key[0]} {source_key[1]}": task(source_key, position)
-                for source_key, position in next_pages.items()
-            },
+            {" ".join(source_key): task(source_key, position) for source_key, position in next_pages.items()},
             job,
         )
         pages = [answer for answer in answers.values() if isinstance(answer, LogPage)]
@@ -157,7 +156,7 @@ def _read_timeline(
 def _follow(session: Session, query: LogQuery, options: Namespace, match: EntryFilter, job: Job) -> None:
     """Print new entries until the job is cancelled."""
     if options.source:
-        listed = gather({name: lambda j, n=session.nodes[name]: read_logs(n, j) for name in query.nodes}, job)  # type: ignore[misc]
+        listed = gather({name: partial(read_logs, session.nodes[name]) for name in query.nodes}, job)
         known = (logs for logs in listed.values() if isinstance(logs, NodeLogs))
         ids = [_with_sources(query, logs, options.source).sources for logs in known]
         query = replace(query, sources=frozenset().union(*ids))

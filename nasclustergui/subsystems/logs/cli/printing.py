@@ -103,9 +103,14 @@ class _EntryPrinter:
             self._print_entries(last_entries([entry for entry in shown if self._match(entry)], self._options.number))
         if self._backlog_printed:
             due = sorted(
-                (e for at, e in self._reorder_buffer if now - at >= REORDER_WINDOW), key=self._timeline.sort_time
+                (entry for received_at, entry in self._reorder_buffer if now - received_at >= REORDER_WINDOW),
+                key=self._timeline.sort_time,
             )
-            self._reorder_buffer = [(at, e) for at, e in self._reorder_buffer if now - at < REORDER_WINDOW]
+            self._reorder_buffer = [
+                (received_at, entry)
+                for received_at, entry in self._reorder_buffer
+                if now - received_at < REORDER_WINDOW
+            ]
             self._print_entries(due)
         self._print_status_changes()
 

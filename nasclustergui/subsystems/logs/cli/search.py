@@ -37,7 +37,7 @@ from nasclustergui.subsystems.logs.read.reader import read_logs
 
 def search(session: Session, options: Namespace) -> Exit:
     """Print the most recent matching lines and, with `--follow`, new ones as they arrive."""
-    query = LogQuery((), since=parse_time(options.since, "since"), until=parse_time(options.until, "until"))
+    query = LogQuery(nodes=(), since=parse_time(options.since, "since"), until=parse_time(options.until, "until"))
     service = run_job(Job("logs", quiet=True), lambda job: _find_loki(session, options.on, job))
     if service is None:
         return _search_without_loki(session, options)
@@ -47,7 +47,7 @@ def search(session: Session, options: Namespace) -> Exit:
     if options.follow:
         now = time.time_ns()
         # fail early if Loki rejects the query
-        run_job(Job("logs", quiet=True), lambda job: loki.read_lines(now - 10**9, now, job, 1))
+        run_job(Job("logs", quiet=True), lambda job: loki.read_lines(now - 10**9, now, job, limit=1))
         reader = LokiSession(session.nodes, service, logql, query, count=max(options.number, 1))
         run_job(Job("logs", quiet=True), partial(follow_and_print, reader, options, lambda _entry: True))
         return Exit.OK

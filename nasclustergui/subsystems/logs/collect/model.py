@@ -124,7 +124,9 @@ def sender_config(node: str, address: str) -> str:
 
 def promtail_config(setup: NodeLogSetup, address: str) -> str:
     """Return a node's Promtail configuration."""
-    text = resource_text("logs", "promtail.yml") + (resource_text("logs", "promtail-docker.yml") * setup.has_docker)
+    text = resource_text("logs", "promtail.yml")
+    if setup.has_docker:
+        text += resource_text("logs", "promtail-docker.yml")
     host = f"[{address}]" if ":" in address else address
     name = json.dumps(setup.node, ensure_ascii=False)
     return text.replace("@ADDRESS@", address).replace("@HOST@", host).replace("@NODE@", name)

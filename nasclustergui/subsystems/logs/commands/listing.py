@@ -64,8 +64,9 @@ def parse_logs(node: str, result: Result, started_at: float, root: bool, directo
         elif tag == "loki":
             loki_addresses.append(_parse_listen_address(rest))
         elif tag == "file" and (parsed := _parse_file(rest, directory)) is not None:
-            sources.append(parsed[0])
-            end_positions[parsed[0].id] = parsed[1]
+            source, end_position = parsed
+            sources.append(source)
+            end_positions[source.id] = end_position
     if node_time is None:
         raise UnexpectedOutput(
             _("{node}: could not list its logs").format(node=node), details=result.stdout + result.stderr
@@ -102,11 +103,12 @@ def _parse_listen_address(text: str) -> str:
 def _parse_clock(text: str) -> tuple[float | None, int]:
     """Parse "1795454504.66 +0100". BusyBox date does not support %N and prints "1795454504.%N" or "1795454504."."""
     words = text.split()
-    seconds = words[0].partition(".") if words else ("", "", "")
-    fraction = seconds[2] if seconds[2].isdigit() else "5"  # if unknown, assume the middle of the second
+    seconds, _dot, fraction = (words[0] if words else "").partition(".")
+    if not fraction.isdigit():
+        fraction = "5"  # assume the middle of the second
     zone = words[1] if len(words) > 1 else "+0000"
     try:
-        return float(f"{seconds[0]}.{fraction}"), parse_utc_offset(zone)
+        return float(f"{seconds}.{fraction}"), parse_utc_offset(zone)
     except ValueError:
         return None, 0
 
@@ -123,17 +125,16 @@ def _parse_file(line: str, directory: str) -> tuple[LogSource, LogPosition] | No
     words = line.split(" ", 4)
     if len(words) != 5 or not all(word.isdigit() for word in words[1:4]):
         return None
-    path = words[4]
-    size = int(words[2])
+    readable, *numbers, path = words
+    inode, size, modified = map(int, numbers)
     name = path.removeprefix(directory)
-    reason = "" if words[0] == "y" else _("the login user is not allowed to read this file")
+    reason = "" if readable == "y" else _("the login user is not allowed to read this file")
     kind = SourceKind.SYSLOG if name in _SYSLOG_FILES else SourceKind.GLUSTER
     if name == _COLLECTED_JOURNAL:
         name = JOURNAL
         kind = SourceKind.JOURNAL
-    return LogSource(
-        id=name, kind=kind, path=path, size=size, modified=int(words[3]), unreadable_reason=reason
-    ), LogPosition("", int(words[1]), size)
+    source = LogSource(id=name, kind=kind, path=path, size=size, modified=modified, unreadable_reason=reason)
+    return source, LogPosition(inode=inode, offset=size)
 
 
 def _journal_error(reason: str) -> str:

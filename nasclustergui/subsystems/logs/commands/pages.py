@@ -102,5 +102,5 @@ def parse_block(result: Result) -> FileBlock | None:
     if words[0] != "@page" or len(words) != 5:
         return None
     data = body.encode("utf-8", "surrogateescape")
-    start = int(words[2])
-    return FileBlock(inode=int(words[1]), start=start, end=start + len(data), path=words[4], data=data)
+    _tag, inode, start, _end, path = words
+    return FileBlock(inode=int(inode), start=int(start), end=int(start) + len(data), path=path, data=data)

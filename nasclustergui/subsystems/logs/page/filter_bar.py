@@ -58,7 +58,7 @@ class LogFilterBar(QWidget):
         )
         ranges = (_("Latest entries"), _("Last 15 minutes"), _("Last hour"), _("Today"), _("Last 24 hours"))
         self.time_range = _combo((*ranges, _("Custom range")), _("Time range"))
-        self.severity = _combo([self._severity_option(s) for s in LogSeverity], _("Minimum severity"))
+        self.severity = _combo([self._severity_option(severity) for severity in LogSeverity], _("Minimum severity"))
         self.unit = QLineEdit(placeholderText=_("Unit, e.g. glusterd"), clearButtonEnabled=True)
         self.unit.setAccessibleName(_("systemd unit"))
         self.unit.setToolTip(_("Show only this unit's journal entries"))
@@ -220,10 +220,11 @@ class LogFilterBar(QWidget):
     def query(self) -> LogQuery:
         nodes = self.nodes.selected() or tuple(self._node_names)
         sources = frozenset(self.sources.selected())
+        since, until = self._bounds()
         if self.loki_node:  # the other filters are part of the LogQL query
-            return LogQuery((self.loki_node,), frozenset(), "", LogSeverity.DEBUG, *self._bounds())
+            return LogQuery((self.loki_node,), since=since, until=until)
         severity = LogSeverity(self.severity.currentIndex())
-        return LogQuery(nodes, sources, self.unit.text().strip(), severity, *self._bounds())
+        return LogQuery(nodes, sources, self.unit.text().strip(), severity, since=since, until=until)
 
     def _bounds(self) -> tuple[int | None, int | None]:
         index = self.time_range.currentIndex()

@@ -12,7 +12,7 @@ from PySide6.QtWidgets import QToolTip, QWidget
 
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import count, short_time
-from nasclustergui.subsystems.logs.model import LogEntry, LogSeverity
+from nasclustergui.subsystems.logs.model import LogEntry, LogSeverity, SeverityCounts
 from nasclustergui.subsystems.logs.read.timeline import EntryKey
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.manager import role_color
@@ -22,8 +22,6 @@ BAR_COLOR_ROLES = ("control", "warn", "critical")  # from bottom to top
 _BAR_HEIGHT = 30
 _AXIS_HEIGHT = 16
 _TICK_SPACING = 170  # Pixels
-_MIN_SERIAL = -(1 << 62)  # sorts before every serial number
-SeverityCounts = tuple[int, int, int]  # counts below warning, of warnings, and of errors or worse
 
 
 def count_bars(keys: Sequence[EntryKey], rows: Sequence[LogEntry], n: int = BAR_COUNT) -> list[SeverityCounts]:
@@ -32,13 +30,13 @@ def count_bars(keys: Sequence[EntryKey], rows: Sequence[LogEntry], n: int = BAR_
         return []
     first = keys[0].timestamp_us
     span = keys[-1].timestamp_us - keys[0].timestamp_us + 1
-    ends = [bisect_left(keys, EntryKey(bar_start(bar, first, span, n), _MIN_SERIAL)) for bar in range(n + 1)]
+    ends = [bisect_left(keys, EntryKey.before_all_at(bar_start(bar, first, span, n))) for bar in range(n + 1)]
     counts = []
     for begin, end in pairwise(ends):
         severities = [entry.severity for entry in rows[begin:end]]
         errors = severities.count(LogSeverity.ERROR) + severities.count(LogSeverity.CRITICAL)
         warnings = severities.count(LogSeverity.WARNING)
-        counts.append((len(severities) - errors - warnings, warnings, errors))
+        counts.append(SeverityCounts(len(severities) - errors - warnings, warnings, errors))
     return counts
 
 
@@ -123,7 +121,7 @@ class LogHistogram(QWidget):
         if isinstance(event, QHelpEvent) and event.type() is QEvent.Type.ToolTip and self._span_us:
             n = self._bar_at(event.pos().x())
             text = _("From {time} · entries: {n} · warnings: {warnings} · errors: {errors}")
-            numbers = {"n": sum(self.bars[n]), "warnings": self.bars[n][1], "errors": self.bars[n][2]}
+            numbers = {"n": sum(self.bars[n]), "warnings": self.bars[n].warnings, "errors": self.bars[n].errors}
             formatted = {name: count(number) for name, number in numbers.items()}
             QToolTip.showText(
                 event.globalPos(), text.format(time=short_time(self._bar_start(n) / 1e6), **formatted), self

@@ -53,7 +53,7 @@ class LogModel(QAbstractTableModel):
         first = self.timeline.first_visible_index
         match = self._match
         pairs = zip(self.timeline.keys[first:], self.timeline.entries[first:], strict=True)
-        visible = [pair for pair in pairs if match(pair[1])]
+        visible = [(key, entry) for key, entry in pairs if match(entry)]
         self.keys = [key for key, _entry in visible]
         self.rows = [entry for _key, entry in visible]
         self.endResetModel()
@@ -68,10 +68,10 @@ class LogModel(QAbstractTableModel):
         fresh, grown = self.timeline.add_new_entries(entries)
         self._insert([(key, entry) for key, entry in fresh if self._is_visible(key, entry)])
         for key, entry in grown:
-            n = bisect_left(self.keys, key)
-            if n < len(self.keys) and self.keys[n] == key:
-                self.rows[n] = entry
-                self.dataChanged.emit(self.index(n, 0), self.index(n, len(self._headers) - 1))
+            row = bisect_left(self.keys, key)
+            if row < len(self.keys) and self.keys[row] == key:
+                self.rows[row] = entry
+                self.dataChanged.emit(self.index(row, 0), self.index(row, len(self._headers) - 1))
             elif self._is_visible(key, entry):  # only its new lines match the filter
                 self._insert([(key, entry)])
         if self.timeline.evict():
@@ -82,27 +82,23 @@ class LogModel(QAbstractTableModel):
         return (since is None or key.timestamp_us >= since) and self._match(entry)
 
     def _insert(self, pairs: list[tuple[EntryKey, LogEntry]]) -> None:
-        groups: list[tuple[int, list[tuple[EntryKey, LogEntry]]]] = []
-        for pair in pairs:
-            n = bisect_left(self.keys, pair[0])
-            if groups and groups[-1][0] == n:
-                groups[-1][1].append(pair)
-            else:
-                groups.append((n, [pair]))
+        groups: dict[int, list[tuple[EntryKey, LogEntry]]] = {}  # by the row at which they are inserted
+        for key, entry in pairs:
+            groups.setdefault(bisect_left(self.keys, key), []).append((key, entry))
         if len(groups) > MAX_INSERTION_POINTS:
             self.rebuild()
             return
-        for n, group in reversed(groups):
-            self.beginInsertRows(QModelIndex(), n, n + len(group) - 1)
-            self.keys[n:n] = [key for key, _entry in group]
-            self.rows[n:n] = [entry for _key, entry in group]
+        for row, group in reversed(groups.items()):
+            self.beginInsertRows(QModelIndex(), row, row + len(group) - 1)
+            self.keys[row:row] = [key for key, _entry in group]
+            self.rows[row:row] = [entry for _key, entry in group]
             self.endInsertRows()
 
     def _remove_before(self, key: EntryKey) -> None:
-        n = bisect_left(self.keys, key)
-        if n:
-            self.beginRemoveRows(QModelIndex(), 0, n - 1)
-            del self.keys[:n], self.rows[:n]
+        row = bisect_left(self.keys, key)
+        if row:
+            self.beginRemoveRows(QModelIndex(), 0, row - 1)
+            del self.keys[:row], self.rows[:row]
             self.endRemoveRows()
 
     # ---- Model interface
@@ -111,10 +107,10 @@ class LogModel(QAbstractTableModel):
         return self.rows[index.row()] if 0 <= index.row() < len(self.rows) else None
 
     def cell(self, index: Index) -> Cell:
-        n = index.row()
+        row = index.row()
         return (
-            entry_cell(self.rows[n], index.column(), self.keys[n].timestamp_us)
-            if 0 <= n < len(self.rows)
+            entry_cell(self.rows[row], index.column(), self.keys[row].timestamp_us)
+            if 0 <= row < len(self.rows)
             else EMPTY_CELL
         )
 

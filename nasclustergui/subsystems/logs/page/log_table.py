@@ -26,6 +26,7 @@ from nasclustergui.subsystems.logs.read.formatting import format_entry
 from nasclustergui.subsystems.logs.read.timeline import EntryKey
 from nasclustergui.ui.tables.cell import Row
 from nasclustergui.ui.tables.column_manager import ColumnManager, SampledRow
+from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.tables.delegate import CellDelegate
 from nasclustergui.ui.tables.flat_table import FlatTable
 from nasclustergui.ui.tables.model import TreeModel
@@ -35,7 +36,7 @@ from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.theme.manager import role_color
 
 Index = QModelIndex | QPersistentModelIndex
-_WIDTHS = (128, 84, 104, 150, 160, -1)  # In pixels; the message column takes the rest
+_WIDTHS = (128, 84, 104, 150, 160, STRETCH)  # In pixels; the message column takes the rest
 _OPTIONAL_COLUMNS = {SOURCE: 1000, UNIT: 820}  # Hidden while the table is narrower than this many pixels
 _MESSAGE_SHARE = 0.55  # Of the width; optional columns give way to long messages
 
@@ -152,8 +153,7 @@ class LogTable(FlatTable):
 
     def scroll_to_time(self, micros: int) -> None:
         """Scroll the first entry at or after this time to the top."""
-        before_all_at_that_time = EntryKey(micros, serial=-(1 << 62))
-        self.verticalScrollBar().setValue(bisect_left(self.log_model.keys, before_all_at_that_time))
+        self.verticalScrollBar().setValue(bisect_left(self.log_model.keys, EntryKey.before_all_at(micros)))
 
     # ---- Keyboard and mouse
 

@@ -57,6 +57,7 @@ from nasclustergui.ui.widgets.parts import (
     state_icon,
 )
 
+MAX_SHOWN_PROBLEMS = 3
 RELAYOUT_DELAY_MS = 30
 TICK_MS = 200  # how often new entries are fetched from the session
 HIDDEN_TICK_MS = 1000
@@ -127,7 +128,7 @@ class LogsPage(ServicePage):
         self.histogram.bar_clicked.connect(self._on_bar_clicked)
         self._histogram_timer = single_shot_timer(self, HISTOGRAM_INTERVAL_MS, self._update_histogram)
         for changed in (self.model.rowsInserted, self.model.rowsRemoved, self.model.modelReset):
-            changed.connect(lambda *_what: self._histogram_timer.isActive() or self._histogram_timer.start())
+            changed.connect(lambda *_rows: self._schedule_histogram())
         self.stack.retry.connect(self.restart)
         self.set_subtitle(_("Logs of all nodes, merged by time"))
 
@@ -244,6 +245,10 @@ class LogsPage(ServicePage):
             self._line_counts = session.line_counts
             self._update_histogram()
 
+    def _schedule_histogram(self) -> None:
+        if not self._histogram_timer.isActive():
+            self._histogram_timer.start()
+
     def _update_histogram(self) -> None:
         if self.table.isVisible():
             self.table.columns.measure()
@@ -280,8 +285,8 @@ class LogsPage(ServicePage):
             status_line = LogStatusLine("info", _("Recorded logs, not live"))
         self._icon.set_state(status_line.state)
         self.state.set_text(status_line.text)
-        text = "\n".join(status_line.problems[:3])
-        more = len(status_line.problems) - 3
+        text = "\n".join(status_line.problems[:MAX_SHOWN_PROBLEMS])
+        more = len(status_line.problems) - MAX_SHOWN_PROBLEMS
         if more > 0:
             text += "\n" + ngettext("And {n} more.", "And {n} more.", more).format(n=more)
         self.problems.set_text(text)

@@ -33,8 +33,8 @@ _NEW_SYSLOG = re.compile(
     r"(\d{4}-\d\d-\d\d)T(\d\d:\d\d:\d\d)(?:\.(\d{1,6}))?(Z|[+-]\d\d:?\d\d) (\S+) ([^\s:\[]+)(?:\[(\d+)\])?: ?(.*)",
     re.DOTALL,
 )
-_MONTH_NAMES = "JanFebMarAprMayJunJulAugSepOctNovDec"
-_MONTHS = {_MONTH_NAMES[3 * n : 3 * n + 3]: n + 1 for n in range(12)}
+_MONTH_NAMES = ("Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec")
+_MONTHS = {name: number for number, name in enumerate(_MONTH_NAMES, start=1)}
 # Syslog files have no severity, so it is guessed from these words, as the manual explains.
 _ERROR_WORDS = re.compile(r"\b(error|fail(ed|ure)?|fatal|panic|segfault|denied|critical)\b", re.IGNORECASE)
 _WARNING_WORDS = re.compile(r"\bwarn(ing)?\b", re.IGNORECASE)
@@ -103,12 +103,10 @@ def syslog_header_parser(utc_offset: int, now: float) -> Callable[[str], EntryHe
             )
         else:
             return None
-        return (
-            EntryHeader(
-                timestamp_us=timestamp_us, severity=_guess_severity(text), unit=unit, text=text.rstrip(), pid=pid or ""
-            )
-            if timestamp_us is not None
-            else None
+        if timestamp_us is None:
+            return None
+        return EntryHeader(
+            timestamp_us=timestamp_us, severity=_guess_severity(text), unit=unit, text=text.rstrip(), pid=pid or ""
         )
 
     return parse_header
@@ -164,7 +162,7 @@ class EntryAssembler:
             header = EntryHeader(self._entry.at, severity, self._entry.unit, text)
         if header is not None:
             self._finish_entry()
-            position = LogPosition("", inode, offset)
+            position = LogPosition(inode=inode, offset=offset)
             self._entry = LogEntry(
                 node=self.node,
                 source=self.source,

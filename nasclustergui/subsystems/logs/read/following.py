@@ -80,7 +80,7 @@ class LogFollower:
         self.journal_ended = False
         readable = [source for source in query.selected_sources(logs) if not source.unreadable_reason]
         self.journal_position = (
-            positions.get(JOURNAL, LogPosition()) if any(s.id == JOURNAL for s in readable) else None
+            positions.get(JOURNAL, LogPosition()) if any(source.id == JOURNAL for source in readable) else None
         )
         self.files = [
             FileFollowState(
@@ -131,7 +131,8 @@ class LogFollower:
 
     def _handle_line(self, line: bytes, batch: LogBatch) -> None:
         if line == b"t":
-            self._poll_due = batch.is_keepalive = True
+            self._poll_due = True
+            batch.is_keepalive = True
             return
         match = _PROTOCOL_LINE.fullmatch(line)
         if match is None:
@@ -168,11 +169,11 @@ class LogFollower:
         elif kind in b"<>":
             words = rest.split()
             if len(words) == 2 and words[0].isdigit() and words[1].isdigit():
-                file.position = LogPosition("", int(words[0]), int(words[1]))
+                file.position = LogPosition(inode=int(words[0]), offset=int(words[1]))
         elif kind == b" ":
             raw = file.partial_line + rest
             file.partial_line = b""
             inode = file.position.inode
             offset = file.position.offset
             file.assembler.add_line(raw, inode, offset)
-            file.position = LogPosition("", inode, offset + len(raw) + 1)
+            file.position = LogPosition(inode=inode, offset=offset + len(raw) + 1)

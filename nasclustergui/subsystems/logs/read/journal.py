@@ -48,7 +48,7 @@ def parse_journal(node: str, line: str) -> LogEntry | None:
     except (KeyError, TypeError, ValueError):
         return None
     priority = _first_text(fields.get("PRIORITY"))
-    severity = LogSeverity(min(7 - int(priority), 5)) if priority in tuple("01234567") else LogSeverity.INFO
+    severity = LogSeverity.from_syslog_priority(int(priority)) if priority in tuple("01234567") else LogSeverity.INFO
     # systemd's own messages about a unit name it in UNIT, while _SYSTEMD_UNIT is init.scope
     unit = _first_text(fields.get("UNIT") or fields.get("_SYSTEMD_UNIT") or fields.get("SYSLOG_IDENTIFIER"))
     cursor = field_text(fields.get("__CURSOR"))
@@ -70,9 +70,9 @@ def parse_journal(node: str, line: str) -> LogEntry | None:
 def parse_collected_journal_header(line: str) -> EntryHeader | None:
     """Parse a line of another node's journal as stored by the log collector."""
     entry = parse_journal("", line)
-    return entry and EntryHeader(
-        timestamp_us=entry.at, severity=entry.severity, unit=entry.unit, text=entry.text, pid=entry.pid
-    )
+    if entry is None:
+        return None
+    return EntryHeader(timestamp_us=entry.at, severity=entry.severity, unit=entry.unit, text=entry.text, pid=entry.pid)
 
 
 def large_fields(line: str) -> tuple[str, ...]:

@@ -36,7 +36,9 @@ def build_logql(
         values.setdefault(name, []).append(value)
     detected_levels = values.pop("detected_level", [])  # not indexed, so a selector would never match it
     parts = [f"{name}={_quote(label_values[0])}" for name, label_values in values.items() if len(label_values) == 1]
-    parts += [f"{name}=~{_quote('|'.join(map(re.escape, v)))}" for name, v in values.items() if len(v) > 1]
+    parts += [
+        f"{name}=~{_quote('|'.join(map(re.escape, choices)))}" for name, choices in values.items() if len(choices) > 1
+    ]
     query = f"{{{', '.join(parts)}}}" if parts else select_all(labels)
     if text:
         query += f" |~ {_quote('(?im)' + text if regex else '(?i)' + re.escape(text))}"

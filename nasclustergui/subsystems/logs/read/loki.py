@@ -7,6 +7,7 @@ import re
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from functools import cached_property
+from math import ceil
 from typing import Any, NamedTuple, TypeVar
 
 from nasclustergui.core.clock import wall_time
@@ -28,6 +29,7 @@ from nasclustergui.subsystems.logs.model import (
     LogSeverity,
     LogSource,
     NodeLogs,
+    SeverityCounts,
     SourceKind,
 )
 from nasclustergui.subsystems.logs.read.logql import LEVELS
@@ -64,7 +66,7 @@ class LineCounts(NamedTuple):
 
     start_us: int
     span_us: int
-    bars: list[tuple[int, int, int]]
+    bars: list[SeverityCounts]
 
 
 @dataclass(frozen=True)
@@ -159,10 +161,10 @@ class LokiLogs(NodeLogs):
         """Count the lines between two times in microseconds, at most 29 days apart. Raises NasError."""
         begin = since // 10**6
         end = until // 10**6 + 1
-        step = max(1, -((begin - end) // (BAR_COUNT - 1)))  # seconds
+        step = max(1, ceil((end - begin) / (BAR_COUNT - 1)))  # seconds
         first = begin // step * step
-        n = max(2, -((first - end) // step))
-        bars = [[0, 0, 0] for _n in range(n)]
+        bar_count = max(2, ceil((end - first) / step))
+        bars = [[0, 0, 0] for _n in range(bar_count)]
 
         def read(data: Any) -> None:
             for item in data["result"]:
@@ -170,13 +172,18 @@ class LokiLogs(NodeLogs):
                 # The index within a bar: 0 below warning, 1 for warnings, 2 for errors or worse.
                 kind = 2 if severity >= LogSeverity.ERROR else int(severity is LogSeverity.WARNING)
                 for at, amount in item["values"]:  # `at` is the end of the interval
-                    if 0 <= (bar := round((float(at) - first) / step) - 1) < n:
+                    if 0 <= (bar := round((float(at) - first) / step) - 1) < bar_count:
                         bars[bar][kind] += int(float(amount))
 
         query = f"sum by (level, detected_level) (count_over_time({self.logql} [{step}s]))"
-        parameters = {"query": query, "step": step, "start": (first + step) * 10**9, "end": (first + n * step) * 10**9}
+        parameters = {
+            "query": query,
+            "step": step,
+            "start": (first + step) * 10**9,
+            "end": (first + bar_count * step) * 10**9,
+        }
         self._request("/query_range", job, read, parameters)
-        return LineCounts(first * 10**6, n * step * 10**6, [(bar[0], bar[1], bar[2]) for bar in bars])
+        return LineCounts(first * 10**6, bar_count * step * 10**6, [SeverityCounts(*bar) for bar in bars])
 
     def count_between(self, after: int, until: int, job: Job | None) -> int:
         """Count the lines in (after, until], in Unix seconds. Raises NasError."""
@@ -244,7 +251,7 @@ def read_labels(service: HttpService, job: Job | None, only: tuple[str, ...] = (
     return {
         name: _request(service, path=f"/label/{name}/values", job=job, read=read, parameters=parameters)
         for name in names
-        if name[:2] != "__"
+        if not name.startswith("__")
     }
 
 

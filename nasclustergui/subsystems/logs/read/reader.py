@@ -83,7 +83,7 @@ def _logs_in_loki(node: Node, name: str, job: Job) -> NodeLogs | None:
 
 def _logs_on_collector(node: Node, name: str, job: Job) -> NodeLogs | None:
     directory = f"{COLLECTED_DIRECTORY}{collected_directory_name(name)}/"
-    result = node.run(list_logs(True, directory), job)
+    result = node.run(list_logs(root=True, directory=directory), job)
     logs = (
         parse_logs(node=name, result=result, started_at=wall_time(), root=True, directory=directory)
         if result.stdout
@@ -173,7 +173,7 @@ class _FilePageReader:
             if start == block.end and block.start > 0 and size < MAX_BLOCK_SIZE:
                 size *= 4
                 continue
-            position = LogPosition("", block.inode, start if start < block.end else block.start)
+            position = LogPosition(inode=block.inode, offset=start if start < block.end else block.start)
             matching = [entry for entry in entries if matches_query(self._query, entry)] + matching
             if entries:
                 complete_since = entries[0].at
@@ -226,7 +226,7 @@ class _FilePageReader:
                     severity=severity,
                     unit="",
                     text=text,
-                    position=LogPosition("", inode, 0),
+                    position=LogPosition(inode=inode, offset=0),
                 ),
             )
         return entries, 0

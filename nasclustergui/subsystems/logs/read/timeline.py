@@ -21,6 +21,11 @@ class EntryKey(NamedTuple):
     timestamp_us: int
     serial: int
 
+    @classmethod
+    def before_all_at(cls, timestamp_us: int) -> EntryKey:
+        """Return a key that sorts before all entries of that time."""
+        return cls(timestamp_us, serial=-(1 << 62))
+
 
 class LogTimeline:
     """Log entries merged by time. Not thread-safe.
@@ -76,15 +81,14 @@ class LogTimeline:
         It is never later than the timeline's creation; otherwise a clock that is days ahead would hide all other
         entries.
         """
-        floor = max(self._complete_since_by_source.values(), default=None)
-        return None if floor is None else min(floor, self._created_at)
+        complete_since = max(self._complete_since_by_source.values(), default=None)
+        return None if complete_since is None else min(complete_since, self._created_at)
 
     @property
     def first_visible_index(self) -> int:
         """The index of the first visible entry."""
-        floor = self.complete_since
-        # The very low serial number sorts before all entries of that time.
-        return 0 if floor is None else bisect_left(self.keys, EntryKey(floor, serial=-(1 << 62)))
+        complete_since = self.complete_since
+        return 0 if complete_since is None else bisect_left(self.keys, EntryKey.before_all_at(complete_since))
 
     def has_older(self) -> bool:
         """Return whether older entries can be read or are hidden."""
@@ -96,15 +100,15 @@ class LogTimeline:
 
     def next_to_read(self) -> dict[SourceKey, LogPosition]:
         """Return the sources to read next, with their positions: those that have been read back the least far."""
-        floor = self.complete_since
-        if floor is None:
+        complete_since = self.complete_since
+        if complete_since is None:
             return {
                 source_key: position for source_key, position in self.older_positions.items() if position is not None
             }
         limiting = (
             source_key
             for source_key in self.older_positions
-            if self._complete_since_by_source.get(source_key, floor) >= floor
+            if self._complete_since_by_source.get(source_key, complete_since) >= complete_since
         )
         return {
             source_key: position
@@ -114,7 +118,7 @@ class LogTimeline:
 
     def remove_node(self, node: str) -> None:
         """Remove a node's entries, so that its own logs can replace the collector's copy."""
-        remaining = [pair for pair in zip(self.keys, self.entries, strict=True) if pair[1].node != node]
+        remaining = [(key, entry) for key, entry in zip(self.keys, self.entries, strict=True) if entry.node != node]
         self.keys = [key for key, _entry in remaining]
         self.entries = [entry for _key, entry in remaining]
         for mapping in (self.older_positions, self.end_positions, self._complete_since_by_source, self._latest_keys):
@@ -131,9 +135,11 @@ class LogTimeline:
             self._complete_since_by_source[source_key] = page.complete_since - self._skew.get(page.node, 0)
         entries = self._without_known_loki_lines(page.entries)
         serials = sorted(itertools.islice(self._older_serials, len(entries)))
-        keyed = sorted((EntryKey(self.sort_time(e), n), e) for n, e in zip(serials, entries, strict=True))
+        keyed = sorted(
+            (EntryKey(self.sort_time(entry), serial), entry) for serial, entry in zip(serials, entries, strict=True)
+        )
         if keyed and source_key not in self._latest_keys:
-            self._latest_keys[source_key] = keyed[-1][0]
+            self._latest_keys[source_key] = max(key for key, _entry in keyed)
         self._merge(keyed)
 
     def add_new_entries(
@@ -172,9 +178,9 @@ class LogTimeline:
         return tuple(entry for entry in entries if entry not in known)
 
     def _replace(self, key: EntryKey, entry: LogEntry) -> bool:
-        n = bisect_left(self.keys, key)
-        if n < len(self.keys) and self.keys[n] == key and self.entries[n].position == entry.position:
-            self.entries[n] = entry
+        index = bisect_left(self.keys, key)
+        if index < len(self.keys) and self.keys[index] == key and self.entries[index].position == entry.position:
+            self.entries[index] = entry
             return True
         return False
 
@@ -182,10 +188,11 @@ class LogTimeline:
         """Merge the entries in. This is cheap if they are newer than all existing ones."""
         if not pairs:
             return
-        n = bisect_left(self.keys, pairs[0][0])
-        merged = sorted([*zip(self.keys[n:], self.entries[n:], strict=True), *pairs], key=lambda pair: pair[0])
-        self.keys[n:] = [key for key, _entry in merged]
-        self.entries[n:] = [entry for _key, entry in merged]
+        first_key, _entry = pairs[0]
+        index = bisect_left(self.keys, first_key)
+        merged = sorted([*zip(self.keys[index:], self.entries[index:], strict=True), *pairs], key=lambda pair: pair[0])
+        self.keys[index:] = [key for key, _entry in merged]
+        self.entries[index:] = [entry for _key, entry in merged]
 
     def evict(self) -> int:
         """Drop a batch of the oldest entries if over the limit, and return how many. They can be read again later."""

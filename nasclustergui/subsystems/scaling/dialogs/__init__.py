@@ -51,17 +51,17 @@ class PolicyDialog(PlanForm):
         # The data of each entry is (enabled, observe_only)
         modes = (_("Observe only"), (True, True)), (_("Scale"), (True, False)), (_("Off"), (False, True))
         self.mode = combo(modes)
-        if current.enabled:
-            self.mode.setCurrentIndex(0 if current.observe_only else 1)
-        else:
-            self.mode.setCurrentIndex(2)
+        if not current.enabled:
+            self.mode.setCurrentText(_("Off"))
+        elif not current.observe_only:
+            self.mode.setCurrentText(_("Scale"))
         metrics = (_("CPU (% of the task's limit)"), "cpu"), (_("Memory (% of the task's limit)"), "memory")
         self.metric_combo = combo((*metrics, (_("Prometheus query"), "query")))
         self.metric_combo.setCurrentIndex(self.metric_combo.findData(current.metric))
         self.low = QLineEdit(exact_number(current.low))
         self.high = QLineEdit(exact_number(current.high))
-        self.seconds = _spin_box(current.seconds, 0)
-        self.cooldown = _spin_box(current.cooldown, 0)
+        self.seconds = _spin_box(current.seconds, minimum=0)
+        self.cooldown = _spin_box(current.cooldown, minimum=0)
         self.minimum = _spin_box(current.minimum)
         self.maximum = _spin_box(current.maximum)
         self.step = _spin_box(current.step)
@@ -133,8 +133,12 @@ class PolicyDialog(PlanForm):
             return
         self.preview_label.set_text(_("Checking past measurements…"))
         self.preview_button.set_enabled(False, self.preview_label.text())
-        work = lambda manager, job: manager.preview_policy(policy, PREVIEW_DAYS, job)  # noqa: E731
-        self._reader.read(self, work, lambda result: self._show_preview(result, policy), self._show_preview)
+        self._reader.read(
+            self,
+            lambda manager, job: manager.preview_policy(policy, PREVIEW_DAYS, job),
+            lambda result: self._show_preview(result, policy),
+            self._show_preview,
+        )
 
     def _show_preview(self, result: PolicyPreview | NasError, policy: ScalingPolicy | None = None) -> None:
         self.preview_button.set_enabled(True)
