@@ -110,9 +110,10 @@ def _show_text(state: ClusterState) -> None:
     for gap in state.gaps:
         if dismissal := state.discovery.dismissals.get(gap.key):
             print_line(f"  - {gap_title([gap])}. {dismissal_text(dismissal)}")
-    print_line(_("etcd leader: {node}").format(node=state.leader or DASH))
+    if state.profile.etcd.endpoints:
+        print_line(_("etcd leader: {node}").format(node=state.leader or DASH))
     print_line()
-    states = [(subsystem, state.of(subsystem)) for subsystem in subsystems()]
+    states = [(subsystem, state.of(subsystem)) for subsystem in configured_subsystems(state.profile)]
     # one more column for each subsystem that reports a value per node
     extra_columns = [
         subsystem.name for subsystem, subsystem_state in states if subsystem.node_json(subsystem_state, "")
@@ -132,7 +133,7 @@ def _node_row(state: ClusterState, node: NodeState) -> tuple[str, ...]:
         *map(percent, _usage_percent(node)),
         *(
             value or DASH
-            for subsystem in subsystems()
+            for subsystem in configured_subsystems(state.profile)
             for value in subsystem.node_json(state.of(subsystem), node.name).values()
         ),
     )

@@ -76,7 +76,7 @@ class TopologyNode:
         """Describe the node in text, such as "node3, manager, 10.20.0.13, Rack C, Disk failed, CPU 29 %"."""
         parts = [self.name, self.role, self.address, self.group, self.status_text]
         if self.leader:
-            parts.append(_("etcd leader"))
+            parts.append(_("Leader"))
         if self.virtual_ip:
             parts.append(_("holds the virtual IP"))
         if self.cpu_percent is not None:

@@ -329,7 +329,8 @@ def sample_once(node: SshNode, gap: float = SAMPLE_GAP, timeout: float = 15.0, j
         try:
             feed.channel = open_loop(node, deadline)
             first = parse_reading(_request_reply(feed, READ_WITH_DF, deadline))
-            job.sleep(gap) if job is not None else time.sleep(gap)
+            sleep = time.sleep if job is None else job.sleep
+            sleep(gap)
             second = parse_reading(_request_reply(feed, READ, deadline))
         except DeadlineExceeded:
             raise node.timeout_error(timeout) from None

@@ -32,15 +32,15 @@ class AddNodeFlow(QObject):
     added = Signal(object, str)
 
     def __init__(
-        self, session: Session, path: Path, credentials: Callable[[], Credentials], jobs: Jobs, frame: MainWindow
+        self, session: Session, path: Path, credentials: Callable[[], Credentials], jobs: Jobs, window: MainWindow
     ) -> None:
-        super().__init__(frame)
+        super().__init__(window)
         self._session = session
         self._path = path
         self._make_credentials = credentials
         self._jobs = jobs
         self._node: NodeProfile | None = None
-        self.dialog = AddNodeDialog(session.profile, self._inspect, jobs, frame)
+        self.dialog = AddNodeDialog(session.profile, self._inspect, jobs, window)
         self.dialog.host_key_review_requested.connect(self._on_host_key)
         self.dialog.add_requested.connect(self._on_add)
         self.dialog.finished.connect(self._on_finished)

@@ -37,18 +37,18 @@ class AppFeatures(QObject):
 
     settings_changed = Signal()
 
-    def __init__(self, frame: MainWindow, jobs: Jobs, settings: Settings, smoke: bool) -> None:
-        super().__init__(frame)
+    def __init__(self, window: MainWindow, jobs: Jobs, settings: Settings, smoke: bool) -> None:
+        super().__init__(window)
         self.settings = settings
-        self._window = frame
+        self._window = window
         self._jobs = jobs
         self._smoke = smoke
         self._update_checker: UpdateChecker | None = None
         self._update_notifier: UpdateNotifier | None = None
-        self.help = HelpLauncher(frame)
-        frame.settings_requested.connect(self.show_settings)
-        frame.about_requested.connect(self.show_about)
-        frame.text_size_requested.connect(self._change_text_size)
+        self.help = HelpLauncher(window)
+        window.settings_requested.connect(self.show_settings)
+        window.about_requested.connect(self.show_about)
+        window.text_size_requested.connect(self._change_text_size)
 
     def start(self) -> None:
         self._start_update_checks()

@@ -65,19 +65,19 @@ class ClusterOpener(QObject):
         player: The player of the open recording, or None.
     """
 
-    def __init__(self, frame: MainWindow, launch: LaunchOptions, settings: Settings) -> None:
-        super().__init__(frame)
-        self.main_window = frame
+    def __init__(self, window: MainWindow, launch: LaunchOptions, settings: Settings) -> None:
+        super().__init__(window)
+        self.main_window = window
         self.launch_options = launch
         self.jobs = Jobs(self)
-        self._table_storage = FileTableStorage(frame, self.jobs)
-        self.app_features = AppFeatures(frame, self.jobs, settings, launch.smoke)
+        self._table_storage = FileTableStorage(window, self.jobs)
+        self.app_features = AppFeatures(window, self.jobs, settings, launch.smoke)
         self.health_monitor = HealthMonitor(self.jobs, self)
         self.workspace: Workspace | None = None
         self.player: RecordingPlayer | None = None
         self.welcome: WelcomePage | None = None
         self._secret_store = SecretStore()
-        self._prompter = CredentialPrompter(frame)
+        self._prompter = CredentialPrompter(window)
         self._prompts: ClusterPrompts | None = None
         self._host_keys: HostKeyPrompter | None = None
         self._profile_path: Path | None = None
@@ -87,21 +87,21 @@ class ClusterOpener(QObject):
         self._closed = False
         self._apply_settings()
         self.app_features.settings_changed.connect(self._apply_settings)
-        frame.new_window_requested.connect(lambda: self.open_in_new_window(None))
-        frame.closing.connect(self.close)
-        frame.chooser_requested.connect(self.choose_cluster)
-        frame.history_requested.connect(self.open_history)
-        frame.add_service_requested.connect(self.add_service)
-        frame.discovery_requested.connect(self.extend_profile)
-        frame.new_cluster_requested.connect(self.new_cluster)
-        frame.setup_requested.connect(self.create_cluster)
-        frame.edit_cluster_requested.connect(self._edit_open_cluster)
-        frame.open_file_requested.connect(self._choose_file)
-        frame.demo_requested.connect(partial(self.open_recording, DEMO))
-        frame.close_cluster_requested.connect(partial(self._leave_cluster, self._return_to_start_page))
-        frame.quit_requested.connect(partial(self._leave_cluster, frame.close))
-        self.menu_bar = MenuBar(frame)
-        self.search = SearchController(frame, list(self.menu_bar.command_actions), lambda: self.workspace, self.jobs)
+        window.new_window_requested.connect(lambda: self.open_in_new_window(None))
+        window.closing.connect(self.close)
+        window.chooser_requested.connect(self.choose_cluster)
+        window.history_requested.connect(self.open_history)
+        window.add_service_requested.connect(self.add_service)
+        window.discovery_requested.connect(self.extend_profile)
+        window.new_cluster_requested.connect(self.new_cluster)
+        window.setup_requested.connect(self.create_cluster)
+        window.edit_cluster_requested.connect(self._edit_open_cluster)
+        window.open_file_requested.connect(self._choose_file)
+        window.demo_requested.connect(partial(self.open_recording, DEMO))
+        window.close_cluster_requested.connect(partial(self._leave_cluster, self._return_to_start_page))
+        window.quit_requested.connect(partial(self._leave_cluster, window.close))
+        self.menu_bar = MenuBar(window)
+        self.search = SearchController(window, list(self.menu_bar.command_actions), lambda: self.workspace, self.jobs)
 
     def _apply_settings(self) -> None:
         self.health_monitor.is_enabled = self.app_features.settings.check_clusters and not self.launch_options.smoke
@@ -126,7 +126,7 @@ class ClusterOpener(QObject):
         if path.suffix.lower() == SUFFIX:
             self.open_recording(path)
         else:
-            self._replace_cluster(lambda: self._load(lambda: path, str(path)))
+            self._leave_cluster(lambda: self._load(lambda: path, str(path)))
 
     def _choose_file(self) -> None:
         file_types = _("Profiles and recordings (*.toml *.nasrec)")
@@ -186,7 +186,7 @@ class ClusterOpener(QObject):
 
     def open_recording(self, name: Path | str, at: str = "") -> None:
         """Open a recording like a cluster, starting at the time `at`."""
-        self._replace_cluster(partial(self._load_recording, str(name), at))
+        self._leave_cluster(partial(self._load_recording, str(name), at))
 
     def _load_recording(self, name: str, at: str) -> None:
         """Load a recording. An open cluster stays on screen meanwhile, and for good if loading fails."""
@@ -283,7 +283,7 @@ class ClusterOpener(QObject):
             path=self._profile_path,
             credentials=credentials,
             jobs=self.jobs,
-            frame=self.main_window,
+            window=self.main_window,
         )
         flow.added.connect(self._on_node_added)
 
@@ -296,11 +296,9 @@ class ClusterOpener(QObject):
         workspace = self.workspace
         if workspace is not None and self._profile_path is not None:
             names = {node.name for node in workspace.session.profile.nodes}
-            if names != set(workspace.session.nodes):
+            nodes_changed = names != set(workspace.session.nodes)
+            if nodes_changed or (error is None and workspace.has_new_services()):
                 self.open_file(self._profile_path)
-            elif error is None and workspace.has_new_services():
-                path = self._profile_path
-                self._leave_cluster(lambda: self._load(lambda: path, str(path)))
 
     def _close_cluster(self) -> None:
         if self._host_keys is not None:
@@ -358,7 +356,7 @@ class ClusterOpener(QObject):
         from nasclustergui.window.setup_wizard.wizard import SetupWizard
 
         wizard = SetupWizard(self.jobs, self._secret_store, self.main_window)
-        wizard.open_requested.connect(lambda path: self._leave_cluster(partial(self.open_file, path)))
+        wizard.open_requested.connect(self.open_file)
         wizard.rejected.connect(self._refresh_start_page)
         wizard.finished.connect(wizard.deleteLater)
         wizard.open()

@@ -27,7 +27,7 @@ from nasclustergui.core.disks import Disk
 from nasclustergui.core.errors import LockHeld, OutcomeUnknown
 from nasclustergui.core.events import Event, Problem, Severity
 from nasclustergui.core.i18n import _
-from nasclustergui.core.job import Job
+from nasclustergui.core.job import Job, JobState
 from nasclustergui.core.metrics import Sample
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.plan_changes import PlanChanged
@@ -100,7 +100,7 @@ class ClusterController(QObject):
         self.event_log = PlaybackEventLog(session) if session.playback is not None else EventLog(session)
         self._maintenance: RunningMaintenance | None = None
         self._headlines = HeadlineTracker()  # turns each new headline of the verdict into an event
-        self._before_jump: set[str] = set()  # subsystems whose state is still from before a jump in the recording
+        self._read_before_seek: set[str] = set()  # subsystems not yet read at the new playback position
         self._samples: deque[tuple[str, Sample]] = deque()
         # readings and their arrival times, not yet merged into `state`
         self._pending_readings: dict[str, tuple[object, float]] = {}
@@ -108,7 +108,7 @@ class ClusterController(QObject):
         self._node_verdict_inputs = _verdict_inputs(self.state.nodes)
         self._gap_keys: set[str] = set()  # discovered services and nodes that no subsystem checks
         self._disks_without_usage: tuple[Disk, ...] = ()
-        self._disks_basis: tuple[object, ...] = ()  # the inputs from which `disks` was computed
+        self._disk_inputs: tuple[object, ...] = ()  # the inputs from which `disks` was computed
         self._link_signal_pending = threading.Event()  # set while a `_link_changed` signal is queued
         self._unsubscribe: Callable[[], None] = lambda: None
         self._subsystems = {subsystem.id: subsystem for subsystem in configured_subsystems(session.profile)}
@@ -223,9 +223,9 @@ class ClusterController(QObject):
         is_recent = time.monotonic() - self._evaluated_at < MAX_VERDICT_AGE
         return is_recent and self.state.profile is self.session.profile and self.session.playback is None
 
-    def jump(self) -> None:
+    def on_playback_seek(self) -> None:
         """Read the new position of a recording at once. The previous states are shown only until then."""
-        self._before_jump = {*self.state.states}
+        self._read_before_seek = {*self.state.states}
         self._samples.clear()
         self.series_store.truncate_after(wall_time())
         self._poll_again()
@@ -308,8 +308,8 @@ class ClusterController(QObject):
     def _apply_reading(self, name: str, new: object, now: float) -> None:
         subsystem = self._subsystems[name]
         before = self.state.states.get(name)
-        if name in self._before_jump:
-            self._before_jump.discard(name)
+        if name in self._read_before_seek:
+            self._read_before_seek.discard(name)
         elif before is not None:
             self._add_events(subsystem.events(before, new))
             # the subsystem sees these nodes again before our next connection attempt
@@ -326,8 +326,8 @@ class ClusterController(QObject):
     def _on_read_failed(self, name: str, error: Exception) -> None:
         self._apply_pending_readings()
         errors = {**self.state.errors, name: as_nas_error(error)}  # polling never opens a dialog
-        if name in self._before_jump:
-            self._before_jump.discard(name)
+        if name in self._read_before_seek:
+            self._read_before_seek.discard(name)
             states = dict(self.state.states)
             read_at = dict(self.state.read_at)
             del states[name], read_at[name]
@@ -371,10 +371,10 @@ class ClusterController(QObject):
     def _update_disks(self) -> None:
         """Derive what uses each disk, unless the disks and the components on their nodes are unchanged."""
         disks = self._disks_without_usage
-        basis = (disks, [self.state.components_on(disk.node) for disk in disks])
-        if basis != self._disks_basis:
+        inputs = (disks, [self.state.components_on(disk.node) for disk in disks])
+        if inputs != self._disk_inputs:
             self.disks = self.state.with_disk_usage(disks)
-        self._disks_basis = basis
+        self._disk_inputs = inputs
 
     def set_leftovers(self, subsystem: str, nodes: frozenset[str]) -> None:
         """Record the nodes that still hold files or configuration of a subsystem to which they no longer belong."""
@@ -393,7 +393,8 @@ class ClusterController(QObject):
         plan = plan.with_author(self.session.user)
         job = Job(plan.title, plan.touches, by=self.session.user, icon=plan.icon)
         job.cancel_effect = plan.cancel_effect
-        self.event_log.add((), (Event(wall_time(), Severity.INFO, _("Started: {title}").format(title=plan.title)),))
+        started = Event(wall_time(), Severity.INFO, _("Started: {title}").format(title=plan.title))
+        self.event_log.add(plan_events=(started,))
         end = partial(self._on_plan_end, job, plan)
         run = partial(self.session.executor.run, plan, confirmed=confirmation, wait_lock=None if wait else 0.0)
         return self.jobs.submit(self, job, run, lambda _outcomes: end(None), end, lambda: end(None))
@@ -409,14 +410,14 @@ class ClusterController(QObject):
             unknown = isinstance(error, OutcomeUnknown)
             severity = Severity.CRITICAL
             title = _("Outcome unknown: {title}") if unknown else _("Failed: {title}")
-        elif job.cancelled:
+        elif job.state is JobState.CANCELLED:
             severity = Severity.INFO
             title = _("Cancelled: {title}")
         else:
             severity = Severity.OK
             title = _("Done: {title}")
         event = Event(wall_time(), severity, title.format(title=plan.title), str(error or job.result_text))
-        self.event_log.add((), (event,))
+        self.event_log.add(plan_events=(event,))
         self._poll_again(plan)
         self.plan_ended.emit(job, plan, error)
         self.changed.emit()

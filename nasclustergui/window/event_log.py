@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from bisect import bisect_right
 from collections.abc import Callable
+from itertools import islice
 from typing import TYPE_CHECKING
 
 from nasclustergui.cluster.verdict import FirstSeenTracker
@@ -38,7 +39,7 @@ class EventLog:
         """The events, newest first."""
         return self._events
 
-    def add(self, events: Events, plan_events: Events = ()) -> None:
+    def add(self, events: Events = (), plan_events: Events = ()) -> None:
         """Add the cluster's events, and the events that report the progress of plans."""
         if new := (*events, *plan_events):
             self._events = (*reversed(new), *self._events)[:MAX_EVENTS]
@@ -72,18 +73,18 @@ class PlaybackEventLog(EventLog):
 
     @property
     def _past_batches(self) -> tuple[EventBatch, ...]:
-        return self.batches[: bisect_right(self.batches, wall_time(), key=lambda entry: entry.at)]
+        return self.batches[: bisect_right(self.batches, wall_time(), key=lambda batch: batch.at)]
 
     @property
     def events(self) -> Events:
         newest_first = (
-            event for entry in reversed(self._past_batches) for event in reversed((*entry.events, *entry.plan_events))
+            event for batch in reversed(self._past_batches) for event in reversed((*batch.events, *batch.plan_events))
         )
-        return tuple(event for event, _n in zip(newest_first, range(MAX_EVENTS), strict=False))
+        return tuple(islice(newest_first, MAX_EVENTS))
 
-    def add(self, events: Events, plan_events: Events = ()) -> None:
+    def add(self, events: Events = (), plan_events: Events = ()) -> None:
         """Ignore new events, because those derived during playback depend on how the user seeks."""
 
     def with_start_times(self, problems: Problems) -> Problems:
-        entries = self._past_batches
-        return FirstSeenTracker(entries[-1].problem_starts if entries else {}).stamp(problems)
+        batches = self._past_batches
+        return FirstSeenTracker(batches[-1].problem_starts if batches else {}).stamp(problems)

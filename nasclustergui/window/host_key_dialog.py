@@ -295,7 +295,7 @@ class HostKeyPrompter(QObject):
     `ask_again(node)` before a `retry_now` that the user requested.
 
     Attributes:
-        unknown: The open dialog for unknown keys, or None.
+        unknown_keys_dialog: The open dialog for unknown keys, or None.
         changed_key_dialog: The open dialog for a changed key, or None.
     """
 
@@ -310,7 +310,7 @@ class HostKeyPrompter(QObject):
         self._asked: set[tuple[str, str]] = set()
         self._unsubscribe: Callable[[], None] = lambda: None
         self._queued: list[HostKeyUnknown] = []
-        self.unknown: HostKeyDialog | None = None
+        self.unknown_keys_dialog: HostKeyDialog | None = None
         self.changed_key_dialog: HostKeyChangedDialog | None = None
         self._batch_timer = single_shot_timer(self, BATCH_DELAY_MS, self._prompt_for_queued)
         self._key_error.connect(self._on_error, Qt.ConnectionType.QueuedConnection)
@@ -324,7 +324,7 @@ class HostKeyPrompter(QObject):
     def close(self) -> None:
         self._unsubscribe()
         self._batch_timer.stop()
-        for dialog in (self.unknown, self.changed_key_dialog):
+        for dialog in (self.unknown_keys_dialog, self.changed_key_dialog):
             if dialog is not None:
                 dialog.reject()
 
@@ -347,8 +347,8 @@ class HostKeyPrompter(QObject):
         self._asked.add(key)
         if isinstance(error, HostKeyChanged):
             self._explain_changed_key(error)
-        elif self.unknown is not None:
-            self.unknown.add(error)
+        elif self.unknown_keys_dialog is not None:
+            self.unknown_keys_dialog.add(error)
         else:
             self._queued.append(error)
             self._batch_timer.start()
@@ -369,10 +369,12 @@ class HostKeyPrompter(QObject):
     def _prompt_for_queued(self) -> None:
         errors = self._queued
         self._queued = []
-        if not errors or self.unknown is not None:
+        if not errors or self.unknown_keys_dialog is not None:
             return
-        self.unknown = verify_host_keys(errors, self._profile, self._jobs, parent=self._window, store=self._store)
-        self.unknown.finished.connect(lambda: setattr(self, "unknown", None))
+        self.unknown_keys_dialog = verify_host_keys(
+            errors, self._profile, self._jobs, parent=self._window, store=self._store
+        )
+        self.unknown_keys_dialog.finished.connect(lambda: setattr(self, "unknown_keys_dialog", None))
 
     def _store(self, errors: tuple[HostKeyUnknown, ...]) -> None:
         for error in errors:

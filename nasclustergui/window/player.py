@@ -48,7 +48,7 @@ class OpenRecording(NamedTuple):
 def load_recording(name: str, at: str) -> OpenRecording:
     """Open a recording at the time `at`, as the user wrote it. Runs in a worker thread.
 
-    Raises NotARecording or InvalidInput.
+    Raises InvalidRecording or InvalidInput.
     """
     with ExitStack() as cleanup:
         playback = cleanup.enter_context(closing(open_recording(name, at)))
@@ -68,9 +68,9 @@ class RecordingPlayer(QObject):
 
     settled = Signal()
 
-    def __init__(self, frame: MainWindow, workspace: Workspace, recording: OpenRecording, jobs: Jobs) -> None:
+    def __init__(self, window: MainWindow, workspace: Workspace, recording: OpenRecording, jobs: Jobs) -> None:
         super().__init__(workspace)
-        self._main_window = frame
+        self._main_window = window
         self._workspace = workspace
         self._playback = recording.playback
         self._jobs = jobs
@@ -86,7 +86,7 @@ class RecordingPlayer(QObject):
         self._growth_timer = repeating_timer(self, GROWTH_POLL_MS, self._check_for_growth)
         self._growth_timer.start()
         self._connect()
-        frame.set_playback_bar(self.bar)
+        window.set_playback_bar(self.bar)
         self.set_event_batches(recording.event_batches)
 
     def _connect(self) -> None:
@@ -180,7 +180,7 @@ class RecordingPlayer(QObject):
             self._playback.clock.set(at)
             self._read_at = self._playback.clock.now()  # differs from `at` if nothing was recorded at that time
             self.bar.show_time(self._read_at)
-            self._workspace.jump()
+            self._workspace.on_playback_seek()
 
     def seek_for_comparison(self, at: float) -> None:
         """Seek to a useful time to compare `at` with: the end, or else just before the last event."""

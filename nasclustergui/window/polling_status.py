@@ -78,8 +78,10 @@ class ClusterLockWatcher(QObject):
         lock_status = self._guard.lock_status
         if lock_status != self.lock_status:
             self.lock_status = lock_status
-            missing = self._is_recording and lock_status.state is LockState.UNAVAILABLE
-            self._status_bar.set_lock_text(*("", "", "") if missing else describe_lock(lock_status))
+            if self._is_recording and lock_status.state is LockState.UNAVAILABLE:
+                self._status_bar.set_lock_text("")
+            else:
+                self._status_bar.set_lock_text(*describe_lock(lock_status))
             self.changed.emit()
 
 

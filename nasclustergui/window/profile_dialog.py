@@ -69,8 +69,8 @@ class ProfileDialog(DialogFrame):
         self.hint: Label = label("", "caption", "text2", wrap=True)
         self.discard_button.hide()
         left = (self.import_button, self._icon, (self.hint, 1), self.test_button)
-        foot = row(*left, self.discard_button, self.cancel_button, self.save_button, margins=(16, 12, 24, 12))
-        self.compose(col((FormScrollArea(self.form), 1), gap=0), foot)
+        footer = row(*left, self.discard_button, self.cancel_button, self.save_button, margins=(16, 12, 24, 12))
+        self.compose(col((FormScrollArea(self.form), 1), gap=0), footer)
         self.form.edited.connect(self._on_edited)
         self.form.nodes.hosts_button.clicked.connect(self._on_import_hosts)
         for part in self.form.services:

@@ -129,7 +129,7 @@ class ClusterForm(ProfilePart):
         )
 
     def _on_edited(self) -> None:
-        entered = self.apply_to(Profile("", ()))
+        entered = self.apply_to(Profile(name="", nodes=()))
         # the default entry shows the environment's colour
         self.colour.setItemIcon(0, _swatch(environment_color(entered.environment)))
         self.preview.show_cluster(entered.name, entered.environment, entered.colour)
@@ -255,7 +255,7 @@ class ProfileForm(QWidget):
 
     def profile(self) -> Profile:
         """Return the profile in the form, even if it is invalid."""
-        profile = Profile("", ())
+        profile = Profile(name="", nodes=())
         for part in self._parts:
             profile = part.apply_to(profile)
         return profile

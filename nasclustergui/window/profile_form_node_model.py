@@ -16,7 +16,7 @@ from nasclustergui.core.profile import NodeProfile
 from nasclustergui.core.profile_validation import ROLES
 
 Index = QModelIndex | QPersistentModelIndex
-EMPTY_NODE = NodeProfile("", host="")
+EMPTY_NODE = NodeProfile(name="", host="")
 NO_INDEX = QModelIndex()
 _TEXT_ROLES = (Qt.ItemDataRole.DisplayRole, Qt.ItemDataRole.EditRole)
 _FLAGS = Qt.ItemFlag.ItemIsEnabled | Qt.ItemFlag.ItemIsSelectable | Qt.ItemFlag.ItemIsEditable
@@ -223,5 +223,6 @@ def _parse_words(line: str) -> list[NodeProfile]:
 def _parse_login(word: str) -> NodeProfile:
     match = None if is_address(word) else _LOGIN_PATTERN.fullmatch(word)  # an IPv6 address contains colons itself
     if match is None:
-        return NodeProfile("", word)
-    return NodeProfile("", match["ip6"] or match["host"], match["user"] or "", int(match["port"] or 0))
+        return NodeProfile(name="", host=word)
+    host = match["ip6"] or match["host"]
+    return NodeProfile(name="", host=host, user=match["user"] or "", port=int(match["port"] or 0))

@@ -65,8 +65,8 @@ class NodesForm(ProfilePart):
         self._cell_problems: dict[tuple[int, str], str] = {}
         buttons = (self.remove_button, self.hosts_button, self.paste_button, self.add_button)
         head = row(label(_("Nodes"), "heading"), self._count, None, *buttons, margins=(16, 10, 12, 10))
-        foot = row(self._note_icon, (self._note, 1), gap=6, margins=(14, 8, 14, 8))
-        panel = Panel(col(head, Separator(), (self.table, 1), Separator(), box(foot), gap=0, margins=(1, 1, 1, 1)))
+        footer = row(self._note_icon, (self._note, 1), gap=6, margins=(14, 8, 14, 8))
+        panel = Panel(col(head, Separator(), (self.table, 1), Separator(), box(footer), gap=0, margins=(1, 1, 1, 1)))
         self.setLayout(col((panel, 1), gap=0))
         self.model.edited.connect(self._on_edited)
         self.table.selectionModel().currentChanged.connect(lambda _now, _before: self._update_note())
@@ -85,7 +85,7 @@ class NodesForm(ProfilePart):
         taken = {node.name for node in self.model.nodes()}
         nodes: list[NodeProfile] = []
         for alias in aliases:
-            nodes.append(with_default_name(NodeProfile("", alias), taken))
+            nodes.append(with_default_name(NodeProfile(name="", host=alias), taken))
             taken.add(nodes[-1].name)
         if nodes:
             self.table.select_cell(self.model.append(nodes))
@@ -158,14 +158,15 @@ def _reword_if_empty(profile: Profile, problem: InvalidInput) -> InvalidInput:
     cell = problem_cell(problem)
     if cell is None:
         return problem
-    node = profile.nodes[cell[0]]
-    if cell[1] == "host" and not node.host:
+    index, column = cell
+    node = profile.nodes[index]
+    if column == "host" and not node.host:
         message = _("Node {name} has no address.").format(name=node.name)
-        nameless = _("Node {n} in the list has no address.").format(n=cell[0] + 1)
+        nameless = _("Node {n} in the list has no address.").format(n=index + 1)
         return MissingValue(message if node.name else nameless, field=problem.field)
-    if cell[1] == "name" and not node.name:
+    if column == "name" and not node.name:
         message = _("The node at {host} has no name.").format(host=node.host)
-        without_host = _("Node {n} in the list has no name.").format(n=cell[0] + 1)
+        without_host = _("Node {n} in the list has no name.").format(n=index + 1)
         return MissingValue(message if node.host else without_host, field=problem.field)
     return problem
 

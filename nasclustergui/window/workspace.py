@@ -31,7 +31,7 @@ from nasclustergui.core.cluster_lock import LockState
 from nasclustergui.core.errors import LockHeld
 from nasclustergui.core.events import Event
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.core.job import Job
+from nasclustergui.core.job import Job, JobState
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.plan_changes import PlanChanged
 from nasclustergui.core.profile import NodeService
@@ -75,16 +75,18 @@ class Workspace(QObject):
 
     reconnect_requested = Signal(str)
 
-    def __init__(self, frame: MainWindow, session: Session, jobs: Jobs, interval_ms: int = REFRESH_INTERVAL_MS) -> None:
-        super().__init__(frame)
-        self.main_window = frame
+    def __init__(
+        self, window: MainWindow, session: Session, jobs: Jobs, interval_ms: int = REFRESH_INTERVAL_MS
+    ) -> None:
+        super().__init__(window)
+        self.main_window = window
         self.session = session
         self.opened_profile = session.profile
         self.jobs = jobs
         self.controller = ClusterController(session, jobs, self, interval_ms)
-        self.polling = PollingRate(frame, tuple(self.controller.pollers.values()), self)
+        self.polling = PollingRate(window, tuple(self.controller.pollers.values()), self)
         self.lock_watcher = ClusterLockWatcher(
-            session.guard, frame.status_bar, self, bool(session.profile.recording_notice)
+            session.guard, window.status_bar, self, bool(session.profile.recording_notice)
         )
         self.overview = OverviewPage(jobs, self.controller.series_store, session)
         self.nodes = NodesPage(self.controller.series_store)
@@ -96,30 +98,41 @@ class Workspace(QObject):
         self.timeline = TimelinePage()
         self.audit = AuditPage(session.audit.path, session.profile.name, jobs)
         self.event_history = EventHistory(session, session.audit.path, jobs, self)
-        self.notifier = DesktopNotifier(frame, session.profile.name)
+        self.notifier = DesktopNotifier(window, session.profile.name)
         self.plan_dialog: PlanDialog | None = None
-        self.plan_refresher = PlanRefresher(session.replan, jobs, frame)
+        self.plan_refresher = PlanRefresher(session.replan, jobs, window)
         self.plan_refresher.ready.connect(self.show_plan)
         self.dock = JobsDock(jobs)
-        frame.set_cluster(session.profile, _profile_summary(session))
+        window.set_cluster(session.profile, _profile_summary(session))
         # a subsystem's page module may define `make`, which creates its page, and `FLOW`, its class for `flows`
         subsystem_views = {subsystem.id: view for subsystem, view in page_modules(session.profile)}
         self.services: dict[str, ServicePage] = {
             name: view.make(session, jobs) for name, view in subsystem_views.items() if hasattr(view, "make")
         }
         subsystem_flows = (
-            view.FLOW(session, jobs, frame) for view in subsystem_views.values() if hasattr(view, "FLOW")
+            view.FLOW(session, jobs, window) for view in subsystem_views.values() if hasattr(view, "FLOW")
         )
-        self.discovery = DiscoveryFlow(session, frame)
+        self.discovery = DiscoveryFlow(session, window)
         own_flows = (
-            NodeFlow(session, jobs, frame),
-            IncidentFlow(session, jobs, frame),
-            GrafanaFlow(session, jobs, frame),
-            CopyKeysFlow(session, jobs, frame),
-            AddServiceFlow(session, jobs, frame),
+            NodeFlow(session, jobs, window),
+            IncidentFlow(session, jobs, window),
+            GrafanaFlow(session, jobs, window),
+            CopyKeysFlow(session, jobs, window),
+            AddServiceFlow(session, jobs, window),
             self.discovery,
         )
         self.flows: tuple[Flow, ...] = (*own_flows, *subsystem_flows)
+        self._add_pages()
+        self._unused_services = set(self.services)
+        self._update_unused_services(self.controller.state)
+        self.dock.setVisible(False)
+        window.set_dock(self.dock)
+        window.focus_regions.order = (window.sidebar, window.headers, window.stack, self.dock)
+        self._connect()
+        window.show_page("overview")
+
+    def _add_pages(self) -> None:
+        """Add the pages to the window, in the order of the sidebar."""
         pages = (
             self.overview,
             self.nodes,
@@ -127,27 +140,20 @@ class Workspace(QObject):
             self.timeline,
             self.audit,
             DriftPage(self.drift),
-            *([self.service_discovery] if cluster_store(session.profile) else []),
+            *([self.service_discovery] if cluster_store(self.session.profile) else []),
             *self.services.values(),
         )
-        by_id = {page.page_id: page for page in pages}
-        for name in frame.page_entries:
-            if name in by_id:
-                page = by_id[name]
+        pages_by_id = {page.page_id: page for page in pages}
+        for page_id in self.main_window.page_entries:
+            if page_id in pages_by_id:
+                page = pages_by_id[page_id]
                 page.plan_proposed.connect(self.propose)
                 page.command.connect(self.run_action)
-                page.notice.connect(frame.toasts.show)
-                frame.add_page(page)
-        self._unused_services = set(self.services)
-        self._update_unused_services(self.controller.state)
-        self.dock.setVisible(False)
-        frame.set_dock(self.dock)
-        frame.focus_regions.order = (frame.sidebar, frame.headers, frame.stack, self.dock)
-        self._connect()
-        frame.show_page("overview")
+                page.notice.connect(self.main_window.toasts.show)
+                self.main_window.add_page(page)
 
     def _connect(self) -> None:
-        frame = self.main_window
+        window = self.main_window
         controller = self.controller
         controller.changed.connect(self.refresh)
         controller.sampled.connect(self._show_nodes)
@@ -155,11 +161,11 @@ class Workspace(QObject):
         self.event_history.changed.connect(self._show_timeline)
         controller.event_log.on_added = self.event_history.writer.add
         controller.plan_ended.connect(self._on_plan_ended)
-        frame.page_changed.connect(self._on_page_changed)
+        window.page_changed.connect(self._on_page_changed)
         self.notifier.opened.connect(self._on_notification_clicked)
-        frame.action_requested.connect(self.run_action)
-        frame.jobs_requested.connect(self.toggle_jobs)
-        frame.refresh_requested.connect(self.read_now)
+        window.action_requested.connect(self.run_action)
+        window.jobs_requested.connect(self.toggle_jobs)
+        window.refresh_requested.connect(self.read_now)
         self.nodes.reconnect_requested.connect(self._reconnect)
         self.dock.hide_button.clicked.connect(self.toggle_jobs)
         self.machine_monitor.changed.connect(lambda: controller.set_machines(self.machine_monitor.readings()))
@@ -167,15 +173,15 @@ class Workspace(QObject):
         self._on_lock()
         for flow in self.flows:
             flow.plan_ready.connect(self.propose)
-            flow.notice.connect(frame.toasts.show)
+            flow.notice.connect(window.toasts.show)
             flow.next_step.connect(
-                lambda text, link_text, act: frame.toasts.show(
-                    DisplayState.INFO, text, self._toast_link(link_text, act)
+                lambda text, link_text, action: window.toasts.show(
+                    DisplayState.INFO, text, self._toast_link(link_text, action)
                 )
             )
             flow.leftovers_changed.connect(controller.set_leftovers)
             controller.plan_ended.connect(flow.on_plan_ended)
-        frame.status_bar.lock_clicked.connect(self._show_lock)
+        window.status_bar.lock_clicked.connect(self._show_lock)
         for signal in (self.jobs.added, self.jobs.changed, self.jobs.finished):
             signal.connect(self._show_running_jobs)
 
@@ -193,13 +199,11 @@ class Workspace(QObject):
             return True
         if any(after.service(service).nodes and not before.service(service).nodes for service in NodeService):
             return True
-        if cluster_store(before) != cluster_store(after):
-            return True
         return before.balancers != after.balancers or bool(after.etcd.endpoints and not before.etcd.endpoints)
 
-    def jump(self) -> None:
+    def on_playback_seek(self) -> None:
         """Refresh all pages after the playback position has changed."""
-        self.controller.jump()
+        self.controller.on_playback_seek()
         self.machine_monitor.reset()
         for page in self.main_window.pages.values():
             page.on_playback_seek()
@@ -256,7 +260,9 @@ class Workspace(QObject):
 
     def _update_unused_services(self, state: ClusterState) -> None:
         """Hide the services that were never found on a node. One that cannot be read may well be there."""
-        self._unused_services -= {item.id for item in subsystems() if item.is_in_use(state.of(item))}
+        self._unused_services -= {
+            subsystem.id for subsystem in subsystems() if subsystem.is_in_use(state.of(subsystem))
+        }
         hidden = (name for name in self._unused_services if name in state.states or name not in state.errors)
         self.main_window.set_unused_pages([self.services[name].page_id for name in hidden])
 
@@ -340,7 +346,7 @@ class Workspace(QObject):
             self.read_now()
         elif action_id == "operation.break":
             self.break_lock()
-        elif not any(item.run_action(action) for item in self.flows):
+        elif not any(flow.run_action(action) for flow in self.flows):
             page = next((page for page in self.main_window.pages.values() if page.run_action(action)), None)
             if page is None:
                 self.main_window.toasts.show(
@@ -446,7 +452,7 @@ class Workspace(QObject):
                 DisplayState.WAITING, str(error), (_("Wait and run…"), lambda: self.propose(plan))
             )
         elif error is not None:
-            remedy = next(filter(None, (item.error_action(error) for item in subsystems())), None)
+            remedy = next(filter(None, (subsystem.error_action(error) for subsystem in subsystems())), None)
             if remedy is not None:
                 self.main_window.toasts.show(
                     DisplayState.CRITICAL, str(error), self._toast_link(remedy.label, remedy.command)
@@ -454,7 +460,7 @@ class Workspace(QObject):
             else:
                 details = lambda: ErrorDialog(error, self.main_window).open()  # noqa: E731
                 self.main_window.toasts.show(DisplayState.CRITICAL, describe_error(error)[0], (_("Details"), details))
-        elif job.cancelled:
+        elif job.state is JobState.CANCELLED:
             self.main_window.toasts.show(DisplayState.INFO, _("Cancelled: {title}").format(title=plan.title))
         else:
             self._report_done(job, plan)
@@ -463,12 +469,11 @@ class Workspace(QObject):
         """Report a finished plan, with links to the next step and to its undo."""
         reverse_plan = undo_plan(plan)
         undo = [(_("Undo…"), partial(self.propose, reverse_plan))] if reverse_plan is not None else []
-        follow_up = next(filter(None, (item.next_action(plan) for item in subsystems())), None)
+        follow_up = next(filter(None, (subsystem.next_action(plan) for subsystem in subsystems())), None)
         if follow_up is not None:
             text, action = follow_up
             self.main_window.toasts.show(DisplayState.OK, text, self._toast_link(action.label, action.command), *undo)
         else:
-            # `finding` is the result of a job that checks or measures something
             text = job.result_text or _("Done: {title}").format(title=plan.title)
             self.main_window.toasts.show(DisplayState.OK, text, (_("Show"), self.dock.show_on_request), *undo)
 
@@ -499,6 +504,9 @@ def _staleness_notes(state: ClusterState) -> list[str]:
             notes.append(_("{service} as of {time}").format(service=subsystem.name, time=at))
         elif stale_text := subsystem.stale_parts(subsystem_state):
             notes.append(stale_text)
+    for subsystem in state.unread:
+        if subsystem.id in state.errors:
+            notes.append(_("{service} status is unavailable").format(service=subsystem.name))
     return notes
 
 
@@ -508,8 +516,8 @@ def _connection_summary(state: ClusterState) -> tuple[str, str]:
     online = sum(node.online for node in nodes)
     statuses = [(_("SSH {online} of {nodes}").format(online=online, nodes=len(nodes)), online == len(nodes))]
     statuses += (
-        item.sidebar_status(subsystem_state, state.errors.get(item.id))
-        for item, subsystem_state in state.subsystem_states
+        subsystem.sidebar_status(subsystem_state, state.errors.get(subsystem.id))
+        for subsystem, subsystem_state in state.subsystem_states
     )
     text = " · ".join(text for text, _is_complete in statuses if text)
     return text, "" if all(is_complete for _text, is_complete in statuses) else "warn"

@@ -176,20 +176,20 @@ def test_unknown_host_keys_are_accepted_once(person: SimulatedUser, cluster: Lab
     nodes = person.connect(named)
     dialogs = person.dialogs
     assert dialogs is not None
-    person.wait(lambda: dialogs.unknown is not None and len(dialogs.unknown.rows) == 2)
-    assert dialogs.unknown is not None
-    for n, shown in enumerate(dialogs.unknown.rows, 1):
+    person.wait(lambda: dialogs.unknown_keys_dialog is not None and len(dialogs.unknown_keys_dialog.rows) == 2)
+    assert dialogs.unknown_keys_dialog is not None
+    for n, shown in enumerate(dialogs.unknown_keys_dialog.rows, 1):
         said = cluster.exec(n, "ssh-keygen", "-lf", f"{HOST_KEY}.pub").stdout.split()[1]
-        assert {row.error.node: row.error.fingerprint for row in dialogs.unknown.rows}[f"node{n}"] == said
+        assert {row.error.node: row.error.fingerprint for row in dialogs.unknown_keys_dialog.rows}[f"node{n}"] == said
         shown.check.click()
     assert not hosts.exists()
-    person.qtbot.mouseClick(dialogs.unknown.accept_button, Qt.MouseButton.LeftButton)
+    person.qtbot.mouseClick(dialogs.unknown_keys_dialog.accept_button, Qt.MouseButton.LeftButton)
     person.online(nodes)
     assert hosts.read_text().count("ssh-ed25519") == 2
     later = person.connect(named)
     person.online(later)
     assert person.dialogs is not None
-    assert person.dialogs.unknown is None
+    assert person.dialogs.unknown_keys_dialog is None
 
 
 @pytest.fixture
@@ -226,10 +226,10 @@ def test_changed_host_key_blocks_until_the_old_one_is_removed(
     # run the command exactly as the dialog shows it
     subprocess.run(shlex.split(command), check=True, capture_output=True)
     person.qtbot.mouseClick(dialogs.changed_key_dialog.retry_button, Qt.MouseButton.LeftButton)
-    person.wait(lambda: dialogs.unknown is not None)
-    assert dialogs.unknown is not None
-    assert [shown.error.fingerprint for shown in dialogs.unknown.rows] == [reinstalled]
-    person.qtbot.mouseClick(dialogs.unknown.accept_button, Qt.MouseButton.LeftButton)
+    person.wait(lambda: dialogs.unknown_keys_dialog is not None)
+    assert dialogs.unknown_keys_dialog is not None
+    assert [shown.error.fingerprint for shown in dialogs.unknown_keys_dialog.rows] == [reinstalled]
+    person.qtbot.mouseClick(dialogs.unknown_keys_dialog.accept_button, Qt.MouseButton.LeftButton)
     person.online(nodes)
 
 

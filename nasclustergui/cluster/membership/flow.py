@@ -26,7 +26,7 @@ from nasclustergui.cluster.membership.leave.read import current_user, read_drain
 from nasclustergui.cluster.reboot.boot_readiness import plan_prepare_reboot
 from nasclustergui.cluster.reboot.checks import check_reboot_live
 from nasclustergui.core.i18n import _
-from nasclustergui.core.job import Job
+from nasclustergui.core.job import Job, JobState
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import NodeRole
 from nasclustergui.session.session import Session
@@ -87,7 +87,8 @@ class NodeFlow(Flow):
             return
         node = self._joins.get(plan.title, "")
         profile_node = self._session.profile.node(node)
-        if error is None and not job.cancelled and profile_node is not None and profile_node.role == NodeRole.MANAGER:
+        has_joined = error is None and job.state is not JobState.CANCELLED
+        if has_joined and profile_node is not None and profile_node.role == NodeRole.MANAGER:
             text = _("{node} has joined as a worker. The next step is to promote it.").format(node=node)
             self.next_step.emit(text, _("Promote…"), f"roles.promote:{node}")
 

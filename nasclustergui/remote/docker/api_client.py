@@ -98,5 +98,5 @@ class TunnelledClient(docker.APIClient):  # type: ignore[misc]
         request.headers = CaseInsensitiveDict()
         if body is not None:
             request.method = "POST"
-            request.prepare_body(None, None, body)
+            request.prepare_body(data=None, files=None, json=body)
         return self._custom_adapter.send(request)  # type: ignore[no-any-return]

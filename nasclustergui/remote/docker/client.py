@@ -131,7 +131,7 @@ class DockerNode:
         """Provide the client for this thread's requests and translate their errors. None means no timeout."""
         if seconds is not None:
             seconds = min(seconds, SHORT_TIMEOUT) if self._timed_out and seconds <= DEFAULT_TIMEOUT else seconds
-            with Deadline(None, job) as deadline:
+            with Deadline(job=job) as deadline:
                 self._slots.acquire(deadline)
         try:
             with request_deadline(seconds, job):

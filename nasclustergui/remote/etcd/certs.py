@@ -85,7 +85,7 @@ def endpoint_state(endpoint: Endpoint, tls: TlsFiles, timeout: float = _PROBE_TI
     try:
         if not endpoint.tls:
             with socket.create_connection((endpoint.host, endpoint.port), timeout):
-                return EndpointTls(endpoint.url, bool(fault), fault=fault)
+                return EndpointTls(endpoint.url, encrypted=bool(fault), fault=fault)
         certificate = _fetch_certificate(endpoint, timeout)
     except ssl.SSLError:
         return EndpointTls(endpoint.url, fault=fault)

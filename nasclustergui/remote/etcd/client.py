@@ -94,7 +94,7 @@ class EtcdClient(EtcdAdmin, EtcdLeases):
             items += [wire.key_value(kv) for kv in reply.kvs]
             revision = revision or int(reply.header.revision)
             if not reply.more or (limit and len(items) >= limit):
-                return Listing(tuple(items), revision, bool(reply.more))
+                return Listing(tuple(items), revision, more=bool(reply.more))
             start = items[-1].key + b"\0"
 
     def count(
@@ -256,7 +256,7 @@ def read_page(
     request = wire.range_request(start or _OPEN_END, _OPEN_END if end is None else end, **options)
     reply = client._range(request, subject=printable(start), job=job)
     items = tuple(wire.key_value(kv) for kv in reply.kvs)
-    return Listing(items, int(reply.header.revision), bool(reply.more), int(reply.count))
+    return Listing(items, int(reply.header.revision), more=bool(reply.more), total=int(reply.count))
 
 
 def watch_range(

@@ -70,15 +70,15 @@ class Failover:
         now = self._clock()
         count = len(self.members)
         rotation = [(self._preferred + n) % count for n in range(count)]
-        return sorted(rotation, key=lambda i: self._penalty_until.get(i, 0.0) > now)
+        return sorted(rotation, key=lambda index: self._penalty_until.get(index, 0.0) > now)
 
-    def mark_working(self, i: int) -> None:
-        self._preferred = i
-        self._penalty_until.pop(i, None)
+    def mark_working(self, index: int) -> None:
+        self._preferred = index
+        self._penalty_until.pop(index, None)
 
-    def mark_failed(self, i: int) -> None:
+    def mark_failed(self, index: int) -> None:
         """Try other members first for a few seconds."""
-        self._penalty_until[i] = self._clock() + _PENALTY_SECONDS
+        self._penalty_until[index] = self._clock() + _PENALTY_SECONDS
 
     def call(
         self,
@@ -99,10 +99,10 @@ class Failover:
         pause = _MIN_BACKOFF
         attempt_timeout = _MAX_ATTEMPT_TIMEOUT if access is CallKind.WRITE_NO_RETRY else self._attempt_timeout
         while True:
-            for i in self.order():
+            for index in self.order():
                 self._check(job)
                 remaining = end - self._clock()
-                if remaining > 0 and task.try_member(i, min(attempt_timeout, remaining)):
+                if remaining > 0 and task.try_member(index, min(attempt_timeout, remaining)):
                     return task.result[0]
             self._check(job)
             self._give_up_on_tls(task.failures)
@@ -154,22 +154,22 @@ class _FailoverCall(Generic[T]):
         self.failures: dict[int, RpcFailed] = {}
         self._maybe_applied = False
 
-    def try_member(self, i: int, seconds: float) -> bool:
-        """Try member i and return whether it succeeded. Raises StoreError if further attempts are pointless."""
-        member = self._failover.members[i]
+    def try_member(self, index: int, seconds: float) -> bool:
+        """Try one member and return whether it succeeded. Raises StoreError if further attempts are pointless."""
+        member = self._failover.members[index]
         try:
             self.result = [with_login_retry(member, lambda: self._attempt(member, seconds))]
         except RpcFailed as failure:
-            self._record_failure(i, failure)
+            self._record_failure(index, failure)
             return False
-        self._failover.mark_working(i)
+        self._failover.mark_working(index)
         return True
 
-    def _record_failure(self, i: int, failure: RpcFailed) -> None:
-        self.failures[i] = failure
+    def _record_failure(self, index: int, failure: RpcFailed) -> None:
+        self.failures[index] = failure
         if failure.retry_action is not RetryAction.NEXT_MEMBER:
             raise self.error() from failure
-        self._failover.mark_failed(i)
+        self._failover.mark_failed(index)
         self._maybe_applied = self._maybe_applied or failure.maybe_applied
         if self._access is CallKind.WRITE_NO_RETRY and self._maybe_applied:
             raise self.error() from failure

@@ -171,10 +171,13 @@ def readable_ranges(client: EtcdClient, *, job: Job | None = None) -> frozenset[
     allowed = [
         permission for role in roles for permission in role_permissions(client, role, job) if permission.kind != "write"
     ]
-    return frozenset(
-        (permission.key, None if permission.end == _OPEN_END else permission.end or permission.key + b"\0")
-        for permission in allowed
-    )
+    return frozenset(_key_range(permission.key, permission.end) for permission in allowed)
+
+
+def _key_range(key: bytes, end: bytes) -> tuple[bytes, bytes | None]:
+    if end == _OPEN_END:
+        return key, None
+    return key, end or key + b"\0"  # Without an end, the range is the single key.
 
 
 class SecondaryLogin:

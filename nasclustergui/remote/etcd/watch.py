@@ -117,31 +117,29 @@ class KeyWatch:
         self._was_connected = False
         refusals = 0
         order = self._failover.order()
-        for i in order:
+        for index in order:
             if self._stop.is_set():
                 return False
-            link = self._failover.members[i]
+            link = self._failover.members[index]
             try:
-                self._listen(i, link)
+                self._listen(index, link)
             except RpcFailed as failure:
                 if self._stop.is_set():
                     return False
-                refusals += self._on_stream_failed(i, link, failure)
+                self._on_stream_failed(index, link, failure)
+                if failure.retry_action is not RetryAction.NEXT_MEMBER:
+                    refusals += 1
+                    link.forget_token()  # An expired token is reported as "permission denied".
                 if self._was_connected:  # It worked for a while, so start again with the preferred member.
                     return False
         return refusals == len(order)
 
-    def _on_stream_failed(self, i: int, link: MemberConnection, failure: RpcFailed) -> int:
-        """Handle a failed stream. Return 1 if the member refused definitively, otherwise 0."""
+    def _on_stream_failed(self, index: int, link: MemberConnection, failure: RpcFailed) -> None:
         _log.info("watch at %s ended: %s %s", link.url, failure.code, failure.text)
-        self._failover.mark_failed(i)
+        self._failover.mark_failed(index)
         self._notify(WatchState(WatchKind.LOST, link.url, self._next_revision or 0, short_reason(failure)))
-        if failure.retry_action is RetryAction.NEXT_MEMBER:
-            return 0
-        link.forget_token()  # An expired token is reported as "permission denied".
-        return 1
 
-    def _listen(self, i: int, link: MemberConnection) -> None:
+    def _listen(self, index: int, link: MemberConnection) -> None:
         """Deliver events until the stream fails with RpcFailed."""
         revision = self._start_revision()
         self._partial_events = ()
@@ -149,7 +147,7 @@ class KeyWatch:
             if self._stop.is_set():
                 self._call.cancel()
             for reply in replies(link, self._call):
-                self._handle_reply(i, link, reply)
+                self._handle_reply(index, link, reply)
 
     def _start_revision(self) -> int:
         """Return the revision to start from, which is the next one unless another was requested or delivered."""
@@ -162,14 +160,14 @@ class KeyWatch:
                     raise Cancelled from error
         return self._next_revision
 
-    def _handle_reply(self, i: int, link: MemberConnection, reply: Any) -> None:
+    def _handle_reply(self, index: int, link: MemberConnection, reply: Any) -> None:
         if reply.compact_revision or (reply.created and self._was_restored(link, reply.header.revision)):
             self._on_compacted(link)
             raise RpcFailed(link.url, "ABORTED", "compacted")
         self._highest_revision = max(self._highest_revision, reply.header.revision)
         if reply.created:
             self._was_connected = True
-            self._failover.mark_working(i)
+            self._failover.mark_working(index)
             self._notify(WatchState(WatchKind.CONNECTED, link.url, self._next_revision or 0))
         new = tuple(event for event in wire.watch_events(reply) if event.kv.mod_revision >= (self._next_revision or 0))
         events = (*self._partial_events, *new)

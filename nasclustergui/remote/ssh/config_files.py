@@ -152,7 +152,7 @@ class ConfigFiles:
         """Return a stamp that changes whenever any of the files does, and all keywords that they use."""
         stamps = []
         keywords = set()
-        for path, _checked in self._all():
+        for path, _checked in self._readable_files():
             lines = self.lines(path)
             stamps.append((str(path), *self._cache[path][0]))
             keywords |= {"match exec" if _has_match_exec(line) else line.keyword for line in lines}
@@ -169,7 +169,7 @@ class ConfigFiles:
         Raises WritableByOthers where ssh would report "Bad owner or permissions", and ConfigRefused for an oversized
         file.
         """
-        for path, checked in self._all():
+        for path, checked in self._readable_files():
             if checked and os.name == "posix" and not _is_safe(path.stat()):
                 raise WritableByOthers(path)
 
@@ -194,7 +194,7 @@ class ConfigFiles:
                 counted = self._count_lines(included_file, is_user_file, (*including, real_path), counted)
         return counted
 
-    def _all(self) -> Iterator[tuple[Path, bool]]:
+    def _readable_files(self) -> Iterator[tuple[Path, bool]]:
         """Yield every readable file in order of first use, and whether ssh checks its permissions."""
         seen = set()
         pending = [(path, is_user_file, 0) for path, is_user_file in self.top_level]

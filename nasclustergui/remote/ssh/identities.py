@@ -62,12 +62,12 @@ class Identities:
 
     def __iter__(self) -> Iterator[Identity]:
         offered: set[bytes] = set()
-        for identity in self._all():
+        for identity in self._all_identities():
             if identity.blob not in offered:
                 offered.add(identity.blob)
                 yield identity
 
-    def _all(self) -> Iterator[Identity]:
+    def _all_identities(self) -> Iterator[Identity]:
         yield from self._certificates()
         yield from self._from_agent(blob for blob in self._file_keys.values() if blob in self._agent_keys)
         if self._hop.explicit_keys:

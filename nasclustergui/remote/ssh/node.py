@@ -89,7 +89,7 @@ class SshNode:
         """
         from nasclustergui.remote.ssh.channel import streaming_factory
 
-        with Deadline(None, job, wakeup=input_ready) as deadline:
+        with Deadline(job=job, wakeup=input_ready) as deadline:
             return self._run(command, deadline, self._sessions, factory=streaming_factory(handler))
 
     def open_session(self, deadline: Deadline) -> SshChannel:

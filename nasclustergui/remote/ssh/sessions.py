@@ -168,8 +168,11 @@ class SessionPool:
                 if (pause := next(pauses, None)) is None:
                     message = _("the SSH server refused to open a session")
                     hint = _("Earlier commands may still be running, or MaxSessions is too low (the default is 10).")
-                    raise Unreachable(self._node, message, hint=hint, details=str(error)) from error
-                (deadline.job or time).sleep(pause)
+                    refusal = Unreachable(self._node, message, hint=hint, details=str(error))
+                    refusal.sent = False
+                    raise refusal from error
+                sleep = time.sleep if deadline.job is None else deadline.job.sleep
+                sleep(pause)
             except BaseException:
                 self._slots.release()
                 raise

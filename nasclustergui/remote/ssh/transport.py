@@ -218,7 +218,7 @@ class _KeyLogin(AuthHandler):
         return self.auth_event.is_set()
 
     def sign(self, sign: Callable[[bytes, str], bytes]) -> None:
-        request = self._request(True)
+        request = self._request(signed=True)
         session = Message().add_string(self.transport.session_id)
         signature = sign(session.asbytes() + request.asbytes(), self._algorithm)
         self.auth_event = threading.Event()
@@ -239,7 +239,7 @@ class _KeyLogin(AuthHandler):
         except paramiko.SSHException:  # No common algorithm: treat it as a rejected key.
             self.auth_event.set()
         else:
-            self.transport._send_message(self._request(False))
+            self.transport._send_message(self._request(signed=False))
 
     def _parse_userauth_info_request(self, message: Message) -> None:
         """Handle SSH_MSG_USERAUTH_PK_OK, which shares its number with INFO_REQUEST."""

@@ -25,7 +25,7 @@ if TYPE_CHECKING:
 
 CHUNK_BYTES = 1 << 16
 
-current_deadline: ContextVar[Deadline] = ContextVar("call")  # The deadline of this thread's request.
+current_deadline: ContextVar[Deadline] = ContextVar("current_deadline")  # The deadline of this thread's request.
 
 
 @contextmanager

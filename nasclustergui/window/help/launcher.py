@@ -23,13 +23,13 @@ _SHORTCUT_NAME = "help"
 class HelpLauncher(QObject):
     """One per main window. `viewer` is None until the manual is first opened."""
 
-    def __init__(self, frame: MainWindow) -> None:
-        super().__init__(frame)
-        self._window = frame
+    def __init__(self, window: MainWindow) -> None:
+        super().__init__(window)
+        self._window = window
         self.viewer: ManualViewer | None = None
-        frame.help_requested.connect(self.show_context_help)
-        frame.manual_requested.connect(self.show_topic)
-        frame.closing.connect(self._discard_viewer)
+        window.help_requested.connect(self.show_context_help)
+        window.manual_requested.connect(self.show_topic)
+        window.closing.connect(self._discard_viewer)
         application = QApplication.instance()
         assert isinstance(application, QApplication)
         application.focusChanged.connect(self._on_focus_changed)

@@ -193,8 +193,9 @@ def _format_block(block: QTextBlock) -> None:
         margins = (0, 0)
     else:
         margins = (2, 4) if block.textList() is not None else (8, 8)
-    block_format.setTopMargin(theme.px(margins[0]))
-    block_format.setBottomMargin(theme.px(margins[1]))
+    top, bottom = margins
+    block_format.setTopMargin(theme.px(top))
+    block_format.setBottomMargin(theme.px(bottom))
     block_format.setLineHeight(theme.px(3), QTextBlockFormat.LineHeightTypes.LineDistanceHeight.value)
     cursor.setBlockFormat(block_format)
 

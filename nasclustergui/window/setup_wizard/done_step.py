@@ -27,7 +27,7 @@ class DoneStep(WizardStep):
     def __init__(self, jobs: Jobs) -> None:
         super().__init__(_("Done"))
         self._jobs = jobs
-        self._profile = Profile("", ())
+        self._profile = Profile(name="", nodes=())
         self.banner = Banner(DisplayState.OK, "")
         self.backup_button = button(_("Save a backup…"), icon="download", small=True, on_click=self._choose_folder)
         text = _(

@@ -132,13 +132,13 @@ class SetupWizard(DialogFrame):
             self._check()
         self._update_footer()
 
-    def _keep_entries(self) -> None:
+    def _save_step_to_draft(self) -> None:
         self.description = self.step.apply_to(self.description)
         self.files.save_draft(self.description)
 
     def _go_back(self) -> None:
         self._is_resuming = False
-        self._keep_entries()
+        self._save_step_to_draft()
         is_interrupted = self.step is self.progress_step
         self.show_step(self.services_step if is_interrupted else self.steps[self.steps.index(self.step) - 1])
 
@@ -151,7 +151,7 @@ class SetupWizard(DialogFrame):
             self.accept()
             self.open_requested.emit(self.workflow.profile_file)
         else:
-            self._keep_entries()
+            self._save_step_to_draft()
             self.show_step(self.steps[self.steps.index(self.step) + 1])
 
     @property
@@ -311,7 +311,7 @@ class SetupWizard(DialogFrame):
             ).open()
             return
         if self.step is not self.done_step:
-            self._keep_entries()
+            self._save_step_to_draft()
         super().reject()
 
     def done(self, result: int) -> None:

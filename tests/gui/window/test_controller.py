@@ -214,6 +214,15 @@ PLAN = Plan(
 )
 
 
+def test_plan_that_is_cancelled_too_late_is_done(
+    qtbot: QtBot, controller: ClusterController, session: FakeSession, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr(session.executor, "run", lambda _plan, job, **_options: job.cancel())
+    with qtbot.waitSignal(controller.plan_ended, timeout=5000):
+        controller.run_plan(PLAN, "data")
+    assert controller.events[0].title == "Done: Stop volume data"
+
+
 def test_plan_runs_as_job_with_its_author(qtbot: QtBot, controller: ClusterController, session: FakeSession) -> None:
     with qtbot.waitSignal(controller.plan_ended, timeout=5000) as ended:
         job = controller.run_plan(PLAN, "data")

@@ -88,9 +88,9 @@ def dialogs(qtbot: QtBot, nodes: FakeNodes) -> Iterator[HostKeyPrompter]:
 
 
 def open_dialog(qtbot: QtBot, dialogs: HostKeyPrompter) -> HostKeyDialog:
-    qtbot.waitUntil(lambda: dialogs.unknown is not None)
-    assert dialogs.unknown is not None
-    return dialogs.unknown
+    qtbot.waitUntil(lambda: dialogs.unknown_keys_dialog is not None)
+    assert dialogs.unknown_keys_dialog is not None
+    return dialogs.unknown_keys_dialog
 
 
 def copy_lines(dialog: QWidget) -> list[str]:
@@ -218,7 +218,7 @@ def test_changed_key_is_explained_and_can_be_retried(
     nodes.fail(changed_key(tmp_path))
     qtbot.waitUntil(lambda: dialogs.changed_key_dialog is not None)
     assert dialogs.changed_key_dialog is not None
-    assert dialogs.unknown is None
+    assert dialogs.unknown_keys_dialog is None
     dialogs.changed_key_dialog.retry_button.click()
     assert nodes.retried == ["node3"]
     assert dialogs.changed_key_dialog is None

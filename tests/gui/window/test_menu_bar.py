@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections import Counter
 from collections.abc import Iterator
 from dataclasses import replace
+from pathlib import Path
 
 import pytest
 from PySide6.QtCore import QMetaMethod, QSize, Qt, Signal
@@ -142,6 +143,18 @@ def test_quitting_asks_first_while_a_job_runs(opener: ClusterOpener, monkeypatch
     assert dialog.subtitle_label.text() == "Reboot node3"
     dialog.confirm_button.click()
     assert not window.isVisible()
+
+
+@pytest.mark.parametrize("name", ["other.toml", "other.nasrec"])
+def test_opening_another_file_asks_first_while_a_job_runs(
+    opener: ClusterOpener, monkeypatch: pytest.MonkeyPatch, tmp_path: Path, name: str
+) -> None:
+    monkeypatch.setattr(opener.jobs, "running", lambda: [Job("Reboot node3")])
+    opener.open_file(tmp_path / name)
+    dialog = opener.main_window.findChild(ConfirmationDialog)
+    assert dialog is not None
+    dialog.reject()
+    assert opener.workspace is not None
 
 
 def test_closing_the_cluster_shows_the_start_page(opener: ClusterOpener) -> None:

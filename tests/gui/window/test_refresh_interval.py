@@ -10,6 +10,7 @@ from typing import Any
 import pytest
 from PySide6.QtWidgets import QApplication
 
+from nasclustergui.core.errors import StoreError
 from nasclustergui.core.job import Job
 from nasclustergui.registry import entries
 from nasclustergui.session.session import Session
@@ -94,3 +95,11 @@ def test_status_bar_shows_effective_interval(space: Workspace) -> None:
 def test_overdue_state_is_stale(space: Workspace) -> None:
     set_state_age(space, INTERVAL + 16.0)
     assert "Stale since" in status_bar_text(space)
+
+
+def test_service_that_was_never_read_is_not_live(space: Workspace) -> None:
+    state = space.controller.state
+    states = {name: value for name, value in state.states.items() if name != "etcd"}
+    space.controller.state = replace(state, states=states, errors={"etcd": StoreError("No endpoint answers.")})
+    space._on_tick()
+    assert "Partly live" in status_bar_text(space)

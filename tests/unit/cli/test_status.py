@@ -14,7 +14,7 @@ from nasclustergui.console.exit_codes import Exit
 from nasclustergui.core.errors import ServiceDown, StoreError
 from nasclustergui.core.events import Severity
 from nasclustergui.core.metrics import FileSystem, Sample
-from nasclustergui.core.profile import Environment, NodeProfile, Profile
+from nasclustergui.core.profile import Environment, EtcdProfile, NodeProfile, Profile
 from nasclustergui.machines.model import Link, NodesState, NodeState
 from nasclustergui.session.state import ClusterState
 from nasclustergui.subsystems.etcd.model import EtcdState, Member
@@ -188,8 +188,16 @@ def test_names_of_volume_types(kind: VolumeType, count: int, replica: int, dispe
     assert volume_type(volume) == word
 
 
+def test_text_output_without_etcd(capsys: pytest.CaptureFixture[str]) -> None:
+    show_status(replace(state(), states={}), as_json=False)
+    out = capsys.readouterr().out
+    assert "etcd leader" not in out
+    assert any(line.rstrip().endswith("Disk") for line in out.splitlines())
+
+
 def test_text_output(capsys: pytest.CaptureFixture[str]) -> None:
-    assert show_status(state(), as_json=False) is Exit.OK
+    profile = replace(state().profile, etcd=EtcdProfile(endpoints=("https://node1:2379",)))
+    assert show_status(replace(state(), profile=profile), as_json=False) is Exit.OK
     out = capsys.readouterr().out.replace("\u00a0", " ")
     assert out.startswith("lab: ")
     assert "etcd leader: node1" in out

@@ -103,6 +103,6 @@ def test_node_description() -> None:
         status_text="Disk failed",
         virtual_ip=True,
     )
-    assert leader.description() == "node1, manager, 10.20.0.11, Rack A, Online, etcd leader, CPU 34\u00a0%"
+    assert leader.description() == "node1, manager, 10.20.0.11, Rack A, Online, Leader, CPU 34\u00a0%"
     assert failed.description() == "node3, Disk failed, holds the virtual IP"
     assert Topology((leader, failed)).groups() == ("Rack A", "")

@@ -16,7 +16,7 @@ from PySide6.QtWidgets import QCheckBox, QLineEdit, QWidget
 from nasclustergui.core.errors import InvalidInput, LockHeld, NasError, PlanOutdated
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
-from nasclustergui.core.job import Job
+from nasclustergui.core.job import Job, JobState
 from nasclustergui.core.plan import Consequence, Plan
 from nasclustergui.core.text import decode_text
 from nasclustergui.local.files import read_file
@@ -264,7 +264,7 @@ class StackSourceFlow(Flow):
         self._jobs = jobs
 
     def on_plan_ended(self, job: Job, plan: Plan, error: Exception | None) -> None:
-        if plan.recipe is None or job.cancelled or isinstance(error, LockHeld | PlanOutdated):
+        if plan.recipe is None or job.state is JobState.CANCELLED or isinstance(error, LockHeld | PlanOutdated):
             return
         for stack in plan.recipe.args:  # the arguments that the plan was built from
             if isinstance(stack, ComposeStack):

@@ -10,7 +10,7 @@ from PySide6.QtWidgets import QWidget
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, join_sentences
-from nasclustergui.core.job import Job
+from nasclustergui.core.job import Job, JobState
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import short_time
@@ -76,7 +76,7 @@ class NotificationSetup(QObject):
         # the recipe records which function built the plan
         is_test = plan.recipe is not None and plan.recipe.function is inspect.unwrap(plan_test_notification)
         # a change may have broken what an earlier test confirmed
-        self._test_result = _test_finding(error) if is_test and not job.cancelled else None
+        self._test_result = _test_finding(error) if is_test and job.state is not JobState.CANCELLED else None
         self._changed_at = 0.0 if is_test else wall_time()
         self._refresh()
 

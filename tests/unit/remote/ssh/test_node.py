@@ -110,6 +110,7 @@ def test_server_that_allows_no_sessions(connect: Callable[..., SshNodes]) -> Non
     with pytest.raises(Unreachable, match="refused to open a session") as caught:
         connect(sshd)["nas-1"].run(Command(("echo",)))
     assert "MaxSessions" in caught.value.hint
+    assert not caught.value.sent
     sshd.stop()
 
 
