@@ -26,6 +26,16 @@ def edit_profile_file(path: Path, change: Callable[[Profile], Profile]) -> Profi
     return new
 
 
+def updated_profile_text(path: Path, profile: Profile) -> str:
+    """Return the text with which to save the profile, keeping the comments of a usable file at `path`."""
+    try:
+        text = read_text(path)
+        old = parse_profile(text, display_path(path))
+    except InvalidInput:
+        return format_profile(profile)
+    return _edit_in_place(text, old, profile) or format_profile(profile)
+
+
 def _edit_in_place(text: str, old: Profile, new: Profile) -> str | None:
     """Return the edited text, or None if an unusual layout keeps it from parsing to the new profile."""
     from nasclustergui.local.toml_edit import edit_toml  # Imports tomlkit, which takes about 50 ms.

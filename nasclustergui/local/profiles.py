@@ -12,7 +12,8 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
 from nasclustergui.local.paths import clusters_dir
-from nasclustergui.local.profile_toml import format_profile, profile_from
+from nasclustergui.local.profile_edit import updated_profile_text
+from nasclustergui.local.profile_toml import profile_from
 from nasclustergui.local.toml_files import display_path, file_error, read_toml, write_text
 
 
@@ -90,7 +91,7 @@ def save_profile(profile: Profile, path: Path | None = None, *, folder: Path | N
     """
     profile_validation.validate_profile(profile)
     target = path or _new_file(profile.name, folder or clusters_dir())
-    write_text(target, format_profile(profile))
+    write_text(target, updated_profile_text(target, profile))
     return target
 
 

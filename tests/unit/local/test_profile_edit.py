@@ -8,7 +8,7 @@ import pytest
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.profile import NodeProfile, Profile, with_node, with_role, without_node
 from nasclustergui.local.profile_edit import edit_profile_file
-from nasclustergui.local.profiles import load_profile
+from nasclustergui.local.profiles import load_profile, save_profile
 
 TEXT = """\
 # The cluster in the cellar
@@ -166,3 +166,10 @@ def test_balancer_must_be_node_of_profile(path: Path) -> None:
     with pytest.raises(InvalidInput, match="no node “node7”"):
         edit_profile_file(path, lambda profile: replace(profile, balancers=("node7",)))
     assert path.read_text() == TEXT
+
+
+def test_saving_a_whole_profile_keeps_the_comments(tmp_path: Path) -> None:
+    path = tmp_path / "office.toml"
+    path.write_text(TEXT)
+    save_profile(replace(load_profile(path), name="cellar"), path)
+    assert path.read_text() == TEXT.replace('"office"', '"cellar"')
