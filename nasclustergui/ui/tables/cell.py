@@ -45,7 +45,7 @@ class Cell(NamedTuple):
         state: A `DisplayState`; for a meter also "accent".
         value: The fill level of a bar, from 0 to 1.
         role: The colour role of the text; empty for the default.
-        stale: Whether the value is out of date. It is shown in grey, with a hatched bar.
+        stale: Whether the value is out of date. It is shown in grey, with a hatched bar and never a green badge.
         strong: Whether the name is bold.
         tip: The tooltip; empty to use the text.
         points: The values of a sparkline, oldest first; NaN is a gap.

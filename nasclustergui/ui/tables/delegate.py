@@ -110,7 +110,7 @@ class CellDelegate(QStyledItemDelegate):
             painter,
             x=rect.x() + 10,
             center_y=rect.center().y(),
-            state=cell.state,
+            state=DisplayState.STALE if cell.stale and cell.state == DisplayState.OK else cell.state,
             label=cell.text,
             tint=cell.state not in _UNTINTED_STATES,
         )

@@ -213,6 +213,16 @@ def test_text_cell_paints_its_secondary_text(tree: Tree) -> None:
     assert painted("leader") != painted("")
 
 
+def test_stale_badge_is_not_green_but_still_shows_a_fault(tree: Tree) -> None:
+    def painted(state: str, *, stale: bool) -> QImage:
+        badge = Cell("Status", CellKind.STATE, state=state, stale=stale)
+        tree.update_rows([Row("node1", (badge, *node("node1").cells[1:]))])
+        return tree.viewport().grab().toImage()
+
+    assert painted("ok", stale=True) != painted("ok", stale=False)
+    assert painted("critical", stale=True) == painted("critical", stale=False)
+
+
 def test_clearing_the_filter_restores_the_placeholder(tree: Tree) -> None:
     tree.set_placeholder("No nodes yet.")
     tree.set_filter("Rack")
