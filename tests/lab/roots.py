@@ -15,7 +15,8 @@ from tests.lab.paths import LabError
 from tests.lab.shell import run
 
 OS_VARIABLE = "NAS_LAB_OS"
-CACHE = Path("/var/cache/nasclustergui-lab")
+# Unit tests install Consul here too, and need no root.
+CACHE = (Path("/var/cache") if os.geteuid() == 0 else Path.home() / ".cache") / "nasclustergui-lab"
 KEYRING = "/usr/share/keyrings/debian-archive-keyring.gpg"
 DEBIAN13_PACKAGES = (
     "apt", "attr", "ca-certificates", "curl", "dbus", "docker-cli", "docker.io", "etcd-client", "etcd-server",
