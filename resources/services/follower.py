@@ -17,21 +17,24 @@ import threading
 import time
 from pathlib import Path
 
-from cluster_store import StoreError
-from haproxy_backend import Backend, Endpoint, HaproxyError
-from instances import ConsulInstances, EtcdInstances, health_by_endpoint
+from cluster_store import ConsulStore, EtcdStore, StoreError
+from haproxy_backend import AddedServers, Backend, Endpoint, HaproxyError, RuntimeApi, write_json
+from instances import ConsulInstances, EtcdInstances, Resolver
 
+RUNTIME_FOLDER = Path("/run/nascluster-follow")
 SYNC_SECONDS = 0.5
 STALE_SECONDS = 60.0
+MAX_DETAILS = 300  # characters
 
 
 class ServiceWatch(threading.Thread):
     """Reads the instances in the background, so that a slow store does not delay the repair after a reload."""
 
-    def __init__(self, store: str, service: str) -> None:
+    def __init__(self, source: ConsulInstances | EtcdInstances, service: str) -> None:
         super().__init__(daemon=True)
         self.instances: dict[Endpoint, bool] = {}
-        self._source = ConsulInstances() if store == "consul" else EtcdInstances()
+        self._source = source
+        self._resolver = Resolver()
         self._service = service
         self._status = {"status": "starting"}
         self._read_at = time.monotonic()
@@ -42,38 +45,56 @@ class ServiceWatch(threading.Thread):
 
     def run(self) -> None:
         while True:
-            try:
-                instances = health_by_endpoint(self._source.read(self._service))
-            except (StoreError, OSError) as error:
-                self._status = {"status": "store-failed", "details": str(error)}
-            else:
-                self.instances = instances or self.instances
-                self._status = {"status": "ok" if instances else "no-instances"}
-            self._read_at = time.monotonic()
+            self.refresh()
             time.sleep(self._source.poll_seconds)
+
+    def refresh(self) -> None:
+        self._status = self._read_instances()
+        self._read_at = time.monotonic()
+
+    def _read_instances(self) -> dict[str, str]:
+        try:
+            instances = self._resolver.health_by_endpoint(self._source.read(self._service))
+        except (StoreError, OSError) as error:
+            return {"status": "store-failed", "details": str(error)}
+        self.instances = instances or self.instances
+        if self._resolver.unresolved:
+            return {"status": "unresolved", "details": ", ".join(self._resolver.unresolved)[:MAX_DETAILS]}
+        return {"status": "ok" if instances else "no-instances"}
+
+
+def apply_instances(watch: ServiceWatch, backend: Backend) -> dict[str, object]:
+    """Bring the backend in step with the last known instances, and return the report for the application."""
+    report: dict[str, object] = dict(watch.status)
+    try:
+        if watch.instances:
+            report["excluded"] = backend.synchronise(watch.instances)
+    except HaproxyError as error:
+        return {"status": "haproxy-failed", "details": str(error)}
+    if report["status"] == "ok" and not backend.has_taken_over:
+        return {"status": "none-up"}
+    return report
+
+
+def open_backend(name: str, server_options: str = "") -> Backend:
+    RUNTIME_FOLDER.mkdir(exist_ok=True)
+    return Backend(name, server_options, RuntimeApi(), AddedServers(RUNTIME_FOLDER / f"{name}.servers"))
 
 
 def follow(name: str) -> None:
     settings = json.loads(Path(f"/etc/nascluster-follow/{name}.json").read_text())
-    backend = Backend(name, settings["server_options"])
-    watch = ServiceWatch(settings["store"], settings["service"])
+    backend = open_backend(name, settings["server_options"])
+    source = ConsulInstances(ConsulStore()) if settings["store"] == "consul" else EtcdInstances(EtcdStore())
+    watch = ServiceWatch(source, settings["service"])
     watch.start()
-    report_file = Path(f"/run/nascluster-follow/{name}.json")
     last_report = None
     while watch.is_alive():
-        report: dict[str, object] = dict(watch.status)
-        try:
-            if watch.instances:
-                report["excluded"] = backend.synchronise(watch.instances)
-        except HaproxyError as error:
-            report = {"status": "haproxy-failed", "details": str(error)}
+        report = apply_instances(watch, backend)
         if report != last_report:
             last_report = report
             sys.stderr.write(f"{json.dumps(report)}\n")
         # Written every time, as its age tells the application that this program is working.
-        new_file = report_file.with_suffix(".new")
-        new_file.write_text(json.dumps(report))
-        new_file.replace(report_file)
+        write_json(RUNTIME_FOLDER / f"{name}.json", report)
         time.sleep(SYNC_SECONDS)
     sys.exit(1)
 
@@ -84,7 +105,7 @@ def main() -> None:
         if command == "run":
             follow(name)
         else:
-            Backend(name, server_options="").release()
+            open_backend(name).release()
     except HaproxyError as error:
         sys.exit(str(error))
 

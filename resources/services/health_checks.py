@@ -37,7 +37,7 @@ def failure_of(registration: Mapping[str, Any]) -> str:
         with closing(_http_connection(host, port, timeout, check)) as connection:
             connection.request("GET", check.get("path", "/"))
             status = connection.getresponse().status
-    except (OSError, ValueError, TypeError, AttributeError, http.client.HTTPException) as error:
+    except (OSError, ValueError, TypeError, AttributeError, OverflowError, http.client.HTTPException) as error:
         return str(error) or type(error).__name__
     return "" if HTTPStatus.OK <= status < HTTPStatus.BAD_REQUEST else f"HTTP {status}"
 

@@ -8,12 +8,14 @@ from __future__ import annotations
 import json
 import socket
 import time
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import Any
 from urllib.parse import quote
 
-from cluster_store import ConsulStore, EtcdStore
+from cluster_store import ConsulStore, Store
 from health_checks import check_all
+
+MAX_INTERVAL = 3600.0  # seconds
 
 Instance = tuple[str, int, bool]  # The host, the port, and whether it is healthy
 
@@ -21,8 +23,11 @@ Instance = tuple[str, int, bool]  # The host, the port, and whether it is health
 class ConsulInstances:
     poll_seconds = 2.0
 
+    def __init__(self, store: ConsulStore) -> None:
+        self._store = store
+
     def read(self, service: str) -> Iterator[Instance]:
-        for entry in ConsulStore().get(f"/v1/health/service/{quote(service, safe='')}"):
+        for entry in self._store.get(f"/v1/health/service/{quote(service, safe='')}"):
             host = entry["Service"]["Address"] or entry["Node"]["Address"]
             is_healthy = all(check["Status"] in ("passing", "warning") for check in entry["Checks"] or ())
             yield host, entry["Service"].get("Port", 0), is_healthy
@@ -31,11 +36,12 @@ class ConsulInstances:
 class EtcdInstances:
     poll_seconds = 5.0
 
-    def __init__(self) -> None:
+    def __init__(self, store: Store) -> None:
+        self._store = store
         self._results: dict[str, tuple[bool, float]] = {}  # Registration → whether it passed, and its next check's time
 
     def read(self, service: str) -> Iterator[Instance]:
-        values = [entry.value for entry in EtcdStore().read(f"/cluster/services/{service}/instances/").values()]
+        values = [entry.value for entry in self._store.read(f"/cluster/services/{service}/instances/").values()]
         registrations = {value: parsed for value in values if (parsed := _parse_registration(value))}
         now = time.monotonic()
         self._results = {value: result for value, result in self._results.items() if result[1] > now}
@@ -51,24 +57,43 @@ def _parse_registration(value: str) -> dict[str, Any] | None:
     try:
         data = json.loads(value)
         check = data.get("check")
-        interval = float((check or {}).get("interval_seconds", 10))
-        return {"address": str(data["address"]), "port": int(data["port"]), "check": check, "interval": interval}
-    except (ValueError, TypeError, KeyError, AttributeError):
+        interval = min(MAX_INTERVAL, float((check or {}).get("interval_seconds", 10)))
+        if not isinstance(data["address"], str):
+            return None
+        return {"address": data["address"], "port": int(data["port"]), "check": check, "interval": interval}
+    except (ValueError, TypeError, KeyError, AttributeError, OverflowError, RecursionError):
         return None
 
 
-def health_by_endpoint(instances: Iterator[Instance]) -> dict[tuple[str, int], bool]:
-    """Resolve host names, as HAProxy reports and accepts only IP addresses at runtime. Raises OSError."""
-    endpoints: dict[tuple[str, int], bool] = {}
-    for host, port, is_healthy in instances:
-        if not 0 < port < 2**16:
-            continue
+class Resolver:
+    """Resolves host names, as HAProxy reports and accepts only IP addresses at runtime.
+
+    A name that no longer resolves keeps its last address.
+
+    Attributes:
+        unresolved: The hosts of the healthy instances that the last call left out.
+    """
+
+    def __init__(self) -> None:
+        self._addresses: dict[str, str] = {}
+        self.unresolved: list[str] = []
+
+    def health_by_endpoint(self, instances: Iterable[Instance]) -> dict[tuple[str, int], bool]:
+        usable = [(host, port, is_healthy) for host, port, is_healthy in instances if host and 0 < port < 2**16]
+        self._addresses = {host: self._resolve(host) for host in {host for host, _port, _is_healthy in usable}}
+        self.unresolved = []
+        endpoints: dict[tuple[str, int], bool] = {}
+        for host, port, is_healthy in usable:
+            if address := self._addresses[host]:
+                endpoints[address, port] = is_healthy or endpoints.get((address, port), False)
+            elif is_healthy:
+                self.unresolved.append(host)
+        return endpoints
+
+    def _resolve(self, host: str) -> str:
         try:
-            addresses = socket.getaddrinfo(host, port, type=socket.SOCK_STREAM)
-        except (OSError, ValueError) as error:
-            if is_healthy:
-                raise OSError(f"{host}: {error}") from error
-            continue
-        endpoint = (str(min(addresses)[4][0]), port)
-        endpoints[endpoint] = is_healthy or endpoints.get(endpoint, False)
-    return endpoints
+            results = socket.getaddrinfo(host, None, type=socket.SOCK_STREAM)
+        except (OSError, ValueError):
+            return self._addresses.get(host, "")
+        *_kind, socket_address = min(results)  # IPv4 first, and the same address whatever the order of the answers
+        return str(socket_address[0])

@@ -7,6 +7,7 @@ from dataclasses import replace
 from nasclustergui.subsystems.balancer.following.model import Follower
 from nasclustergui.subsystems.balancer.model import BalancerState, Certificate, VrrpRouter
 from tests.support.balancer_scenes import address, api, busy, drifted, pending_confirmation, web
+from tests.support.service_scenes import after_store_switch
 
 
 def healthy() -> BalancerState:
@@ -31,6 +32,7 @@ TROUBLES = {
     "HAProxy is not installed": with_host(healthy(), "node1", running=False, version=""),
     "a configuration is on trial": pending_confirmation(0.0),
     "a follower has stopped": with_host(healthy(), "node1", followers=(Follower("api", "node1"),)),
+    "a follower uses the former store": after_store_switch(),
     "the balancers differ": drifted(),
     "a file was not read": with_host(healthy(), "node3", stale=True),
     "a trial was taken back": with_host(

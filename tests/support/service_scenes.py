@@ -1,5 +1,7 @@
 """A service in etcd, and a load balancer that follows it."""
 
+from dataclasses import replace
+
 from nasclustergui.cluster.services.model import EtcdServices
 from nasclustergui.cluster.services.read import parse_instance
 from nasclustergui.core.profile import EtcdProfile, NodeProfile, Profile
@@ -22,3 +24,9 @@ def balancer_state(*followers: Follower, config: bytes = CONFIG) -> BalancerStat
 def etcd_services(value: bytes = b'{"address": "10.0.0.1", "port": 8080}') -> EtcdServices:
     item = KeyValue(b"/cluster/services/site/instances/node1/site", value, mod_revision=7)
     return EtcdServices((parse_instance(item),))
+
+
+def after_store_switch() -> BalancerState:
+    """The follower was set up while the cluster used etcd."""
+    follower = replace(FOLLOWER, settings=replace(FOLLOWER.settings, cluster_store=StoreKind.ETCD))
+    return replace(balancer_state(follower), cluster_store=StoreKind.CONSUL)

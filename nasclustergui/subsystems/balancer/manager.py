@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Iterable, Mapping
+from dataclasses import replace
 from functools import partial
 
 from nasclustergui.core.command import Command, Result
@@ -15,6 +16,7 @@ from nasclustergui.core.plan import Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import Reader
+from nasclustergui.core.store_kind import cluster_store
 from nasclustergui.recording.states import recorded
 from nasclustergui.subsystem import Cluster, Manager
 from nasclustergui.subsystems.balancer import commands
@@ -73,7 +75,7 @@ class BalancerManager(Manager[BalancerState]):
         if is_due and _has_unassigned_server(state):
             self._read_addresses(job)
             state = build_state(readings, self._node_of_address())
-        return state
+        return replace(state, cluster_store=cluster_store(self._profile))
 
     def _read_node(self, name: str, fresh: bool, job: Job) -> HaproxyReading:
         previous = self._last_readings.get(name)

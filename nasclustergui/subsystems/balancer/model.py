@@ -9,6 +9,7 @@ from enum import StrEnum
 from operator import attrgetter
 from typing import Any
 
+from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.stored import stored_as
 from nasclustergui.subsystems.balancer.following.model import ADDED_SERVER_PREFIX, Follower, FollowSettings
 
@@ -363,6 +364,7 @@ class BalancerState:
         interface_addresses: Node → interface → the node's addresses on it, such as "10.0.0.11/24".
         vrrp_errors: Node → a sentence that says why its virtual IPs are unknown.
         certificates: The certificates that the running HAProxy processes use.
+        cluster_store: The store of the cluster's keys, to notice followers that a switch has left behind.
     """
 
     hosts: tuple[HaproxyNode, ...] = ()
@@ -373,6 +375,7 @@ class BalancerState:
     vrrp_errors: Mapping[str, str] = field(default_factory=dict)
     frontends: tuple[Frontend, ...] = ()
     certificates: tuple[Certificate, ...] = ()
+    cluster_store: StoreKind | None = None
 
     def host(self, node: str) -> HaproxyNode | None:
         return next((host for host in self.hosts if host.node == node), None)

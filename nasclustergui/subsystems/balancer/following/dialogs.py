@@ -12,6 +12,7 @@ from nasclustergui.core.store_kind import StoreKind, configured_stores, require_
 from nasclustergui.subsystems.balancer.following.model import FollowerPrerequisites, FollowSettings
 from nasclustergui.subsystems.balancer.following.plans import plan_follow
 from nasclustergui.subsystems.balancer.model import BalancerState
+from nasclustergui.subsystems.balancer.plans import require_balancer
 from nasclustergui.ui.plans.form import PlanForm
 from nasclustergui.ui.widgets.fields import combo, side_by_side
 
@@ -25,7 +26,9 @@ class FollowServiceDialog(PlanForm):
         balancer: str = "",
         suggestion: FollowSettings | None = None,
     ) -> None:
-        description = _("A follower on each HAProxy node keeps the servers in step with the service's instances.")
+        if balancer:
+            require_balancer(state, balancer)
+        description = _("Only its healthy instances get clients.")
         super().__init__(_("Follow a service"), description, profile, QSize(680, 0), parent=parent)
         self._state = state
         self._profile = profile
@@ -35,7 +38,8 @@ class FollowServiceDialog(PlanForm):
         self.store = combo((store.label, store.value) for store in configured_stores(profile))
         if settings := suggestion or state.follow_settings(balancer):
             self.service.setText(settings.service)
-            self.store.setCurrentText(settings.store.label)
+            if not settings.uses_former_store(state.cluster_store):
+                self.store.setCurrentText(settings.store.label)
         self.build_form(
             side_by_side(
                 self.field("balancer", _("Load balancer"), self.balancer),

@@ -16,16 +16,29 @@ class FollowerStatus(StrEnum):
     STOPPED = "stopped"
     STORE_FAILED = "store-failed"
     NO_INSTANCES = "no-instances"
+    UNRESOLVED = "unresolved"
+    NONE_UP = "none-up"
     HAPROXY_FAILED = "haproxy-failed"
 
 
 @dataclass(frozen=True)
 class FollowSettings:
-    """The content of a follower's settings file. `server_options` are those of the servers that it adds."""
+    """The content of a follower's settings file.
+
+    Attributes:
+        store: Where the service is registered.
+        server_options: Those of the servers that the follower adds.
+        cluster_store: The store of the cluster's keys when the follower was set up.
+    """
 
     service: str
     store: StoreKind
     server_options: str = ""
+    cluster_store: StoreKind | None = None
+
+    def uses_former_store(self, current: StoreKind | None) -> bool:
+        """Return whether the cluster has since switched away from the store that the follower reads."""
+        return self.store is self.cluster_store and current not in (None, self.store)
 
 
 @dataclass(frozen=True)

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
-from nasclustergui.core.i18n import _
+from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step, as_bookkeeping, in_parallel
 from nasclustergui.core.postcondition import Postcondition, unit_is_enabled
 from nasclustergui.core.recipe import replannable
@@ -20,9 +20,10 @@ from nasclustergui.subsystems.balancer import plans, postconditions
 from nasclustergui.subsystems.balancer.following import commands
 from nasclustergui.subsystems.balancer.following.health import following_problems
 from nasclustergui.subsystems.balancer.following.model import FollowerPrerequisites, FollowSettings
-from nasclustergui.subsystems.balancer.following.server_template import added_server_options
+from nasclustergui.subsystems.balancer.following.server_template import added_server_options, addition_obstacle
 from nasclustergui.subsystems.balancer.model import BalancerState, HaproxyNode
 
+_TOUCHES = ("balancer",)  # A follower depends on the configuration and changes the servers.
 _NAME = re.compile(r"[A-Za-z0-9_][A-Za-z0-9_.:-]{0,127}")
 
 
@@ -39,7 +40,12 @@ def plan_follow(
     for field, name in (("balancer", balancer), ("service", service)):
         if not _NAME.fullmatch(name):
             raise InvalidInput(_("The name must have 1 to 128 letters, digits and the characters _ . : -"), field=field)
-    settings = FollowSettings(service, store, added_server_options(plans.common_config(state), balancer))
+    settings = FollowSettings(
+        service=service,
+        store=store,
+        server_options=added_server_options(plans.common_config(state), balancer),
+        cluster_store=state.cluster_store,
+    )
     for host in state.hosts:
         _require_changeable(host)
     has_problem = any(problem.subject == balancer for problem in following_problems(state))
@@ -58,10 +64,10 @@ def plan_follow(
             *in_parallel(_("Install the follower"), files),
             *(_start_step(host, balancer, settings) for host in state.hosts),
         ),
-        consequences=tuple(_follow_consequences(service)),
+        consequences=tuple(_follow_consequences(state, balancer, service)),
         undo=_("Use “Stop following…”."),
         confirmation_name=balancer,
-        touches=(plans.CONFIG,),
+        touches=_TOUCHES,
         seconds=10.0,
         icon=plans.ICON,
         rollback=True,
@@ -120,12 +126,20 @@ def _start_step(host: HaproxyNode, balancer: str, settings: FollowSettings) -> S
     )
 
 
-def _follow_consequences(service: str) -> Iterator[Consequence]:
+def _follow_consequences(state: BalancerState, balancer: str, service: str) -> Iterator[Consequence]:
     yield Consequence(
         Severity.WARN,
         _("Only healthy instances of {service} get clients").format(service=service),
         _("Servers with another address or port are marked as down. This continues while the application is closed."),
     )
+    obstacles = (addition_obstacle(host.text, balancer, host.version) for host in state.hosts)
+    if obstacle := next(filter(None, obstacles), ""):
+        yield Consequence(
+            Severity.WARN,
+            _("Instances that are not in haproxy.cfg cannot be added at runtime"),
+            join_sentences(obstacle, _("Add each instance to the load balancer yourself.")),
+        )
+        return
     yield Consequence(
         Severity.INFO,
         _("Instances that are not in haproxy.cfg are added at runtime"),
@@ -162,7 +176,7 @@ def plan_unfollow(state: BalancerState, balancer: str, cluster: str) -> Plan:
         consequences=(*plans.last_server_warnings(added), restored),
         undo=_("Let the load balancer follow the service again."),
         confirmation_name=balancer,
-        touches=(plans.CONFIG,),
+        touches=_TOUCHES,
         seconds=3.0,
         icon=plans.ICON,
     )

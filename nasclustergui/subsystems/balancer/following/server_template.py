@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from functools import lru_cache
 
 from nasclustergui.core.errors import InvalidInput
@@ -12,6 +13,8 @@ from nasclustergui.subsystems.balancer.proxies import backend_section, configure
 from nasclustergui.subsystems.balancer.server_options import line_for_new_server
 from nasclustergui.subsystems.balancer.specs import ServerSpec
 
+FIRST_VERSION_THAT_ADDS = (2, 6)
+_HASH_ALGORITHMS = ("source", "uri", "url_param", "hdr", "rdp-cookie", "hash")
 NAME_PLACEHOLDER = "%NAME%"
 # Added servers have IP addresses, and HAProxy refuses options for name resolution at runtime.
 _RESOLUTION_OPTIONS = ("init-addr", "resolvers", "resolve-prefer", "resolve-net", "resolve-opts")
@@ -38,3 +41,18 @@ def added_server_options(config: bytes, balancer: str) -> str:
             position = words.index(option)
             del words[position : position + 2]
     return " ".join(word.replace("\\", "\\\\").replace(" ", "\\ ").replace(";", "\\;") for word in words)
+
+
+def addition_obstacle(config: bytes, balancer: str, version: str) -> str:
+    """Return why this version of HAProxy is known to refuse servers at runtime, or ""."""
+    release = tuple(int(number) for number in re.findall(r"\d+", version)[:2])
+    if release and release < FIRST_VERSION_THAT_ADDS:
+        return _("That needs HAProxy 2.6 or later.")
+    section = backend_section(HaproxyConfig(config), balancer)
+    algorithm = re.split(r"[ (]", section.setting("balance"))[0]
+    is_static_hash = algorithm in _HASH_ALGORITHMS and not section.setting("hash-type").startswith("consistent")
+    if algorithm == "static-rr" or is_static_hash:
+        return _("The algorithm “{algorithm}” is static.").format(algorithm=algorithm)
+    if release == FIRST_VERSION_THAT_ADDS and "cookie" in added_server_options(config, balancer).split():
+        return _("HAProxy 2.6 refuses servers that have a cookie.")
+    return ""

@@ -21,6 +21,7 @@ from nasclustergui.subsystems.balancer.dialogs.forms import ConfigDriftDialog
 from nasclustergui.subsystems.balancer.dialogs.statistics import HaproxyStatisticsDialog, StatisticsTab
 from nasclustergui.subsystems.balancer.dialogs.versions import ConfigHistoryDialog
 from nasclustergui.subsystems.balancer.dialogs.virtual_ip import VirtualIpDialog
+from nasclustergui.subsystems.balancer.following.dialogs import FollowServiceDialog
 from nasclustergui.subsystems.balancer.manager import BalancerManager
 from nasclustergui.subsystems.balancer.model import BalancerState, VirtualIp
 from nasclustergui.subsystems.balancer.page.banner import BalancerBanner
@@ -137,6 +138,7 @@ class BalancerPage(ServicePage):
             "create-vip": partial(self._press, self.create_vip_button),
             "versions": partial(self.body.open_dialog, ConfigHistoryDialog, self.body.reader),
             "edit-config": partial(self.body.open_dialog, HaproxyConfigDialog, self.body.reader),
+            "follow": partial(self.body.open_dialog, FollowServiceDialog, subject),
             "drift": self._resolve_drift,
             "confirm": partial(self.body.propose_plan, plans.plan_confirm),
             "revert": partial(self.body.propose_plan, plans.plan_revert),

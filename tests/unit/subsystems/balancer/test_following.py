@@ -12,7 +12,8 @@ from nasclustergui.subsystems.balancer.following.plans import plan_follow
 from nasclustergui.subsystems.balancer.following.read import parse_followers
 from nasclustergui.subsystems.balancer.following.server_template import added_server_options
 from nasclustergui.subsystems.balancer.plans import plan_delete
-from tests.support.service_scenes import CONFIG, FOLLOWER, balancer_state
+from nasclustergui.subsystems.balancer.subsystem import BALANCER
+from tests.support.service_scenes import CONFIG, FOLLOWER, after_store_switch, balancer_state
 
 
 @pytest.mark.parametrize(
@@ -71,3 +72,15 @@ def test_a_following_load_balancer_cannot_be_deleted():
 def test_refusals_name_their_cause(service, prerequisites, cause):
     with pytest.raises(InvalidInput, match=cause):
         plan_follow(balancer_state(), prerequisites, "web", service, StoreKind.CONSUL, "lab")
+
+
+def test_a_follower_left_behind_by_a_store_switch_is_a_problem_until_it_is_set_up_again():
+    (problem,) = following_problems(after_store_switch())
+    assert problem.action.command == "balancer.follow:web"
+    deliberate = replace(FOLLOWER, settings=replace(FOLLOWER.settings, cluster_store=StoreKind.CONSUL))
+    assert not list(following_problems(replace(balancer_state(deliberate), cluster_store=StoreKind.CONSUL)))
+
+
+def test_following_does_not_ask_to_confirm_a_configuration():
+    plan = plan_follow(balancer_state(), FollowerPrerequisites(), "web", "site", StoreKind.ETCD, "lab")
+    assert BALANCER.next_action(plan) is None

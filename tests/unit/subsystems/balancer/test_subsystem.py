@@ -76,7 +76,12 @@ EXPECTED_PROBLEMS = {
     "a follower has stopped": (
         Severity.WARN,
         "Load balancer api is not following its service on node1",
-        "balancer.show:api",
+        "balancer.follow:api",
+    ),
+    "a follower uses the former store": (
+        Severity.WARN,
+        "Load balancer web still follows a service in etcd",
+        "balancer.follow:web",
     ),
     "a certificate has expired": (
         Severity.CRITICAL,
