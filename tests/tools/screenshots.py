@@ -85,6 +85,7 @@ SOURCES = {
     "split-brain": "split-brain-preview",
     "split-brain-plan": "split-brain-plan",
     "terminal-brick": "lab-terminal-brick",
+    "service-discovery": "service-discovery",
     "terminal-htop": "lab-terminal-htop",
     "test-connection": "dialog-test-light",
     "two-admins": "lab-oplock-plan",

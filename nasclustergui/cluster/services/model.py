@@ -50,6 +50,11 @@ class EtcdInstance:
 class EtcdServices:
     instances: tuple[EtcdInstance, ...] = ()
 
+    def find(self, name: str) -> list[EtcdInstance]:
+        """Return the instances of the service with this name or, if there is none, those with this ID."""
+        by_service = [instance for instance in self.instances if instance.service == name]
+        return by_service or [instance for instance in self.instances if name and instance.id == name]
+
 
 @dataclass(frozen=True)
 class ServiceInstance:

@@ -9,7 +9,7 @@ from nasclustergui.cluster.services.model import SERVICES_PREFIX, EtcdInstance, 
 from nasclustergui.core.codec import to_plain
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, NotFound
 from nasclustergui.core.events import Severity
-from nasclustergui.core.i18n import _, summarize_names
+from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.recipe import replannable
@@ -65,22 +65,25 @@ def plan_register(
 
 @replannable
 def plan_deregister(
-    services: EtcdServices, service: str, nodes: Sequence[str], profile: Profile, instance_id: str = ""
+    services: EtcdServices, service: str, nodes: Sequence[str], profile: Profile, instance_id: str | None = None
 ) -> Plan:
-    """Without `nodes` and `instance_id`, all instances of the service are deregistered."""
+    """Plan the removal of a service, given by name or instance ID. `nodes` and `instance_id` narrow it down."""
     instances = [
         instance
-        for instance in services.instances
-        if instance.service == service and (not nodes or instance.node in nodes) and instance_id in ("", instance.id)
+        for instance in services.find(service)
+        if (not nodes or instance.node in nodes)
+        and (instance_id is None or (instance.service, instance.id) == (service, instance_id))
     ]
     if not instances:
         raise NotFound(_("{service} is not registered there.").format(service=printable(service)), field="name")
-    names = summarize_names([printable(instance.node) for instance in instances])
-    note = Consequence(
-        Severity.WARN,
-        _("The service is no longer found on {nodes}").format(nodes=names),
-        _("The service itself keeps running."),
+    names = summarize_names([printable(node) for node in dict.fromkeys(instance.node for instance in instances)])
+    remarks = [_("The service itself keeps running.")]
+    if len(instances) == len(services.find(instances[0].service)):
+        remarks.append(_("No instance remains, so load balancers that follow the service keep their current servers."))
+    title = ngettext(
+        "{n} instance is no longer found on {nodes}", "{n} instances are no longer found on {nodes}", len(instances)
     )
+    note = Consequence(Severity.WARN, title.format(n=len(instances), nodes=names), join_sentences(*remarks))
     edits: list[Edit] = [(Delete(instance.item.key), instance) for instance in instances]
     return _plan(_("Deregister {service} from etcd").format(service=printable(service)), edits, note, profile)
 

@@ -22,10 +22,11 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import resource_text
+from nasclustergui.core.services import MAX_PORT
 from nasclustergui.core.store_kind import StoreKind, configured_stores, require_cluster_store
 from nasclustergui.remote.keyvalue.types import KeyValue
 from nasclustergui.session.session import Session
-from nasclustergui.subsystems.consul.model import AclResource, CheckStatus, ConsulState
+from nasclustergui.subsystems.consul.model import AclResource, CheckStatus, ConsulInstance, ConsulState
 from nasclustergui.subsystems.consul.subsystem import CONSUL
 
 MAX_CHECKS = 200  # resources/services/health_checks.py runs 100 at a time, for at most 10 s.
@@ -65,7 +66,6 @@ def consul_instances(state: ConsulState) -> Iterator[ServiceInstance]:
             node = state.nodes_by_name.get(instance.node)
             checks = (*(node.checks if node else ()), *instance.checks)
             reasons = (check.output or check.notes for check in checks if check.status is not CheckStatus.PASSING)
-            is_unchecked = instance.status is CheckStatus.PASSING and not instance.checks
             yield ServiceInstance(
                 store=StoreKind.CONSUL,
                 service=service.name,
@@ -74,9 +74,17 @@ def consul_instances(state: ConsulState) -> Iterator[ServiceInstance]:
                 address=instance.address or (node.address if node else ""),
                 port=instance.port,
                 tags=instance.tags,
-                health=InstanceHealth.UNCHECKED if is_unchecked else InstanceHealth(instance.status),
+                health=_consul_health(instance, has_leader=state.has_leader),
                 details=" ".join(next(reasons, "").split()),
             )
+
+
+def _consul_health(instance: ConsulInstance, *, has_leader: bool) -> InstanceHealth:
+    if instance.status is not CheckStatus.PASSING:
+        return InstanceHealth(instance.status)
+    if not instance.checks:
+        return InstanceHealth.UNCHECKED
+    return InstanceHealth.PASSING if has_leader else InstanceHealth.UNKNOWN  # Only a leader records a failure.
 
 
 def read_etcd_services(session: Session, job: Job) -> EtcdServices:
@@ -92,14 +100,18 @@ def parse_instance(item: KeyValue) -> EtcdInstance | None:
     if not rest.startswith("instances/"):
         return None
     node, _slash, instance_id = rest.removeprefix("instances/").partition("/")
+    return EtcdInstance(
+        service=service, node=node, id=instance_id, item=item, registration=_parse_registration(item.value)
+    )
+
+
+def _parse_registration(value: bytes) -> EtcdRegistration | None:
     try:
-        data = json.loads(item.value)
-        registration = from_plain(
-            EtcdRegistration, {**data, "address": str(data["address"]), "port": int(data["port"])}
-        )
+        data = json.loads(value)
+        registration = from_plain(EtcdRegistration, {**data, "port": int(data["port"])})
     except (ValueError, TypeError, KeyError, AttributeError, OverflowError, RecursionError):
-        registration = None
-    return EtcdInstance(service=service, node=node, id=instance_id, item=item, registration=registration)
+        return None
+    return registration if registration.address and 1 <= registration.port <= MAX_PORT else None
 
 
 def _checked_instances(session: Session, etcd: EtcdServices, job: Job) -> Iterator[ServiceInstance]:
@@ -132,8 +144,9 @@ def _run_checks(session: Session, registrations: Sequence[EtcdRegistration], job
     program = ("python3", "-c", resource_text("services", "health_checks.py"))
     command = Command(program, root=False, stdin=json.dumps(to_plain(registrations)).encode())
     names = dict.fromkeys((*session.profile.balancers, *(node.name for node in session.profile.nodes)))
+    online = session.nodes.online_names()
     reason = ""
-    for name in list(names)[:CHECKING_NODES]:
+    for name in sorted(names, key=lambda name: name not in online)[:CHECKING_NODES]:
         try:
             result = check_result(name, command, session.nodes[name].run(command, job))
             return dict(zip(registrations, json.loads(result.stdout), strict=True))

@@ -6,12 +6,13 @@ from unittest.mock import MagicMock
 import pytest
 
 from nasclustergui.cluster.services.plans import plan_register
-from nasclustergui.cluster.services.read import parse_instance, read_catalog
+from nasclustergui.cluster.services.read import consul_instances, parse_instance, read_catalog
 from nasclustergui.core.errors import AlreadyInEffect, NameTaken, StoreError, Unreachable
 from nasclustergui.core.job import Job
 from nasclustergui.core.services import ServiceDefinition
 from nasclustergui.remote.keyvalue.types import KeyValue
 from nasclustergui.subsystems.consul.model import AclResource, ConsulState, TokenAccess
+from tests.support.consul_states import QUORUM_LOST
 from tests.support.service_scenes import PROFILE, etcd_services
 
 
@@ -35,6 +36,9 @@ def test_other_keys_of_a_service_are_not_instances():
         (b'{"address": "a", "port": 80, "check": {}}', "unknown"),
         (b'{"address": "a", "port": 80, "check": {"path": []}}', "unknown"),
         (b'{"address": "a", "port": 80, "tags": [1]}', "unknown"),
+        (b'{"address": "a", "port": 70000}', "unknown"),
+        (b'{"address": "", "port": 80}', "unknown"),
+        (b'{"address": null, "port": 80}', "unknown"),
         (b"10.0.0.1:80", "unknown"),
         (b"[]", "unknown"),
         (b"\xff", "unknown"),
@@ -52,3 +56,7 @@ def test_a_failed_store_and_a_narrow_token_make_the_list_incomplete():
     session.key_value_store.side_effect = StoreError("etcd is not responding.")
     consul = ConsulState(has_leader=True, access=TokenAccess(restricted=(AclResource.SERVICE,)))
     assert set(read_catalog(session, Job("read"), consul).incomplete) == {"etcd", "consul"}
+
+
+def test_nothing_is_passing_while_consul_has_no_leader():
+    assert {instance.health for instance in consul_instances(QUORUM_LOST)} == {"unknown"}

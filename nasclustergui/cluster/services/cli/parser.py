@@ -15,9 +15,10 @@ def add_commands(parser: ArgumentParser) -> None:
     commands.add_command("list", _("list the instances in both stores with their health"), "run:list_instances")
     register = commands.add_command("register", _("register a service on nodes"), "run:register", change=True)
     add_definition_options(register)
-    name = {"service": _("the name of the service")}
+    name = {"service": _("the name of the service, or an instance ID")}
     deregister = commands.add_command("deregister", _("deregister a service"), "run:deregister", name, change=True)
     add_nodes_option(deregister)
-    for command in (register, deregister):
-        text = _("where the service is registered (default: the store of the cluster's keys)")
-        command.add_argument("--store", choices=("consul", "etcd"), help=text)
+    stores = ("consul", "etcd")
+    text = _("where the service is registered (default: the store of the cluster's keys)")
+    register.add_argument("--store", choices=stores, help=text)
+    deregister.add_argument("--store", choices=stores, help=_("needed only if both stores have the service"))

@@ -14,11 +14,13 @@ from nasclustergui.console.plan_command import run_plan_command
 from nasclustergui.console.table import print_result
 from nasclustergui.console.terminal import print_note
 from nasclustergui.core.codec import to_plain
+from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
-from nasclustergui.core.store_kind import StoreKind, require_cluster_store
+from nasclustergui.core.store_kind import StoreKind, configured_stores, require_cluster_store
 from nasclustergui.keyvalue.services.options import definition_from_options
 from nasclustergui.session.session import Session
 from nasclustergui.subsystems.consul.cli import changes as consul_cli
+from nasclustergui.subsystems.consul.subsystem import CONSUL
 from nasclustergui.ui.tables.columns import build_text_rows
 
 
@@ -35,7 +37,7 @@ def list_instances(session: Session, options: Namespace) -> Exit:
 
 
 def register(session: Session, options: Namespace) -> Exit:
-    if _uses_consul(session, options):
+    if StoreKind(options.store or require_cluster_store(session.profile)) is StoreKind.CONSUL:
         return consul_cli.register(session, options)
     definition = definition_from_options(options)
     services = run_query(session, title="", task=partial(read_etcd_services, session))
@@ -45,12 +47,21 @@ def register(session: Session, options: Namespace) -> Exit:
 
 
 def deregister(session: Session, options: Namespace) -> Exit:
-    if _uses_consul(session, options):
+    if StoreKind(options.store or _find_store(session, options.service)) is StoreKind.CONSUL:
         return consul_cli.deregister(session, options)
     services = run_query(session, title="", task=partial(read_etcd_services, session))
     plan = plans.plan_deregister(services, options.service, tuple(options.nodes), session.profile)
     return run_plan_command(session, plan, options)
 
 
-def _uses_consul(session: Session, options: Namespace) -> bool:
-    return StoreKind(options.store or require_cluster_store(session.profile)) is StoreKind.CONSUL
+def _find_store(session: Session, service: str) -> StoreKind:
+    """Return the store that has the service. If neither shows it, Consul's plan tells whether ACLs may hide it."""
+    if set(configured_stores(session.profile)) != set(StoreKind):
+        return require_cluster_store(session.profile)
+    if not run_query(session, title="", task=partial(read_etcd_services, session)).find(service):
+        return StoreKind.CONSUL
+    consul = run_query(session, title="", task=session.require_manager(CONSUL).read)
+    if any(service in (instance.name, instance.id) for instance in consul.instances):
+        text = _("{service} is registered in both etcd and Consul.").format(service=service)
+        raise InvalidInput(text, hint=_("Choose one with --store."))
+    return StoreKind.ETCD
