@@ -111,3 +111,11 @@ class KeySpace(Protocol):
 
     def remaining_ttl(self, lease: int, job: Job) -> int | None:
         """Return the seconds until a lease expires, or None if that is unknown."""
+
+
+def hidden_keys_warning() -> str:
+    """Return the warning for a listing that `may_be_filtered`."""
+    return _(
+        "Keys that a deny rule hides from your token may be missing. Consul reports them only from version 1.11, and "
+        'only to a token. To be sure, use a token with acl = "read".'
+    )

@@ -57,6 +57,7 @@ class KeyArchive:
     cluster: str = ""
     revision: int = 0
     exported_at: float = 0.0
+    may_be_filtered: bool = False  # as in `Listing`; not stored in the file
 
     @property
     def all_keys(self) -> tuple[KeyValue, ...]:

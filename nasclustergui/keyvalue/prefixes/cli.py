@@ -14,6 +14,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import count, size
 from nasclustergui.keyvalue.command import KeyCommand
+from nasclustergui.keyvalue.keyspace import hidden_keys_warning
 from nasclustergui.keyvalue.prefixes import archive as archive_files
 from nasclustergui.keyvalue.prefixes import read as prefix_queries
 from nasclustergui.keyvalue.prefixes.model import DifferenceKind, read_import_preview
@@ -29,8 +30,11 @@ def export(command: KeyCommand, options: Namespace) -> Exit:
     written = archive_files.save_archive(path, archive)
     n = len(archive.keys)
     leased = len(archive.leased)
+    if archive.may_be_filtered:
+        print_note(hidden_keys_warning())
     if options.json:
-        print_json({"file": str(path), "keys": n, "leased": leased, "revision": archive.revision, "bytes": written})
+        result = {"file": str(path), "keys": n, "leased": leased, "revision": archive.revision, "bytes": written}
+        print_json(result | {"may_be_incomplete": True} if archive.may_be_filtered else result)
         return Exit.OK
     text = ngettext("{n} key, {size}, in {file}", "{n} keys, {size}, in {file}", n)
     print_line(text.format(n=count(n), size=size(written), file=path))

@@ -14,6 +14,7 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.units import count, size
+from nasclustergui.keyvalue.keyspace import hidden_keys_warning
 from nasclustergui.keyvalue.location import IN_ETCD, StoreLocation
 from nasclustergui.keyvalue.prefixes.archive import YAML_SUFFIXES
 from nasclustergui.keyvalue.prefixes.model import (
@@ -47,6 +48,7 @@ class PrefixStats:
     nodes: tuple[str, ...] = ()  # registered nodes whose keys are included
     sibling_key: str = ""  # a sibling key that also matches the prefix, such as "…/smbd" for "…/smb"
     store: StoreLocation = IN_ETCD
+    may_be_filtered: bool = False  # as in `Listing`
 
     @property
     def name(self) -> str:
@@ -138,6 +140,8 @@ def _delete_consequences(stats: PrefixStats) -> Iterator[Consequence]:
     title = ngettext("{n} key will be deleted, {size}", "{n} keys will be deleted, {size}", stats.key_count)
     text = _("For example: {keys}.").format(keys=", ".join(stats.example_keys))
     yield Consequence(Severity.CRITICAL, title.format(n=count(stats.key_count), size=size(stats.total_bytes)), text)
+    if stats.may_be_filtered:
+        yield hidden_keys_consequence()
     if stats.sibling_key:
         text = _("It also matches {key}. End the prefix with “/” to match only the keys under it.")
         yield Consequence(
@@ -249,6 +253,10 @@ def _import_consequences(preview: ImportPreview, removed: int, extra: int) -> It
         yield Consequence(Severity.OK, title.format(n=count(extra)), text="")
     text = _("Each transaction runs only if its keys have not changed since the preview.")
     yield Consequence(Severity.OK, _("Concurrent changes are not overwritten"), text)
+
+
+def hidden_keys_consequence() -> Consequence:
+    return Consequence(Severity.WARN, _("Consul may have more keys than your token sees"), hidden_keys_warning())
 
 
 def value_consequences(preview: ImportPreview) -> Iterator[Consequence]:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.job import Job
 from nasclustergui.keyvalue.keys.schema import node_names_of
@@ -15,7 +17,8 @@ from nasclustergui.remote.keyvalue.types import KeyValue, to_bytes
 def read_prefix_stats(store: KeySpace, prefix: str | bytes, job: Job) -> PrefixStats:
     """Read the statistics of the keys under a prefix. Raises StoreError or Cancelled."""
     listing = store.read_prefix(to_bytes(prefix), job)
-    return prefix_stats(to_bytes(prefix), listing.items, listing.revision, store.location)
+    stats = prefix_stats(to_bytes(prefix), listing.items, listing.revision, store.location)
+    return replace(stats, may_be_filtered=listing.may_be_filtered)
 
 
 def prefix_stats(prefix: bytes, items: tuple[KeyValue, ...], revision: int, store: StoreLocation) -> PrefixStats:
@@ -43,4 +46,7 @@ def prefix_stats(prefix: bytes, items: tuple[KeyValue, ...], revision: int, stor
 def export_prefix(store: KeySpace, prefix: bytes, cluster: str, revision: int, job: Job) -> KeyArchive:
     """Read all keys under a prefix at a revision (0: current). Raises PlanOutdated if that state is gone."""
     listing = store.read_prefix(prefix, job, revision)
-    return build_archive(listing.items, prefix, cluster, revision=revision or listing.revision, exported_at=wall_time())
+    archive = build_archive(
+        listing.items, prefix, cluster, revision=revision or listing.revision, exported_at=wall_time()
+    )
+    return replace(archive, may_be_filtered=listing.may_be_filtered)

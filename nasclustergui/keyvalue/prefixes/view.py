@@ -10,13 +10,13 @@ from PySide6.QtCore import Signal
 from PySide6.QtWidgets import QCheckBox, QFileDialog, QWidget
 
 from nasclustergui.core.errors import NasError
-from nasclustergui.core.i18n import N_, _, ngettext, pgettext
+from nasclustergui.core.i18n import N_, _, join_sentences, ngettext, pgettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.units import count, short_time, size
 from nasclustergui.keyvalue.changes.diff import summarize_value
 from nasclustergui.keyvalue.changes.view.live import DEFAULT_PREFIX
 from nasclustergui.keyvalue.changes.view.widgets import DiffView, input_field
-from nasclustergui.keyvalue.keyspace import KeySpace
+from nasclustergui.keyvalue.keyspace import KeySpace, hidden_keys_warning
 from nasclustergui.keyvalue.location import StoreLocation
 from nasclustergui.keyvalue.prefixes import archive as archive_files
 from nasclustergui.keyvalue.prefixes import read as prefix_queries
@@ -187,15 +187,18 @@ class PrefixView(KeySection):
         if not name:
             return
 
-        def work(store: KeySpace, job: Job) -> str:
+        def work(store: KeySpace, job: Job) -> tuple[DisplayState, str]:
             archive = prefix_queries.export_prefix(store, prefix, cluster, revision=0, job=job)
             written = archive_files.save_archive(Path(name), archive)
-            return export_summary(store.location, len(archive.keys), len(archive.leased), written, name)
+            summary = export_summary(store.location, len(archive.keys), len(archive.leased), written, name)
+            if archive.may_be_filtered:
+                return DisplayState.WARNING, join_sentences(summary, hidden_keys_warning())
+            return DisplayState.OK, summary
 
         self._run(_("Exporting to {file}…").format(file=name), work, self._on_exported)
 
-    def _on_exported(self, text: str) -> None:
-        self.notice.emit(DisplayState.OK, text)
+    def _on_exported(self, notice: tuple[DisplayState, str]) -> None:
+        self.notice.emit(*notice)
         self.count()
 
     # ---- Import

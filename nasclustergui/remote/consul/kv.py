@@ -14,6 +14,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.remote.consul.client import DEFAULT_TIMEOUT, ConsulClient, combined_error
 from nasclustergui.remote.consul.errors import ConsulError
+from nasclustergui.remote.consul.kv_access import KeyVisibility, read_visibility
 from nasclustergui.remote.consul.kv_format import lease_id, parsing_response, session_id
 from nasclustergui.remote.consul.kv_requests import KeyRequests
 from nasclustergui.remote.consul.kv_txn import run_transaction
@@ -63,6 +64,10 @@ class ConsulStore:
     ) -> tuple[int, int]:
         listing = self._requests(seconds, job).read_prefix(to_bytes(prefix), keys_only=True)
         return listing.total, listing.revision
+
+    def visibility(self, prefix: bytes, job: Job) -> KeyVisibility:
+        """Return whether the token sees all keys under a prefix."""
+        return read_visibility(self._requests(job=job), prefix)
 
     def put(
         self,

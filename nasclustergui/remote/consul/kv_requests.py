@@ -20,6 +20,7 @@ from nasclustergui.remote.consul.kv_format import (
 )
 from nasclustergui.remote.keyvalue.types import KeyValue, Listing
 
+_CHILDREN_QUERY: QueryParameters = {"keys": True, "separator": "/"}
 _PERMISSION_PROBE_KEY = b"/cluster/"  # Stands in for the root, which is no valid key.
 
 
@@ -33,29 +34,36 @@ class KeyRequests:
     job: Job | None
 
     def read_key(self, key: bytes) -> KeyValue | None:
-        items = _entries(self._get(key, {})) if is_addressable(key) else self.read_prefix(key).items
+        items = _entries(self.get(key, {})) if is_addressable(key) else self.read_prefix(key).items
         return next((item for item in items if item.key == key), None)
 
     def read_prefix(self, prefix: bytes, *, keys_only: bool = False) -> Listing:
         """List the keys with a prefix. Raises StoreError if the listing is empty for lack of permission."""
         requested = addressable_prefix(prefix)
-        response = self._get(requested, {"keys": keys_only, "recurse": not keys_only})
+        response = self.get(requested, {"keys": keys_only, "recurse": not keys_only})
         items = _names(response) if keys_only else _entries(response)
         if not items:  # Consul filters listings silently, but refuses a single key.
-            self._get(requested if is_addressable(requested) else _PERMISSION_PROBE_KEY, {})
+            self.get(requested if is_addressable(requested) else _PERMISSION_PROBE_KEY, {})
         return _listing(items, prefix, response.index)
+
+    def read_children(self, prefix: bytes) -> Listing:
+        """List the names of the keys and folders directly under a prefix, with the index of all that is under it."""
+        response = self.get(prefix, _CHILDREN_QUERY)
+        return _listing(_names(response), prefix, response.index)
+
+    def read_folder_index(self, folder: bytes) -> int:
+        """Return an index that changes whenever the folder does, and also with siblings whose names start like it."""
+        name = folder.removesuffix(b"/")  # Consul then lists the folder instead of its children.
+        return self.get(name, _CHILDREN_QUERY).index
+
+    def wait_for_index(self, prefix: bytes, index: int, wait: float) -> None:
+        """Return once the prefix has a higher index, or after `wait` seconds, without transferring its keys."""
+        self._blocking_get(prefix, _CHILDREN_QUERY, index, wait)
 
     def wait_for_change(self, prefix: bytes, previous: Listing, wait: float) -> Listing:
         """List the keys once they have changed, or after `wait` seconds."""
         deadline = time.monotonic() + wait
-        response = self.client.blocking_query(
-            key_path(addressable_prefix(prefix)),
-            self.job,
-            index=max(previous.revision, 1),
-            query={"dc": self.datacenter, "recurse": True},
-            wait=wait,
-            accept=(HTTPStatus.NOT_FOUND,),
-        )
+        response = self._blocking_get(addressable_prefix(prefix), {"recurse": True}, previous.revision, wait)
         listing = _listing(_entries(response), prefix, response.index)
         if listing.revision == previous.revision and time.monotonic() < deadline:
             return self.read_prefix(prefix)  # A restore ends the query with the result from before it.
@@ -77,10 +85,16 @@ class KeyRequests:
             "PUT", path, self.job, query=query, body=body, accept=accept, seconds=self.seconds, idempotent=idempotent
         )
 
-    def _get(self, key: bytes, query: QueryParameters) -> ConsulResponse:
+    def get(self, key: bytes, query: QueryParameters) -> ConsulResponse:
         query = {"dc": self.datacenter, "consistent": True, **query}
         return self.client.request(
             "GET", key_path(key), self.job, query=query, accept=(HTTPStatus.NOT_FOUND,), seconds=self.seconds
+        )
+
+    def _blocking_get(self, prefix: bytes, query: QueryParameters, index: int, wait: float) -> ConsulResponse:
+        query = {"dc": self.datacenter, **query}
+        return self.client.blocking_query(
+            key_path(prefix), self.job, index=max(index, 1), query=query, wait=wait, accept=(HTTPStatus.NOT_FOUND,)
         )
 
 

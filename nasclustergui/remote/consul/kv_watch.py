@@ -12,6 +12,7 @@ from typing import TypeVar
 from nasclustergui.core.bugs import log_bug
 from nasclustergui.core.errors import Cancelled, NasError
 from nasclustergui.core.job import Job
+from nasclustergui.remote.consul.kv_folders import FolderReader
 from nasclustergui.remote.consul.kv_requests import KeyRequests
 from nasclustergui.remote.keyvalue.types import (
     EventKind,
@@ -26,11 +27,13 @@ from nasclustergui.remote.keyvalue.types import (
 
 T = TypeVar("T")
 
-_LONG_WAIT = 120.0  # Seconds. Consul sends the whole listing again after each wait.
+_LONG_WAIT = 120.0  # Seconds
 _SHORT_WAIT = 3.0  # After a change: a restore during the pause lowers the index, and would not end the next query.
 _MIN_PAUSE = 0.1  # Seconds between two queries.
 _MAX_BACKOFF = 5.0
-_MAX_KEYS_PER_SECOND = 10_000  # Every change transfers all keys, so a large prefix is queried less often.
+# Limits in keys, so that a large prefix is queried less often
+_TRANSFERRED_PER_SECOND = 10_000
+_COMPARED_PER_SECOND = 100_000
 
 
 class ConsulKeyWatch:
@@ -85,17 +88,20 @@ class ConsulKeyWatch:
         listing = self._requests.read_prefix(self._prefix)
         self._notify(WatchKind.CONNECTED, (self._listing or listing).revision + 1)
         self._deliver(listing)
+        reader = FolderReader(self._requests, self._prefix)
         wait = _LONG_WAIT
         while True:
             previous = listing
             started_at = time.monotonic()
-            listing = self._requests.wait_for_change(self._prefix, previous, wait)
+            listing = reader.wait_for_change(previous, wait)
             self._backoff = _MIN_PAUSE
             if listing == previous and time.monotonic() - started_at >= wait:
                 wait = _LONG_WAIT
                 continue
             self._deliver(listing)
-            self._job.sleep(_MIN_PAUSE + len(listing.items) / _MAX_KEYS_PER_SECOND)
+            self._job.sleep(
+                _MIN_PAUSE + reader.transferred / _TRANSFERRED_PER_SECOND + len(listing.items) / _COMPARED_PER_SECOND
+            )
             wait = _SHORT_WAIT
 
     def _deliver(self, listing: Listing) -> None:
@@ -130,7 +136,7 @@ def events_between(before: Listing, after: Listing) -> list[WatchEvent]:
     events = []
     for item in after.items:
         previous = remaining.pop(item.key, None)
-        if item != previous:
+        if item is not previous and item != previous:
             events.append(WatchEvent(EventKind.PUT, item if previous else replace(item, version=1), previous))
     for key, previous in remaining.items():
         events.append(WatchEvent(EventKind.DELETE, KeyValue(key, mod_revision=after.revision), previous))

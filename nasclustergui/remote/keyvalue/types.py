@@ -47,6 +47,7 @@ class Listing:
     revision: int
     more: bool = False  # Whether a limit truncated the listing.
     total: int = 0  # The number of keys in the whole range, if requested.
+    may_be_filtered: bool = False  # Set by `KeySpace.read_prefix` if it cannot tell whether ACLs hide keys.
 
 
 class EventKind(StrEnum):

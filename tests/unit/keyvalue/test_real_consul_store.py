@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import subprocess
+import uuid
 from collections.abc import Iterator
 from contextlib import closing
 from dataclasses import replace
@@ -19,8 +20,12 @@ from nasclustergui.core.profile import ConsulProfile, EtcdProfile, NodeProfile, 
 from nasclustergui.core.store_kind import StoreKind, cluster_store
 from nasclustergui.keyvalue.cluster_lock.lock import ClusterLock
 from nasclustergui.keyvalue.cluster_lock.model import LAST_HOLDER_KEY, LOCK_KEY
+from nasclustergui.remote.consul.agent import ConsulResponse
 from nasclustergui.remote.consul.kv import ConsulStore
+from nasclustergui.remote.consul.kv_access import KeyVisibility
+from nasclustergui.remote.consul.kv_folders import FolderReader
 from nasclustergui.remote.consul.kv_format import session_id
+from nasclustergui.remote.consul.kv_requests import KeyRequests
 from nasclustergui.remote.keyvalue.types import Get, Put
 from nasclustergui.session import shared_settings
 from nasclustergui.session.session import Session
@@ -150,3 +155,88 @@ def test_local_settings_are_moved_without_overwriting_shared_ones(session: Sessi
     assert shared_settings.read(session, prefix, job) == {"rules/full": '"theirs"', "seen/disk//dev/sda": '"mine"'}
     assert read_local_settings_drift(session, job) == ()
     assert not job.remarks
+
+
+@pytest.mark.parametrize(
+    "rule",
+    [
+        'key_prefix "app/secret/" { policy = "deny" }',
+        'key "app/pass word" { policy = "deny" }',
+        'key_prefix { "app/s" = { policy = "deny" } }',
+        '{"key_prefix": {"app/secret": {"policy": "deny"}}}',
+    ],
+)
+def test_deny_rule_of_a_role_is_found(servers: ConsulServers, rule: str) -> None:
+    api = servers.cluster.api()
+    policy = api.put("/acl/policy", {"Name": str(uuid.uuid4()), "Rules": rule})
+    role = api.put("/acl/role", {"Name": policy["Name"], "Policies": [{"ID": policy["ID"]}]})
+    token = api.put("/acl/token", {"Policies": [{"Name": "global-management"}], "Roles": [{"ID": role["ID"]}]})
+    narrow = servers.connect(token["SecretID"])
+    assert narrow.visibility(b"/", Job("read")) is KeyVisibility.PARTIAL
+    assert narrow.visibility(b"/app/", Job("read")) is KeyVisibility.PARTIAL
+    assert narrow.visibility(b"/app/open/", Job("read")) is KeyVisibility.COMPLETE
+
+
+def test_unreadable_policies_leave_it_to_the_simulated_header_of_newer_releases(
+    servers: ConsulServers, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    narrow = servers.connect(servers.cluster.api().create_token('key_prefix "" { policy = "read" }'))
+    assert narrow.visibility(b"/", Job("read")) is KeyVisibility.UNKNOWN
+    monkeypatch.setattr(ConsulResponse, "filtered_by_acls", True)
+    assert narrow.visibility(b"/", Job("read")) is KeyVisibility.PARTIAL
+
+
+def test_without_acls_all_keys_are_visible(tmp_path: Path) -> None:
+    with consul_cluster.running_consul(tmp_path, acl=False) as running:
+        assert ConsulServers(running).connect(token="").visibility(b"/", Job("read")) is KeyVisibility.COMPLETE
+
+
+def fill_folders(store: ConsulStore, *folders: str) -> None:
+    """Write 600 keys into each folder."""
+    for folder in folders:
+        for batch in range(20):
+            store.txn([], [Put(f"{folder}{batch}-{n}", "x") for n in range(30)])
+
+
+def test_a_large_listing_stays_exact_while_only_changed_folders_are_read(
+    servers: ConsulServers, store: ConsulStore
+) -> None:
+    fill_folders(store, "/big/a/one/", "/big/a/two/", "/big/b/")
+    reader = FolderReader(KeyRequests(servers.client(), datacenter="", seconds=PATIENCE, job=None), b"/big/")
+    listing = store.get_prefix("/big/")
+
+    def catch_up() -> int:
+        nonlocal listing
+        listing = reader.wait_for_change(listing, wait=0.01)
+        assert listing == store.get_prefix("/big/")
+        return reader.transferred
+
+    store.put("/big/heartbeat", "first")
+    catch_up()
+    assert catch_up() == 0
+    for key in ("heartbeat", "", "a/", "a/new/key", "c/d/e", "c//odd"):
+        store.put(f"/big/{key}", "y")
+        assert catch_up() < 20
+    for key in ("a/one/0-0", "a-", "b//odd"):
+        store.put(f"/big/{key}", "y")
+        catch_up()
+    with servers.restored_afterwards():
+        for target in ("a/two/0-0", "b/1?recurse", "a/on?recurse", "heartbeat"):
+            servers.cluster.api().request("DELETE", f"/kv/big/{target}")
+            catch_up()
+    store.put("/big/heartbeat", "after the restore")
+    catch_up()
+    servers.cluster.api().request("DELETE", "/kv/big?recurse")
+    catch_up()
+
+
+def test_a_large_listing_keeps_readable_folders_inside_unreadable_ones(
+    servers: ConsulServers, store: ConsulStore
+) -> None:
+    fill_folders(store, "/teams/closed/open/", "/teams/ours/")
+    rules = (f'key_prefix "teams/{name}/" {{ policy = "read" }}' for name in ("closed/open", "ours"))
+    client = servers.client(servers.cluster.api().create_token("\n".join(rules)))
+    requests = KeyRequests(client, datacenter="", seconds=PATIENCE, job=None)
+    before = requests.read_prefix(b"/teams/")
+    store.put("/teams/ours/new", "y")
+    assert FolderReader(requests, b"/teams/").wait_for_change(before, wait=0.01) == store.get_prefix("/teams/")

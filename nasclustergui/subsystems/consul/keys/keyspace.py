@@ -14,7 +14,9 @@ from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.keyvalue.keyspace import KeyRange, ReadableRanges, prefix_range
 from nasclustergui.keyvalue.location import StoreLocation
 from nasclustergui.keyvalue.store_marker import is_bookkeeping_key
-from nasclustergui.remote.keyvalue.store import KeyValueStore, Watch
+from nasclustergui.remote.consul.kv import ConsulStore
+from nasclustergui.remote.consul.kv_access import KeyVisibility
+from nasclustergui.remote.keyvalue.store import Watch
 from nasclustergui.remote.keyvalue.types import (
     EventKind,
     Listing,
@@ -27,8 +29,6 @@ from nasclustergui.remote.keyvalue.types import (
 )
 from nasclustergui.subsystems.consul.manager import ConsulManager
 
-# A name that no rule for a single key or a longer prefix is likely to match.
-_PROBE_NAME = b"nasclustergui-access-probe"
 _by_key = attrgetter("key")
 
 
@@ -47,28 +47,18 @@ class ConsulKeySpace:
         self._gap_revision = 0
 
     @property
-    def client(self) -> KeyValueStore:
+    def client(self) -> ConsulStore:
         return self._manager.key_value_store(self.location.datacenter)
 
     def readable_ranges(self, job: Job, prefix: bytes = b"") -> ReadableRanges:
         prefix = prefix or b"/"
-        is_complete = self._may_read_all(prefix, job)
+        is_complete = self.client.visibility(prefix, job) is not KeyVisibility.PARTIAL
         with self._mutex:
             self._prefix = prefix
             self._listing = None
             self._gap_revision = 0
         revision = self._current_listing(job).revision
         return ReadableRanges((prefix_range(prefix),), unrestricted=is_complete, user="", revision=revision)
-
-    def _may_read_all(self, prefix: bytes, job: Job) -> bool:
-        """Ask for a single key, which Consul refuses openly, whereas it filters listings silently."""
-        try:
-            self.client.get(prefix + _PROBE_NAME, job=job)
-        except StoreError as error:
-            if error.permission_denied:
-                return False
-            raise
-        return True
 
     def _current_listing(self, job: Job) -> Listing:
         with self._mutex:
@@ -125,15 +115,22 @@ class ConsulKeySpace:
             self._listing = Listing(tuple(sorted(items, key=_by_key)), revision)
 
     def require_readable(self, prefix: bytes, job: Job) -> None:
-        if not self._may_read_all(prefix or b"/", job):
+        self._require_not_partial(prefix, job)
+
+    def _require_not_partial(self, prefix: bytes, job: Job) -> KeyVisibility:
+        visibility = self.client.visibility(prefix or b"/", job)
+        if visibility is KeyVisibility.PARTIAL:
             text = _("The token may not read all keys under {prefix}.").format(prefix=printable(prefix or b"/"))
-            hint = _("Use a longer prefix, or a token with a key_prefix rule that covers this one.")
+            hint = _("Use a longer prefix, or a token with a key_prefix rule for this one and no deny rule inside it.")
             raise StoreError(text, hint=hint, permission_denied=True)
+        return visibility
 
     def read_prefix(self, prefix: bytes, job: Job, revision: int = 0) -> Listing:
-        self.require_readable(prefix, job)
+        visibility = self._require_not_partial(prefix, job)
         listing = self.client.get_prefix(prefix, job=job)
-        return _as_of(listing, revision) if revision else listing
+        if revision:
+            listing = _as_of(listing, revision)
+        return replace(listing, may_be_filtered=visibility is KeyVisibility.UNKNOWN)
 
     def remaining_ttl(self, lease: int, job: Job) -> None:
         """Return None: Consul does not say when a session expires."""
