@@ -25,15 +25,13 @@ def other_store(kind: StoreKind) -> StoreKind:
 def moved_error(old: StoreKind) -> PlanOutdated:
     new = other_store(old)
     text = _("The cluster's keys have moved from {old} to {new}.").format(old=old.label, new=new.label)
-    hint = _("Nothing was done. Make sure that your profile has {new}, run “{command}”, and reopen the cluster.")
+    hint = _("Make sure that your profile has {new}, run “{command}”, and reopen the cluster.")
     return PlanOutdated(text, hint=hint.format(new=new.label, command=f"nasclustergui profile store {new.value}"))
 
 
-def require_not_moved(store: KeyValueStore, job: Job) -> None:
-    """Raise PlanOutdated if the cluster has left this store. An unreadable marker blocks nothing, like the lock."""
+def has_moved(store: KeyValueStore, job: Job | None) -> bool:
+    """Return whether the cluster has left this store. An unreadable marker blocks nothing, like the lock."""
     try:
-        marker = store.get(MOVED_KEY, seconds=_READ_TIMEOUT, job=job)
+        return store.get(MOVED_KEY, seconds=_READ_TIMEOUT, job=job) is not None
     except StoreError:
-        return
-    if marker is not None:
-        raise moved_error(store.kind)
+        return False

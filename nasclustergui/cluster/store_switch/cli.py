@@ -40,6 +40,7 @@ def verify(session: Session, options: Namespace) -> Exit:
                 "to": comparison.target.value,
                 "same": comparison.preview.unchanged_count,
                 "differing": differing,
+                "may_be_incomplete": comparison.may_be_filtered,
             }
         )
     else:

@@ -38,7 +38,8 @@ class ComparisonDriver:
         summary = comparison.summary(exact=exact)
         if comparison.differing_keys(exact=exact):
             raise PlanOutdated(summary, hint=_("They were changed in the meantime. Run the copy again."))
-        return Result(0, stdout=summary + "\n")
+        job.set_result_summary(summary, {"may_be_incomplete": comparison.may_be_filtered})
+        return Result(0, stdout="")
 
     def follow(self, step: Step, job: Job) -> None:
         """Do nothing: there is no background work to wait for."""

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
-from nasclustergui.core.i18n import _, ngettext, summarize_names
+from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.core.units import count
+from nasclustergui.keyvalue.keyspace import hidden_keys_warning
 from nasclustergui.keyvalue.prefixes.model import ImportPreview
 from nasclustergui.keyvalue.store_marker import other_store
 from nasclustergui.remote.keyvalue.types import KeyValue, printable
@@ -23,6 +24,8 @@ class StoreComparison:
     is_source_retired: bool = False  # the cluster has switched away from the source
     target_marker: KeyValue | None = None  # left by an earlier switch away from the target
     is_target_locked: bool = False  # somebody holds the cluster lock in the target
+    may_be_filtered: bool = False  # ACLs may hide some of Consul's keys
+    etcd_services: tuple[str, ...] = ()  # their registrations stay in etcd, as Consul has its catalog instead
 
     @property
     def target(self) -> StoreKind:
@@ -47,4 +50,5 @@ class StoreComparison:
             return text.format(keys=summarize_names(differing), **self.labels)
         n = self.preview.unchanged_count
         text = ngettext("{target} has the {n} key of {source}.", "{target} has all {n} keys of {source}.", n)
-        return text.format(n=count(n), **self.labels)
+        summary = text.format(n=count(n), **self.labels)
+        return join_sentences(summary, hidden_keys_warning()) if self.may_be_filtered else summary

@@ -9,7 +9,7 @@ from nasclustergui.cluster.store_switch.model import CLUSTER_PREFIX, DRIVER, Sto
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
 from nasclustergui.core.events import Severity
-from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.store_kind import StoreKind, cluster_store
@@ -23,12 +23,13 @@ from nasclustergui.keyvalue.prefixes.plans import (
     edit_risk,
     edit_steps,
     example_keys,
+    hidden_keys_consequence,
     value_consequences,
 )
 from nasclustergui.keyvalue.store_marker import MOVED_KEY, moved_error
 from nasclustergui.remote.keyvalue.steps import write_step
 from nasclustergui.remote.keyvalue.txn import Txn
-from nasclustergui.remote.keyvalue.types import Delete, Put
+from nasclustergui.remote.keyvalue.types import Delete, Put, printable
 from nasclustergui.session.profile_driver import verified_in_profile
 
 _BOTH_STORES = tuple(StoreLocation(store).keys_resource for store in StoreKind)
@@ -132,7 +133,16 @@ def _switch_steps(comparison: StoreComparison) -> Iterator[Step]:
 
 
 def _copy_consequences(comparison: StoreComparison) -> Iterator[Consequence]:
+    if comparison.may_be_filtered:
+        yield hidden_keys_consequence()
     yield from value_consequences(comparison.preview)
+    title = _("Registered services stay in {source}").format(**comparison.labels)
+    advice = _("Before you stop {source}, register them in {target} and let load balancers follow them there.")
+    if comparison.source is StoreKind.CONSUL:
+        yield Consequence(Severity.INFO, title, advice.format(**comparison.labels))
+    elif comparison.etcd_services:
+        names = summarize_names([printable(name) for name in comparison.etcd_services])
+        yield Consequence(Severity.WARN, f"{title}: {names}", advice.format(**comparison.labels))
     if skipped := len(comparison.preview.archive.leased):
         title = ngettext("{n} key that expires is not copied", "{n} keys that expire are not copied", skipped)
         text = _("Heartbeats and locks belong to the processes that renew them.")

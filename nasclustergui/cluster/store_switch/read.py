@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from nasclustergui.cluster.services.read import parse_instance
 from nasclustergui.cluster.store_switch.model import CLUSTER_PREFIX, StoreComparison
 from nasclustergui.core.job import Job
 from nasclustergui.core.store_kind import StoreKind
@@ -21,15 +22,19 @@ def compare_stores(session: Session, target: StoreKind, job: Job) -> StoreCompar
     """Raises InvalidInput unless the profile has both stores, and StoreError unless all keys may be read."""
     original = _keyspace(session, other_store(target)).read_prefix(CLUSTER_PREFIX, job)
     copy = _keyspace(session, target).read_prefix(CLUSTER_PREFIX, job)
-    copied_keys = (kv for kv in original.items if not is_bookkeeping_key(kv.key))
+    copied_keys = (kv for kv in original.items if not is_bookkeeping_key(kv.key) and not parse_instance(kv))
+    existing_keys = tuple(kv for kv in copy.items if not parse_instance(kv))
+    in_etcd = copy if target is StoreKind.ETCD else original
     archive = build_archive(
         copied_keys, CLUSTER_PREFIX, session.profile.name, revision=original.revision, exported_at=0.0
     )
     return StoreComparison(
-        preview=preview_import(archive, copy.items, copy.revision, StoreLocation(target)),
+        preview=preview_import(archive, existing_keys, copy.revision, StoreLocation(target)),
         is_source_retired=any(kv.key == MOVED_KEY for kv in original.items),
         target_marker=next((kv for kv in copy.items if kv.key == MOVED_KEY), None),
         is_target_locked=any(kv.key == LOCK_KEY.encode() for kv in copy.items),
+        may_be_filtered=original.may_be_filtered or copy.may_be_filtered,
+        etcd_services=tuple(sorted({instance.service for kv in in_etcd.items if (instance := parse_instance(kv))})),
     )
 
 

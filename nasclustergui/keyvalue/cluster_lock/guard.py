@@ -60,12 +60,12 @@ class StoreGuard:
 
     def hold(self, plan: Plan, job: Job, wait: float | None) -> LockHold:
         """Acquire the lock for a plan. Raises PlanOutdated if the cluster now keeps its lock in the other store."""
-        from nasclustergui.keyvalue.store_marker import require_not_moved
+        from nasclustergui.keyvalue.store_marker import has_moved, moved_error
 
         hold = self._lock.hold(plan, job, wait)
         try:
-            if hold.tenure is not None:
-                require_not_moved(self._store(), job)
+            if hold.tenure is not None and has_moved(self._store(), job):
+                raise moved_error(self._kind)
         except BaseException:
             hold.release()
             raise

@@ -72,7 +72,10 @@ def _stray_heartbeat_problems(records: NodeRecords) -> Iterator[Problem]:
             severity=Severity.WARN,
             title=title.format(store=records.store.label, nodes=summarize_names(nodes)),
             text=_("The cluster has switched to the other store, in which these nodes are not registered."),
-            todo=(_("Update the heartbeat service on each of them."),),
+            todo=(
+                _("Update the heartbeat service on each of them."),
+                _("If your own software registers the nodes, point it at the new store too."),
+            ),
             action=Action("node.heartbeat", nodes[0], _("Heartbeat service…")),
         )
 

@@ -11,6 +11,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.keyvalue.grouping import group_entries
 from nasclustergui.keyvalue.nodes.drain import parse_drains
 from nasclustergui.keyvalue.nodes.model import NODES_PREFIX, NodeRecords, Registration
+from nasclustergui.keyvalue.store_marker import has_moved, moved_error
 from nasclustergui.remote.keyvalue.store import KeyValueStore
 from nasclustergui.remote.keyvalue.types import KeyValue, visible
 
@@ -20,7 +21,7 @@ READ_TIMEOUT = 3.0
 def refresh_records(
     previous: NodeRecords, store: KeyValueStore, job: Job | None, *, has_leader: bool
 ) -> tuple[NodeRecords, StoreError | None]:
-    """Return the current records, and the error that they report, if any.
+    """Return the current records, and the error of the request, if any.
 
     An offline node keeps its last role. Drains outlast an error, so that nothing is placed on those nodes meanwhile.
     """
@@ -34,6 +35,9 @@ def refresh_records(
     except StoreError as error:
         return replace(previous, error=str(error), hint=error.hint, login_refused=error.login_failed), error
     registrations = parse_registrations(items)
+    if not registrations and has_moved(store, job):  # Otherwise it would pass for a cluster without heartbeats.
+        moved = moved_error(previous.store)
+        return replace(previous, error=str(moved), hint=moved.hint), None
     roles = {registration.name: registration.role for registration in registrations if registration.role}
     records = replace(
         previous,

@@ -12,6 +12,9 @@ from nasclustergui.console.exit_codes import Exit
 from nasclustergui.core.errors import PlanOutdated
 from nasclustergui.core.job import Job
 from nasclustergui.core.store_kind import StoreKind, cluster_store
+from nasclustergui.keyvalue.nodes.health import node_problems
+from nasclustergui.keyvalue.nodes.model import NodeRecords
+from nasclustergui.keyvalue.nodes.read import refresh_records
 from nasclustergui.keyvalue.prefixes.archive import load_archive
 from nasclustergui.keyvalue.store_marker import MOVED_KEY
 from nasclustergui.local.profiles import load_profile
@@ -53,7 +56,13 @@ def test_copy_takes_only_the_clusters_permanent_keys(cli: StoreCli, etcd: EtcdCl
     assert cli("store copy --to consul --dry-run").status == Exit.OK
     assert cli("store verify --to consul").status == Exit.FAILED
     assert cli("store copy --to consul --yes --json").data["changed"]
-    assert cli("store verify --to consul --json").data == {"from": "etcd", "to": "consul", "same": 71, "differing": []}
+    assert cli("store verify --to consul --json").data == {
+        "from": "etcd",
+        "to": "consul",
+        "same": 71,
+        "differing": [],
+        "may_be_incomplete": False,
+    }
     assert len(cli("consul kv list --json").data["keys"]) == 71
     assert not cli("store copy --to consul --yes --ensure --json").data["changed"]
     assert cluster_store(load_profile(cli.profile_file)) is StoreKind.ETCD
@@ -69,6 +78,10 @@ def test_switch_refuses_outdated_profiles_and_can_be_reversed(cli: StoreCli, etc
     for words in ("etcd put /cluster/app/lost 1", "store switch --to consul", "store copy --to consul"):
         assert "profile store consul" in cli(words, "--yes").err
     assert etcd.get("/cluster/app/lost") is None
+    records, _error = refresh_records(NodeRecords(StoreKind.ETCD), etcd, job=None, has_leader=True)
+    assert [problem.text for problem in node_problems(records)] == [
+        "The cluster's keys have moved from etcd to Consul."
+    ]
     assert cli("profile store consul").status == Exit.OK
     assert cli("consul kv put cluster/config/smb/workgroup HOME --yes").status == Exit.OK
     assert cli("consul kv delete cluster/app/obsolete --yes").status == Exit.OK
@@ -109,3 +122,42 @@ def test_partly_readable_source_is_not_copied(cli: StoreCli, consul: ConsulClust
     consul.api().put("/kv/cluster/config/nfs/version", "3")
     cli.token = consul.api().create_token('key_prefix "cluster/config/" { policy = "read" }')
     assert "may not read all keys" in cli("store copy --to etcd --yes").err
+
+
+def test_deny_rule_stops_a_copy_or_is_warned_of(cli: StoreCli, consul: ConsulCluster, tmp_path: Path) -> None:
+    consul.api().put("/kv/cluster/app/size", "3")
+    consul.api().put("/kv/cluster/secret/password", "x")
+    rules = 'key_prefix "" { policy = "write" }\nkey_prefix "cluster/secret/" { policy = "deny" }\n'
+    export = f"consul kv export cluster/ {tmp_path}/keys.json --json"
+    assert "may_be_incomplete" not in cli(export).data
+    cli.token = consul.api().create_token(rules + 'acl = "read"')
+    assert "may not read all keys" in cli("store copy --to etcd --yes").err
+    assert cli(export).status != Exit.OK
+    cli.token = consul.api().create_token(rules)
+    assert cli(export).data["may_be_incomplete"]
+    for words in ("store copy --to etcd", "consul kv delete-prefix cluster/"):
+        assert "more keys than your token sees" in cli(words, "--dry-run").out
+    assert cli("store copy --to etcd --yes --json").data["result"]["may_be_incomplete"]
+    assert "may be missing" in cli("store verify --to etcd").out
+
+
+def test_switching_back_neither_loses_nor_revives_registrations(cli: StoreCli, etcd: EtcdClient) -> None:
+    assert cli("services register old --port 80 --check none --yes").status == Exit.OK
+    assert "Registered services stay in etcd: old" in cli("store switch --to consul --dry-run").out
+    assert cli("store switch --to consul --yes").status == Exit.OK
+    assert cli("services deregister old --yes --ensure --json").data["changed"]
+    assert cli("services register new --port 80 --check none --store etcd --yes").status == Exit.OK
+    assert cli("store switch --to etcd --yes --confirm lab").status == Exit.OK
+    assert [each["service"] for each in cli("services list --json").data["instances"]] == ["new"]
+
+
+def test_deregister_finds_the_store_and_is_idempotent(cli: StoreCli) -> None:
+    for options in ("--store etcd", "--store etcd --id spare", "--store consul"):
+        assert cli(f"services register site --port 80 --check none --yes {options}").status == Exit.OK
+    assert cli("services deregister spare --yes --json").data["changed"]
+    assert "both etcd and Consul" in cli("services deregister site --yes --ensure").err
+    for options in ("--store etcd", ""):
+        words = f"services deregister site --yes --confirm site --json {options}"
+        assert cli(words, "--ensure").data["changed"]
+        assert not cli(words, "--ensure").data["changed"]
+        assert cli(words).status != Exit.OK

@@ -74,6 +74,9 @@ class FakeClient:
     def members(self, *, seconds: float, job: object) -> tuple[MemberInfo, ...]:
         return self.infos
 
+    def get(self, key: bytes, *, seconds: float, job: object) -> KeyValue | None:
+        return next((item for item in self.keys if item.key == key), None)
+
     def get_prefix(self, prefix: str, *, seconds: float, job: object) -> Listing:
         if isinstance(self.keys, StoreError):
             raise self.keys
