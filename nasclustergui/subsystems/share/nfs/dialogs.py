@@ -19,16 +19,18 @@ from nasclustergui.subsystems.share.nfs.setup import plan_setup_nfs
 from nasclustergui.subsystems.share.nfs.validation import MAX_ID, split_clients
 from nasclustergui.subsystems.share.table import ShareDialogContext
 from nasclustergui.ui.plans.form import PlanForm
-from nasclustergui.ui.widgets.parts import combo, side_by_side
+from nasclustergui.ui.widgets.parts import box, col, combo, side_by_side
+from nasclustergui.ui.widgets.scrolling import FormScrollArea
 
-_SIZE = QSize(680, 0)
+_SETUP_SIZE = QSize(680, 0)
+_EXPORT_SIZE = QSize(680, 620)
 _VERSIONS = ((4,), (3, 4), (3,))
 
 
 class NfsSetupDialog(PlanForm):
     def __init__(self, context: ShareDialogContext) -> None:
         description = _("NFS-Ganesha runs on every CTDB node, and clients mount from the floating addresses.")
-        super().__init__(_("Set up NFS"), description, profile=context.profile, size=_SIZE, parent=context.parent)
+        super().__init__(_("Set up NFS"), description, profile=context.profile, size=_SETUP_SIZE, parent=context.parent)
         self._state = context.state
         self._facts: NfsSetupFacts | NasError = InvalidInput(_("Checking the nodes…"))
         self.build_form()
@@ -58,7 +60,7 @@ class NfsExportDialog(PlanForm):
         export = config.export(name) if name else NfsExport(name="", volume="")
         title = _("Change export {name}").format(name=export.name) if name else _("Create export")
         description = _("Only the listed clients have access. Squashed users act as the anonymous user.")
-        super().__init__(title, description, profile=context.profile, size=_SIZE, parent=context.parent)
+        super().__init__(title, description, profile=context.profile, size=_EXPORT_SIZE, parent=context.parent)
         self._state = context.state
         self._initial = export
         self.name = QLineEdit(export.name)
@@ -79,7 +81,7 @@ class NfsExportDialog(PlanForm):
 
     def _add_fields(self) -> None:
         example = _("For example 192.168.1.0/24, or * for all clients.")
-        self.build_form(
+        rows = (
             side_by_side(
                 self.field("name", _("Name"), self.name),
                 self.field("volume", _("Volume"), self.volume),
@@ -96,6 +98,8 @@ class NfsExportDialog(PlanForm):
                 self.field("anonymous_gid", _("Anonymous GID"), self.anonymous_gid),
             ),
         )
+        form = box(col(*rows, self.consequences_panel, None, gap=12))
+        self.build_layout((FormScrollArea(form), 1))
 
     def make_plan(self) -> Plan:
         export = NfsExport(

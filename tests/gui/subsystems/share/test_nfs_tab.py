@@ -33,5 +33,8 @@ def test_exports_are_listed_and_edited(qtbot: QtBot, output: Path) -> None:
     panel = table.dialog.consequences_panel
     qtbot.waitUntil(lambda: panel.height() > 100)
     save_screenshot(table.dialog, output / "nfs-export-dialog.png")
+    table.dialog.setFixedHeight(320)
+    QApplication.processEvents()
+    assert panel.height() >= panel.heightForWidth(panel.width()) > 100
     table.dialog.reject()
     window.close()
