@@ -50,12 +50,8 @@ def find_matches(first_line: int, lines: Sequence[TerminalLine], needle: str) ->
                 )
             else:
                 last = positions[end - 1]
-                matches.append(
-                    CellSpan(
-                        positions[offset],
-                        CellPosition(last.line, _column_after(group[last.line - first_line - start], last.column)),
-                    )
-                )
+                end_column = _column_after(lines[last.line - first_line], last.column)
+                matches.append(CellSpan(positions[offset], CellPosition(last.line, end_column)))
             offset = folded.find(needle, end)
     return matches
 
@@ -63,16 +59,16 @@ def find_matches(first_line: int, lines: Sequence[TerminalLine], needle: str) ->
 def _fold_case(text: str) -> str:
     """Convert to lower case without changing the length, so that offsets stay valid."""
     lower = text.lower()
-    return (
-        lower if len(lower) == len(text) else "".join(char if len(char.lower()) > 1 else char.lower() for char in text)
-    )
+    if len(lower) == len(text):
+        return lower
+    return "".join(char if len(char.lower()) > 1 else char.lower() for char in text)
 
 
-def _character_positions(number: int, group: Sequence[TerminalLine]) -> list[CellPosition]:
+def _character_positions(first_line: int, group: Sequence[TerminalLine]) -> list[CellPosition]:
     """Return the position of each character of the joined text."""
     return [
-        CellPosition(number + n, column)
-        for n, line in enumerate(group)
+        CellPosition(line_number, column)
+        for line_number, line in enumerate(group, first_line)
         for column, cell in enumerate(line.cells)
         for _ in cell
     ]

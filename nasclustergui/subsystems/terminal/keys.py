@@ -64,9 +64,8 @@ def _encode_letter_key(name: str, modifiers: int, modes: Set[int]) -> bytes:
 def encode_text(text: str, modifiers: int) -> bytes:
     """Encode typed text. CONTROL produces the control character, and ALT adds an escape prefix."""
     if modifiers & CONTROL and len(text) == 1:
-        upper = text.upper()
-        if "A" <= upper <= "Z":
-            data = bytes([ord(upper) - 64])
+        if text.isascii() and text.isalpha():
+            data = bytes([ord(text.upper()) - ord("A") + 1])
         elif text in _CONTROL_CODES:
             data = bytes([_CONTROL_CODES[text]])
         else:
@@ -97,6 +96,7 @@ RIGHT = 2
 NO_BUTTON = 3
 WHEEL_UP = 64
 WHEEL_DOWN = 65
+_MOUSE_MODIFIER_FLAGS = {SHIFT: 4, ALT: 8, CONTROL: 16}
 _MOUSE_MOTION_FLAG = 32
 
 
@@ -113,13 +113,13 @@ def encode_mouse(kind: str, button: int, column: int, line: int, modifiers: int,
         return b""
     if kind == "move" and screen.MOUSE_MOVES not in modes and (screen.MOUSE_DRAGS not in modes or button == NO_BUTTON):
         return b""
-    code = button | (modifiers & SHIFT) << 2 | (8 if modifiers & ALT else 0) | (16 if modifiers & CONTROL else 0)
+    code = button | sum(flag for modifier, flag in _MOUSE_MODIFIER_FLAGS.items() if modifiers & modifier)
     if kind == "move":
         code |= _MOUSE_MOTION_FLAG
     if screen.MOUSE_SGR in modes:
         return f"\x1b[<{code};{column + 1};{line + 1}{'m' if kind == 'release' else 'M'}".encode()
     if kind == "release":
-        code = code & ~3 | NO_BUTTON
+        code |= NO_BUTTON  # the legacy encoding does not say which button was released
     if column > 222 or line > 222:  # the legacy encoding cannot represent larger coordinates
         return b""
     return b"\x1b[M" + bytes((32 + code, 33 + column, 33 + line))

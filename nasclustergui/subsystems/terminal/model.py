@@ -12,6 +12,8 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.text import printable
 from nasclustergui.subsystem import NodeComponent
 
+UNKNOWN_PROGRAM = "?"
+
 
 class TerminalPhase(StrEnum):
     """The connection status of a terminal's shell."""
@@ -45,7 +47,7 @@ class ShellProcesses:
     """The processes in a terminal, as last reported by the node.
 
     Attributes:
-        foreground: The name of the foreground process, "" if that is the shell itself, "?" if it is unknown.
+        foreground: The name of the foreground process, "" if that is the shell itself, or `UNKNOWN_PROGRAM`.
         background: The names of the background processes.
         directories: The working directories of the shell and its processes, where readable.
         read_at: The monotonic time of the reading.
@@ -88,13 +90,13 @@ def parse_shell_processes(text: str) -> ShellProcesses | None:
     The lines are "s GROUP FOREGROUND" for the shell's process groups, "p GROUP NAME" for each descendant, and "d
     DIRECTORY".
     """
-    groups: tuple[str, str] | None = None
+    groups: list[str] | None = None
     running: list[tuple[str, str]] = []
     directories: list[str] = []
     for line in text.splitlines():
         kind, _blank, rest = line.partition(" ")
         if kind == "s" and len(rest.split()) == 2:
-            groups = (rest.split()[0], rest.split()[1])
+            groups = rest.split()
         elif kind == "p":
             group, _blank, name = rest.partition(" ")
             running.append((group, name))
@@ -102,14 +104,12 @@ def parse_shell_processes(text: str) -> ShellProcesses | None:
             directories.append(rest)
     if groups is None:
         return None
-    shell, foreground = groups
-    program = next((name for group, name in running if group == foreground), "") if foreground != shell else ""
-    background = tuple(
-        dict.fromkeys(name for group, name in running if group != foreground and group != shell and name)
-    )
-    return ShellProcesses(
-        program or ("?" if foreground != shell else ""), background, tuple(dict.fromkeys(directories))
-    )
+    shell_group, foreground_group = groups
+    foreground = ""
+    if foreground_group != shell_group:
+        foreground = next((name for group, name in running if group == foreground_group), "") or UNKNOWN_PROGRAM
+    background = [name for group, name in running if name and group not in (shell_group, foreground_group)]
+    return ShellProcesses(foreground, tuple(dict.fromkeys(background)), tuple(dict.fromkeys(directories)))
 
 
 def find_protected_directory(

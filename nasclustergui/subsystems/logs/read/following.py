@@ -61,7 +61,6 @@ class LogFollower:
     Attributes:
         journal_position: The position after which the journal continues; None if it is not followed.
         files: The followed files, in the order passed to the script.
-        journal_ended: Whether the journal stream has ended on the node.
     """
 
     def __init__(
@@ -77,7 +76,6 @@ class LogFollower:
         self._query = query
         self._sink = sink
         self.logs = logs
-        self.journal_ended = False
         readable = [source for source in query.selected_sources(logs) if not source.unreadable_reason]
         self.journal_position = (
             positions.get(JOURNAL, LogPosition()) if any(source.id == JOURNAL for source in readable) else None
@@ -102,7 +100,6 @@ class LogFollower:
         self._data.clear()
         self._partial_line = b""
         self._poll_due = True
-        self.journal_ended = False
         for file in self.files:
             file.partial_line = b""
         return self.journal_position, [FollowedFile(file.source.path, file.position) for file in self.files]
@@ -152,7 +149,6 @@ class LogFollower:
         if kind == b"+":
             self._partial_line += rest
         elif kind == b".":
-            self.journal_ended = True
             batch.journal_ended = True
         elif kind == b" ":
             text = self._partial_line + rest

@@ -9,6 +9,7 @@ from typing import NamedTuple
 
 from wcwidth import wcwidth  # type: ignore[import-untyped,unused-ignore]
 
+MAX_CELL_CHARACTERS = 12  # further combining marks are dropped
 DEFAULT_COLOR = -1  # the theme's default colour
 RGB = 1 << 24  # RGB | 0xRRGGBB is a true colour; 0 to 255 are palette indices
 
@@ -153,18 +154,15 @@ class ScreenRow:
         return self.cells.count(" ") == columns and self.styles.count(PLAIN) == columns
 
 
-MAX_CELL_CHARACTERS = 12  # characters per cell; further combining marks are dropped
-
-
 def _freeze(cells: list[str], styles: list[CellStyle], wrapped: bool) -> TerminalLine:
     text = "".join(cells)
-    simple = text.isascii() and len(text) == len(cells)  # fast path for the common case
-    if simple and styles.count(PLAIN) == len(styles):
+    is_ascii = text.isascii() and len(text) == len(cells)  # fast path for the common case
+    if is_ascii and styles.count(PLAIN) == len(styles):
         return TerminalLine(text if wrapped else text.rstrip(" "), (), wrapped)
     end = len(cells)
     while not wrapped and end and cells[end - 1] == " " and styles[end - 1] == PLAIN:
         end -= 1
-    if simple or (len(text) == len(cells) and max(map(len, cells)) == 1 and "" not in cells):
+    if is_ascii or (len(text) == len(cells) and max(map(len, cells)) == 1 and "" not in cells):
         return TerminalLine(text[:end], _style_runs(styles, end), wrapped)
     return TerminalLine(tuple(cells[:end]), _style_runs(styles, end), wrapped)
 
@@ -173,10 +171,10 @@ def _style_runs(styles: list[CellStyle], end: int) -> tuple[StyleRun, ...]:
     runs = []
     x = 0
     for style, group in groupby(styles[:end]):
-        n = len(list(group))
+        length = len(list(group))
         if style != PLAIN:
-            runs.append((x, x + n, style))
-        x += n
+            runs.append((x, x + length, style))
+        x += length
     return tuple(runs)
 
 
@@ -200,10 +198,10 @@ def styles_of(line: TerminalLine) -> list[CellStyle]:
 def logical_lines(lines: Sequence[TerminalLine]) -> Iterator[tuple[int, list[TerminalLine]]]:
     """Yield each logical line as the index of its first screen line and the screen lines that it wraps across."""
     group: list[TerminalLine] = []
-    for n, line in enumerate(lines):
+    for index, line in enumerate(lines):
         group.append(line)
         if not line.wrapped:
-            yield n - len(group) + 1, group
+            yield index - len(group) + 1, group
             group = []
     if group:
         yield len(lines) - len(group), group

@@ -11,10 +11,19 @@ from typing import Any
 import pyte
 from pyte import charsets, modes
 
-from nasclustergui.subsystems.terminal.emulator.cells import PLAIN, CellStyle, ScreenRow, TerminalLine, char_width
+from nasclustergui.subsystems.terminal.emulator.cells import (
+    DEFAULT_COLOR,
+    PLAIN,
+    CellStyle,
+    ScreenRow,
+    TerminalLine,
+    char_width,
+)
 from nasclustergui.subsystems.terminal.emulator.history import SCROLLBACK_LINES, Scrollback
 
 MAX_REPEAT = 1 << 16  # the most characters that one REP sequence draws
+_FIRST_COMBINING_CHARACTER = "\u0300"
+_SOFT_HYPHEN = "\xad"
 
 
 class CellGrid(pyte.Screen):
@@ -68,7 +77,8 @@ class CellGrid(pyte.Screen):
         """Draw text that may contain wide and combining characters between runs of narrow ones."""
         start = 0
         for index, character in enumerate(data):
-            columns = 1 if character < "\u0300" and character != "\xad" else char_width(character)
+            is_narrow = character < _FIRST_COMBINING_CHARACTER and character != _SOFT_HYPHEN
+            columns = 1 if is_narrow else char_width(character)
             if columns == 1:
                 continue
             if index > start:
@@ -176,14 +186,14 @@ class CellGrid(pyte.Screen):
         self.last_drawn = ""
 
     def _scroll_in(self, lines: list[TerminalLine]) -> None:
-        """Scroll complete lines in from the bottom, leaving the last row blank."""
+        """Scroll complete lines of the current style in from the bottom, leaving the last row blank."""
         keep = self.lines - 1
         leaving = [row.line() for row in self.rows[: min(len(lines), keep)]]
         self.history.extend(leaving + lines[: max(0, len(lines) - keep)])
         new_rows = []
         for line in lines[max(0, len(lines) - keep) :]:
             row = ScreenRow(self.columns)
-            row.put(0, line.cells, line.runs[0][2] if line.runs else PLAIN)
+            row.put(0, line.cells, self.style)
             row.wrapped = line.wrapped
             row.cached_line = line
             new_rows.append(row)
@@ -195,7 +205,7 @@ class CellGrid(pyte.Screen):
         if self.cursor.y != self.lines - 1 or self.cursor.x or self.alternate or self.margins is not None:
             return False
         charset = self.g1_charset if self.charset else self.g0_charset
-        plain = charset is charsets.LAT1_MAP and self.style.bg < 0
+        plain = charset is charsets.LAT1_MAP and self.style.bg == DEFAULT_COLOR
         return plain and modes.DECAWM in self.mode and modes.IRM not in self.mode and self.rows[-1].is_blank()
 
     # ---- Scrolling
@@ -292,8 +302,8 @@ class CellGrid(pyte.Screen):
 
     def _save_to_history(self) -> None:
         """Copy the screen into the history, so that what `clear` erases can still be scrolled to."""
-        used = max((n for n, row in enumerate(self.rows) if not row.is_blank()), default=-1)
-        self.history.extend([row.line() for row in self.rows[: used + 1]])
+        last_used = max((n for n, row in enumerate(self.rows) if not row.is_blank()), default=-1)
+        self.history.extend([row.line() for row in self.rows[: last_used + 1]])
 
     def alignment_display(self) -> None:
         """DECALN: fill the screen with "E" (the alignment test pattern)."""

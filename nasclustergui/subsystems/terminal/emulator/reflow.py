@@ -28,8 +28,8 @@ def resize_screen(
     is too short to show them together with the cursor.
     """
     x, y = cursor
-    used = max((n for n, row in enumerate(rows) if not row.is_blank()), default=0)
-    live = [row.line() for row in rows[: max(used, y) + 1]]
+    last_used = max((n for n, row in enumerate(rows) if not row.is_blank()), default=0)
+    live = [row.line() for row in rows[: max(last_used, y) + 1]]
     scrollback = list(history)
     while scrollback and scrollback[-1].wrapped:  # the top line of the screen started in the history
         live.insert(0, scrollback.pop())
@@ -54,11 +54,13 @@ def rewrap(
     new_position = (0, 0)
     for first, group in logical_lines(lines):
         offset = None
-        if position and first <= position[1] < first + len(group):
-            offset = sum(len(line) for line in group[: position[1] - first]) + position[0]
-        new_lines, relative = _rewrap_logical_line(group, columns, offset)
+        if position is not None:
+            x, y = position
+            if first <= y < first + len(group):
+                offset = sum(len(line) for line in group[: y - first]) + x
+        new_lines, (new_x, line_in_group) = _rewrap_logical_line(group, columns, offset)
         if offset is not None:
-            new_position = (relative[0], len(result) + relative[1])
+            new_position = (new_x, len(result) + line_in_group)
         result += new_lines
     return result, new_position
 

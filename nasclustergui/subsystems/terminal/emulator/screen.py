@@ -30,13 +30,16 @@ MOUSE_SGR = private_mode(1006)
 FOCUS_REPORTS = private_mode(1004)
 BRACKETED_PASTE = private_mode(2004)
 KEYPAD = private_mode(66)
-ALTERNATE_SCREEN_MODES = (47, 1047, 1049)
+SAVE_CURSOR = private_mode(1048)
+ALTERNATE_SCREEN_SAVING_CURSOR = 1049
+ALTERNATE_SCREEN_MODES = (47, 1047, ALTERNATE_SCREEN_SAVING_CURSOR)
 REPORTED_PRIVATE_MODES = (1, 5, 6, 7, 25, 1000, 1002, 1003, 1004, 1006, 1007, 2004, *ALTERNATE_SCREEN_MODES)
 REPORTED_ANSI_MODES = (4, 20)
 _MOUSE_KINDS = (MOUSE_CLICKS, MOUSE_DRAGS, MOUSE_MOVES)
 MAX_TITLE_LENGTH = 200
 MAX_COLUMNS = 1000
 MAX_LINES = 500
+TAB_WIDTH = 8
 _UNPRINTABLE_PATTERN = re.compile(r"[\x00-\x1f\x7f-\x9f\u200e\u200f\u202a-\u202e\u2066-\u2069]")
 
 
@@ -103,7 +106,7 @@ class TerminalScreen(CellGrid):
         if self.alternate:
             self._leave_alternate()
         self.soft_reset()
-        self.tabstops = set(range(8, self.columns, 8))
+        self.tabstops = set(range(TAB_WIDTH, self.columns, TAB_WIDTH))
         self.directory = ""
         if self.cursor.x:
             self.next_line()
@@ -206,8 +209,8 @@ class TerminalScreen(CellGrid):
         self.cursor.y = min(saved.y, self.lines - 1)
         self.style = saved.style
         self.g0_charset, self.g1_charset, self.charset = saved.charsets
-        for mode, enabled in ((modes.DECOM, saved.origin_mode), (modes.DECAWM, saved.auto_wrap)):
-            (self.mode.add if enabled else self.mode.discard)(mode)
+        self._store_mode(modes.DECOM, saved.origin_mode)
+        self._store_mode(modes.DECAWM, saved.auto_wrap)
 
     # ---- Modes
 
@@ -226,20 +229,29 @@ class TerminalScreen(CellGrid):
                 if enabled:
                     self._enter_alternate(number)
                 elif self.alternate:
-                    self._leave_alternate(restore=number == 1049)
-            elif mode == private_mode(1048):
-                (self.save_cursor if enabled else self.restore_cursor)()
+                    self._leave_alternate(restore_cursor=number == ALTERNATE_SCREEN_SAVING_CURSOR)
+            elif mode == SAVE_CURSOR:
+                if enabled:
+                    self.save_cursor()
+                else:
+                    self.restore_cursor()
             elif mode != modes.DECCOLM:  # ignore 132-column mode; the window determines the width
                 if enabled and mode in _MOUSE_KINDS:
                     self.mode.difference_update(_MOUSE_KINDS)
-                (self.mode.add if enabled else self.mode.discard)(mode)
+                self._store_mode(mode, enabled)
                 if mode == modes.DECOM:
                     self.cursor_position()
                 elif mode == modes.DECTCEM:
                     self.cursor.hidden = not enabled
 
+    def _store_mode(self, mode: int, enabled: bool) -> None:
+        if enabled:
+            self.mode.add(mode)
+        else:
+            self.mode.discard(mode)
+
     def _enter_alternate(self, number: int) -> None:
-        if number == 1049:
+        if number == ALTERNATE_SCREEN_SAVING_CURSOR:
             self.save_cursor()
         if not self.alternate:
             self._main_screen = (self.rows, self._saved)
@@ -247,13 +259,13 @@ class TerminalScreen(CellGrid):
             self.rows = [ScreenRow(self.columns, self.erase_style) for _ in range(self.lines)]
             self.alternate = True
 
-    def _leave_alternate(self, restore: bool = True) -> None:
+    def _leave_alternate(self, restore_cursor: bool = True) -> None:
         assert self._main_screen is not None
         self.rows, self._saved = self._main_screen
         self._main_screen = None
         self.alternate = False
         self.margins = None
-        if restore:
+        if restore_cursor:
             self.restore_cursor()
 
     def define_charset(self, code: str, mode: str) -> None:
@@ -307,7 +319,8 @@ class TerminalScreen(CellGrid):
 
     def report_color(self, number: int) -> None:
         """OSC 10 and 11 with "?": report the foreground or background colour."""
-        value = self.colors[number - 10]
+        foreground, background = self.colors
+        value = foreground if number == 10 else background
         parts = [f"{value >> shift & 0xFF:02x}" * 2 for shift in (16, 8, 0)]
         self.reply(f"\x1b]{number};rgb:{'/'.join(parts)}\x1b\\")
 
@@ -331,8 +344,8 @@ class TerminalScreen(CellGrid):
             self.rows, cursor = resize_screen(
                 self.history, self.rows, cursor, self.columns, lines=lines, columns=columns
             )
-        new_stops = range(self.columns + 7 & ~7, columns, 8)  # every eighth of the added columns
-        self.tabstops = {stop for stop in self.tabstops if stop < self.columns} | set(new_stops)
+        new_stops = {stop for stop in range(self.columns, columns) if stop % TAB_WIDTH == 0}
+        self.tabstops = {stop for stop in self.tabstops if stop < self.columns} | new_stops
         self.lines = lines
         self.columns = columns
         self.margins = None
@@ -342,13 +355,13 @@ class TerminalScreen(CellGrid):
 
 def resize_row(row: ScreenRow, columns: int) -> ScreenRow:
     """Crop or pad a row to a new width, without splitting a wide character."""
-    old = len(row.cells)
-    if columns < old:
-        row.erase(columns, old, CellStyle())
+    old_columns = len(row.cells)
+    if columns < old_columns:
+        row.erase(columns, old_columns, CellStyle())
         row.cells = row.cells[:columns]
         row.styles = row.styles[:columns]
     else:
-        row.cells += [" "] * (columns - old)
-        row.styles += [PLAIN] * (columns - old)
+        row.cells += [" "] * (columns - old_columns)
+        row.styles += [PLAIN] * (columns - old_columns)
     row.cached_line = None
     return row

@@ -31,6 +31,15 @@ _CLEAR_FLAGS = {
     28: cells.HIDDEN,
     29: cells.STRIKE,
 }
+# the codes of the 16 ANSI colours → palette index
+_FOREGROUND_COLORS = {code: index for index, code in enumerate([*range(30, 38), *range(90, 98)])}
+_BACKGROUND_COLORS = {code: index for index, code in enumerate([*range(40, 48), *range(100, 108)])}
+_DEFAULT_FOREGROUND = 39
+_DEFAULT_BACKGROUND = 49
+# the codes that are followed by a palette index or an RGB colour
+_SET_FOREGROUND = 38
+_SET_BACKGROUND = 48
+_SET_UNDERLINE_COLOR = 58
 _MAX_PARAMETERS = 32  # further parameters are ignored
 
 
@@ -40,53 +49,57 @@ def apply_sgr(style: CellStyle, parameters: str) -> CellStyle:
     values = parameters.split(";")[:_MAX_PARAMETERS]
     index = 0
     while index < len(values):
-        number, _colon, rest = values[index].partition(":")
-        code = _number(number)
-        if code in (38, 48, 58):
-            color, used = (_parse_colon_color(rest), 1) if rest else _parse_semicolon_color(values[index + 1 :])
+        number, _colon, subparameters = values[index].partition(":")
+        code = _parse_number(number)
+        if code in (_SET_FOREGROUND, _SET_BACKGROUND, _SET_UNDERLINE_COLOR):
+            color, used = (
+                (_parse_colon_color(subparameters), 1) if subparameters else _parse_semicolon_color(values[index + 1 :])
+            )
             style = _with_color(style, code, color)
             index += used
         else:
-            style = _apply_code(style, code, rest)
+            style = _apply_code(style, code, subparameters)
             index += 1
     return style
 
 
-def _number(value: str) -> int:
+def _parse_number(value: str) -> int:
     return min(int(value), 9999) if value.isascii() and value.isdigit() else 0
 
 
-def _apply_code(style: CellStyle, code: int, rest: str) -> CellStyle:
+def _apply_code(style: CellStyle, code: int, subparameters: str) -> CellStyle:
     if code == 0:
         return PLAIN
-    if code == 4 and rest == "0":  # 4:0 is no underline; the styles 4:1 to 4:5 are all drawn as a single line
+    if code == 4 and subparameters == "0":  # 4:0 is no underline; the styles 4:1 to 4:5 are all drawn as a single line
         return style._replace(flags=style.flags & ~cells.UNDERLINE)
     if code in _SET_FLAGS:
         return style._replace(flags=style.flags | _SET_FLAGS[code])
     if code in _CLEAR_FLAGS:
         return style._replace(flags=style.flags & ~_CLEAR_FLAGS[code])
-    for first, base in ((30, 0), (90, 8)):
-        if first <= code < first + 8:
-            return style._replace(fg=code - first + base)
-        if first + 10 <= code < first + 18:
-            return style._replace(bg=code - first - 10 + base)
-    # 39 and 49 reset what 38 and 48 set
-    return _with_color(style, code - 1, DEFAULT_COLOR) if code in (39, 49) else style
+    if code in _FOREGROUND_COLORS:
+        return style._replace(fg=_FOREGROUND_COLORS[code])
+    if code in _BACKGROUND_COLORS:
+        return style._replace(bg=_BACKGROUND_COLORS[code])
+    if code == _DEFAULT_FOREGROUND:
+        return style._replace(fg=DEFAULT_COLOR)
+    if code == _DEFAULT_BACKGROUND:
+        return style._replace(bg=DEFAULT_COLOR)
+    return style
 
 
 def _with_color(style: CellStyle, code: int, color: int | None) -> CellStyle:
-    if color is None or code == 58:  # underlines always have the text colour
+    if color is None or code == _SET_UNDERLINE_COLOR:  # underlines always have the text colour
         return style
-    return style._replace(fg=color) if code == 38 else style._replace(bg=color)
+    return style._replace(fg=color) if code == _SET_FOREGROUND else style._replace(bg=color)
 
 
-def _parse_colon_color(rest: str) -> int | None:
+def _parse_colon_color(subparameters: str) -> int | None:
     """Parse a colour in colon syntax: "5:208", "2::255:128:0" or "2:255:128:0"."""
-    kind, *values = rest.split(":")
+    kind, *values = subparameters.split(":")
     if kind == "5" and values:
-        return _palette(_number(values[0]))
+        return _palette_color(_parse_number(values[0]))
     if kind == "2" and len(values) >= 3:
-        return _rgb(values[-3:] if len(values) == 3 else values[1:4])
+        return _rgb_color(values[-3:] if len(values) == 3 else values[1:4])
     return None
 
 
@@ -95,16 +108,16 @@ def _parse_semicolon_color(values: list[str]) -> tuple[int | None, int]:
     leading 38.
     """
     if values and values[0] == "5":
-        return (_palette(_number(values[1])) if len(values) > 1 else None), 3
+        return (_palette_color(_parse_number(values[1])) if len(values) > 1 else None), 3
     if values and values[0] == "2":
-        return (_rgb(values[1:4]) if len(values) > 3 else None), 5
+        return (_rgb_color(values[1:4]) if len(values) > 3 else None), 5
     return None, 1
 
 
-def _palette(n: int) -> int | None:
-    return n if 0 <= n < 256 else None
+def _palette_color(index: int) -> int | None:
+    return index if 0 <= index < 256 else None
 
 
-def _rgb(values: list[str]) -> int | None:
-    red, green, blue = (min(_number(value), 255) for value in values)
+def _rgb_color(values: list[str]) -> int | None:
+    red, green, blue = (min(_parse_number(value), 255) for value in values)
     return RGB | red << 16 | green << 8 | blue

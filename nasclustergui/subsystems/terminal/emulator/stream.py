@@ -15,7 +15,7 @@ from typing import Any
 
 import pyte
 
-from nasclustergui.subsystems.terminal.emulator.screen import TerminalScreen
+from nasclustergui.subsystems.terminal.emulator.screen import KEYPAD, TerminalScreen
 from nasclustergui.subsystems.terminal.emulator.sgr import apply_sgr
 
 MAX_STRING_LENGTH = 4096  # characters of an OSC string that are kept
@@ -31,6 +31,7 @@ _ESC_START = re.compile("\x1b[ -/]*")
 _C1_CONTROL_CHARACTER = re.compile("[\x80-\x9f]")
 _STRING_END = re.compile("[\x07\x18\x1a\x1b]")
 _STRING_INTRODUCERS = "]P_^Xk"  # after ESC: OSC, DCS, APC, PM, SOS and the title sequence of GNU screen
+_PRIVATE_PREFIXES = ("<", "=", ">", "?")
 _CANCEL_CHARACTERS = "\x18\x1a"
 
 # final byte → screen method: pyte's table plus the sequences that it lacks
@@ -53,9 +54,9 @@ class TerminalStream(pyte.ByteStream):
         self._string: list[str] | None = None  # an unfinished OSC or DCS, in pieces
         self._string_length = 0
         super().__init__(screen, strict=False)
-        self._basic = {key: getattr(screen, name) for key, name in pyte.Stream.basic.items()}
-        self._escapes = {key: getattr(screen, name) for key, name in _ESCAPE_HANDLERS.items()}
-        self._control = {
+        self._control_character_handlers = {key: getattr(screen, name) for key, name in pyte.Stream.basic.items()}
+        self._escape_handlers = {key: getattr(screen, name) for key, name in _ESCAPE_HANDLERS.items()}
+        self._csi_handlers = {
             key: (getattr(screen, name), _PARAMETER_COUNTS.get(key, 1)) for key, name in _CSI_HANDLERS.items()
         }
 
@@ -87,7 +88,7 @@ class TerminalStream(pyte.ByteStream):
         if character == "\x1b":
             return self._parse_escape(text, offset)
         self.screen.last_drawn = ""
-        handler = self._basic.get(character)
+        handler = self._control_character_handlers.get(character)
         if handler is not None:
             handler()
             if character == "\n":
@@ -121,11 +122,13 @@ class TerminalStream(pyte.ByteStream):
 
     def _dispatch_escape(self, intermediates: str, final: str) -> None:
         if intermediates == "":
-            handler = self._escapes.get(final)
+            handler = self._escape_handlers.get(final)
             if handler is not None:
                 handler()
-            elif final in "=>":
-                (self.screen.set_mode if final == "=" else self.screen.reset_mode)(66, private=True)  # DECKPAM, DECKPNM
+            elif final == "=":  # DECKPAM
+                self.screen.mode.add(KEYPAD)
+            elif final == ">":  # DECKPNM
+                self.screen.mode.discard(KEYPAD)
         elif intermediates in ("(", ")"):
             self.screen.define_charset(final, intermediates)
         elif intermediates == "#" and final == "8":
@@ -151,35 +154,37 @@ class TerminalStream(pyte.ByteStream):
         parameters = match[1]
         if not parameters.isprintable():  # control characters inside a sequence take effect immediately
             for character in parameters:
-                if (handler := self._basic.get(character)) is not None:
+                if (handler := self._control_character_handlers.get(character)) is not None:
                     handler()
             parameters = "".join(char for char in parameters if "0" <= char <= "?")
         self._dispatch_csi(parameters, match[2], match[3])
         return match.end()
 
     def _dispatch_csi(self, parameters: str, intermediates: str, final: str) -> None:
-        if intermediates or parameters[:1] in ("<", "=", ">", "?"):
+        if intermediates or parameters[:1] in _PRIVATE_PREFIXES:
             self._dispatch_extended_csi(parameters, intermediates, final)
         elif final == "m":
             self.screen.style = apply_sgr(self.screen.style, parameters)
-        elif (entry := self._control.get(final)) is not None:
+        elif (entry := self._csi_handlers.get(final)) is not None:
             handler, parameter_count = entry
             handler(*parse_parameters(parameters)[:parameter_count])
         if final != "b":
             self.screen.last_drawn = ""  # REP only repeats an immediately preceding character
 
     def _dispatch_extended_csi(self, parameters: str, intermediates: str, final: str) -> None:
-        prefix, rest = (parameters[:1], parameters[1:]) if parameters[:1] in ("<", "=", ">", "?") else ("", parameters)
+        prefix, rest = (parameters[:1], parameters[1:]) if parameters[:1] in _PRIVATE_PREFIXES else ("", parameters)
         values = parse_parameters(rest)
         screen = self.screen
         if prefix == "?" and not intermediates:
             if final in _PRIVATE_MODE_HANDLERS:
                 handler: Callable[..., None] = getattr(screen, _PRIVATE_MODE_HANDLERS[final])
                 handler(*(values if final != "n" else values[:1]), private=True)
-            elif final in "JK":
-                self._control[final][0](values[0])
+            elif final == "J":
+                screen.erase_in_display(values[0])
+            elif final == "K":
+                screen.erase_in_line(values[0])
         elif intermediates == "$" and final == "p" and prefix in ("", "?"):
-            screen.report_mode(values[0], prefix == "?")
+            screen.report_mode(values[0], is_private=prefix == "?")
         elif prefix == ">" and final == "c" and not intermediates:
             screen.report_secondary_attributes(values[0])
         elif (prefix, intermediates, final) == ("", " ", "q"):
@@ -206,10 +211,9 @@ class TerminalStream(pyte.ByteStream):
             if end + 1 == len(text):
                 self._pending = "\x1b"
                 return end + 1
-            end += text[end + 1] == "\\"
-            done = text[end] == "\\"
             self._finish_string()
-            return end + 1 if done else end
+            is_string_terminator = text[end + 1] == "\\"
+            return end + 2 if is_string_terminator else end
         if match[0] in _CANCEL_CHARACTERS:
             self._string = None
         else:

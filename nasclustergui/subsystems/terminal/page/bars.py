@@ -71,9 +71,9 @@ class ConnectionBar(QWidget):
                 title = _("The shell exited at {time}").format(time=since)
             else:
                 title = _("The shell exited at {time} with code {status}").format(time=since, status=status.exit_status)
-            return "stopped", title, ""
+            return DisplayState.STOPPED, title, ""
         if status.phase is TerminalPhase.FAILED and status.error is not None:
-            return "critical", str(status.error), status.error.hint
+            return DisplayState.CRITICAL, str(status.error), status.error.hint
         if is_new_shell:
             text = _(
                 "Programs from the previous shell have ended. Programs in tmux or screen are still running "
@@ -91,7 +91,7 @@ class BrickWarningBar(Banner):
     """Warns that the working directory is inside a brick, which only GlusterFS may modify."""
 
     def __init__(self) -> None:
-        super().__init__("warn", _("You are inside a brick"), " ")
+        super().__init__(DisplayState.WARNING, _("You are inside a brick"), " ")
 
     def show_brick(self, directory: str, brick: NodeComponent, node: str) -> None:
         title = _("You are inside a brick of volume {volume}: {path}").format(volume=brick.belongs_to, path=directory)

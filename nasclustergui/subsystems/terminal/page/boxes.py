@@ -15,6 +15,9 @@ _ARMS = {
     "═": "3030", "║": "0303", "╔": "0033", "╗": "3003", "╚": "0330", "╝": "3300", "╠": "0333", "╣": "3303",
     "╦": "3033", "╩": "3330", "╬": "3333",
 }  # fmt: skip
+_LEFT, _TOP, _RIGHT = range(3)  # positions in those strings
+# the strokes of an arm, as (shift from the centre, thickness) in widths of a light line
+_STROKES_BY_WEIGHT = {"0": (), "1": ((0, 1),), "2": ((-0.5, 2),), "3": ((-1, 1), (1, 1))}
 # the filled quadrants: 0 and 1 at the top, 2 and 3 at the bottom
 _QUARTERS = {
     "▖": "2", "▗": "3", "▘": "0", "▙": "023", "▚": "03", "▛": "012", "▜": "013", "▝": "1", "▞": "12", "▟": "123",
@@ -44,9 +47,10 @@ def draw(painter: QPainter, character: str, cell: QRectF, color: QColor, pixel: 
     else:
         cell_width = cell.width()
         cell_height = cell.height()
-        for x, y, w, h in _FILLED[character]:
+        for x, y, width, height in _FILLED[character]:
             painter.fillRect(
-                QRectF(cell.x() + x * cell_width, cell.y() + y * cell_height, w * cell_width, h * cell_height), color
+                QRectF(cell.x() + x * cell_width, cell.y() + y * cell_height, width * cell_width, height * cell_height),
+                color,
             )
 
 
@@ -55,7 +59,7 @@ def _draw_arms(painter: QPainter, arms: str, cell: QRectF, color: QColor, pixel:
     x = cell.x() + round((cell.width() - light) / 2 / pixel) * pixel
     y = cell.y() + round((cell.height() - light) / 2 / pixel) * pixel
     for direction, weight in enumerate(arms):
-        for shift, thickness in {"0": (), "1": ((0, 1),), "2": ((-0.5, 2),), "3": ((-1, 1), (1, 1))}[weight]:
+        for shift, thickness in _STROKES_BY_WEIGHT[weight]:
             painter.fillRect(
                 _arm_rect(direction, cell, x, y, light=light, shift=shift * light, thickness=thickness * light), color
             )
@@ -64,10 +68,10 @@ def _draw_arms(painter: QPainter, arms: str, cell: QRectF, color: QColor, pixel:
 def _arm_rect(direction: int, cell: QRectF, x: float, y: float, light: float, shift: float, thickness: float) -> QRectF:
     """Return the rectangle from the centre to one edge, extended slightly past the centre so that corners close."""
     overlap = abs(shift) + thickness - light if shift else 0.0
-    if direction == 0:
+    if direction == _LEFT:
         return QRectF(cell.x(), y + shift, x - cell.x() + light + overlap, thickness)
-    if direction == 1:
+    if direction == _TOP:
         return QRectF(x + shift, cell.y(), thickness, y - cell.y() + light + overlap)
-    if direction == 2:
+    if direction == _RIGHT:
         return QRectF(x - overlap, y + shift, cell.right() - x + overlap, thickness)
     return QRectF(x + shift, y - overlap, thickness, cell.bottom() - y + overlap)

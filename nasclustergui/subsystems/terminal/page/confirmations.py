@@ -8,6 +8,7 @@ from PySide6.QtWidgets import QWidget
 
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.profile import Profile
+from nasclustergui.subsystems.terminal.model import UNKNOWN_PROGRAM
 from nasclustergui.ui.dialogs.frame import ConfirmationDialog
 from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.parts import OutputView, button
@@ -25,23 +26,24 @@ def confirm_close(
 
     `running` lists each affected terminal with its running programs, or None if they are unknown.
     """
-    n = len(running)
-    if n == 1:
-        title = _("Close the terminal on {terminal}").format(terminal=running[0][0])
+    count = len(running)
+    if count == 1:
+        terminal, _programs = running[0]
+        title = _("Close the terminal on {terminal}").format(terminal=terminal)
     else:
-        title = ngettext("Close {n} terminal", "Close {n} terminals", n).format(n=n)
+        title = ngettext("Close {n} terminal", "Close {n} terminals", count).format(n=count)
     lines = []
     for terminal, programs in running:
         if programs is None:
             message = _("{terminal}: a program may still be running.").format(terminal=terminal)
         else:
-            names = ", ".join(_("a program") if name == "?" else name for name in programs)
+            names = ", ".join(_("a program") if name == UNKNOWN_PROGRAM else name for name in programs)
             message = ngettext(
                 "{terminal}: {programs} is running.", "{terminal}: {programs} are running.", len(programs)
             ).format(terminal=terminal, programs=names)
         lines.append(message)
     lines.append(_("Closing a terminal ends its programs. Programs in tmux or screen keep running."))
-    confirm_button = button(ngettext("Close terminal", "Close terminals", n), "caution")
+    confirm_button = button(ngettext("Close terminal", "Close terminals", count), "caution")
     return ConfirmationDialog(
         title, _("Running programs will be terminated"), "\n".join(lines), confirm_button, close, profile, parent
     )
@@ -54,7 +56,7 @@ def confirm_paste(
     title = ngettext("Paste {n} line", "Paste {n} lines", lines).format(n=lines)
     subtitle = _("Review every line before it runs")
     message = _("Each line is handled as if you had pressed Enter, so any commands run immediately.")
-    console = OutputView(_("Text to paste"))
-    console.set_text(text[:MAX_PREVIEW_CHARACTERS] + ("…" if len(text) > MAX_PREVIEW_CHARACTERS else ""))
-    console.setFixedHeight(theme.px(150))
-    return ConfirmationDialog(title, subtitle, message, button(title, "caution"), paste, profile, parent, console)
+    preview = OutputView(_("Text to paste"))
+    preview.set_text(text[:MAX_PREVIEW_CHARACTERS] + ("…" if len(text) > MAX_PREVIEW_CHARACTERS else ""))
+    preview.setFixedHeight(theme.px(150))
+    return ConfirmationDialog(title, subtitle, message, button(title, "caution"), paste, profile, parent, preview)

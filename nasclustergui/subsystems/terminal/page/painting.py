@@ -41,16 +41,16 @@ class LinePainter:
 
     def __init__(self, size: int, ratio: float) -> None:
         """`size` is the font size in pixels, and `ratio` the device pixel ratio."""
-        base = QFont(theme.font("mono"))
-        base.setPixelSize(size)
-        metrics = QFontMetricsF(base)
+        font = QFont(theme.font("mono"))
+        font.setPixelSize(size)
+        metrics = QFontMetricsF(font)
         advance = metrics.horizontalAdvance("M")
-        cell = max(1.0, round(advance * ratio)) / ratio
+        cell_width = max(1.0, round(advance * ratio)) / ratio
         height = math.ceil((metrics.ascent() + metrics.descent()) * 1.08 * ratio) / ratio
         ascent = round((metrics.ascent() + (height - metrics.ascent() - metrics.descent()) / 2) * ratio) / ratio
-        self.cell_metrics = CellMetrics(cell, height, ascent, 1 / ratio)
-        base.setLetterSpacing(QFont.SpacingType.AbsoluteSpacing, cell - advance)
-        self._base = base
+        self.cell_metrics = CellMetrics(cell_width, height, ascent, 1 / ratio)
+        font.setLetterSpacing(QFont.SpacingType.AbsoluteSpacing, cell_width - advance)
+        self._base_font = font
         self._metrics = metrics
         self._advance = advance
         self._fonts: dict[int, QFont] = {}
@@ -66,7 +66,7 @@ class LinePainter:
     def font(self, flags: int = 0) -> QFont:
         flags &= BOLD | ITALIC
         if flags not in self._fonts:
-            font = QFont(self._base)
+            font = QFont(self._base_font)
             font.setBold(bool(flags & BOLD))
             font.setItalic(bool(flags & ITALIC))
             self._fonts[flags] = font
@@ -113,17 +113,15 @@ class LinePainter:
         highlight: str = "",
     ) -> None:
         grid = self.cell_metrics
-        name = theme.theme_name()
-        foreground, background = palette.style_colors(name, style, reverse)
+        theme_name = theme.theme_name()
+        foreground, background = palette.style_colors(theme_name, style, reverse)
         rect = QRectF(origin.x() + first * grid.width, origin.y(), (end - first) * grid.width, grid.height)
         if highlight:
-            foreground = palette.ensure_contrast(foreground, highlight, palette.PALETTES[name].min_contrast)
+            foreground = palette.ensure_contrast(foreground, highlight, palette.PALETTES[theme_name].min_contrast)
             painter.fillRect(rect, self.color(highlight))
-        elif background != palette.PALETTES[name].background:
+        elif background != palette.PALETTES[theme_name].background:
             painter.fillRect(rect, self.color(background))
-        self._paint_text(
-            painter, line, first, end, origin=QPointF(origin.x(), origin.y()), style=style, color=self.color(foreground)
-        )
+        self._paint_text(painter, line, first, end, origin=origin, style=style, color=self.color(foreground))
         if style.flags & (UNDERLINE | STRIKE):
             self._paint_decorations(painter, rect, style.flags, self.color(foreground))
 

@@ -15,7 +15,10 @@ from nasclustergui.ui.theme import tokens
 
 MIN_CONTRAST = 4.5
 MIN_CONTRAST_DIM = 3.0
-_LEVELS = (0, 95, 135, 175, 215, 255)  # xterm's colour cube
+# xterm's palette has the 16 ANSI colours, then a 6 × 6 × 6 colour cube, then greys
+_FIRST_CUBE_COLOR = 16
+_FIRST_GREY = 232
+_CUBE_LEVELS = (0, 95, 135, 175, 215, 255)
 
 
 @dataclass(frozen=True)
@@ -100,11 +103,12 @@ def resolve_color(value: int, table: tuple[str, ...], default: str) -> str:
         return default
     if value & RGB:
         return f"#{value & 0xFFFFFF:06X}"
-    if value < 16:
+    if value < _FIRST_CUBE_COLOR:
         return table[value]
-    if value >= 232:
-        return f"#{8 + 10 * (value - 232):02X}" + f"{8 + 10 * (value - 232):02X}" * 2
-    red, green, blue = (_LEVELS[(value - 16) // step % 6] for step in (36, 6, 1))
+    if value >= _FIRST_GREY:
+        level = 8 + 10 * (value - _FIRST_GREY)
+        return f"#{level:02X}{level:02X}{level:02X}"
+    red, green, blue = (_CUBE_LEVELS[(value - _FIRST_CUBE_COLOR) // step % 6] for step in (36, 6, 1))
     return f"#{red:02X}{green:02X}{blue:02X}"
 
 

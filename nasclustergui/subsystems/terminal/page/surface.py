@@ -57,9 +57,9 @@ class TerminalSurface(QWidget):
         self._matches: Sequence[CellSpan] = ()
         self._current_match: CellSpan | None = None
         self.preedit = ""
-        self._bells = self.frame.bell_count
+        self._bell_count = self.frame.bell_count
         self._live = True  # whether a shell accepts input
-        self._painter: LinePainter | None = None
+        self._line_painter: LinePainter | None = None
         self.setAttribute(Qt.WidgetAttribute.WA_OpaquePaintEvent)
         self.setCursor(Qt.CursorShape.IBeamCursor)
         self.setSizePolicy(QSizePolicy.Policy.Expanding, QSizePolicy.Policy.Expanding)
@@ -74,7 +74,7 @@ class TerminalSurface(QWidget):
     # ---- Appearance
 
     def restyle(self) -> None:
-        self._painter = None
+        self._line_painter = None
         self._report_colors()
         self._resize_timer.start()
         self.update()
@@ -85,9 +85,11 @@ class TerminalSurface(QWidget):
 
     def line_painter(self) -> LinePainter:
         ratio = self.devicePixelRatioF()
-        if self._painter is None or self._painter.cell_metrics.device_pixel != 1 / ratio:
-            self._painter = LinePainter(max(6, round(FONT_SIZE * theme.text_scale_factor() * self.zoom_factor)), ratio)
-        return self._painter
+        if self._line_painter is None or self._line_painter.cell_metrics.device_pixel != 1 / ratio:
+            self._line_painter = LinePainter(
+                max(6, round(FONT_SIZE * theme.text_scale_factor() * self.zoom_factor)), ratio
+            )
+        return self._line_painter
 
     def zoom(self, step: int) -> None:
         """Zoom in (1), zoom out (-1) or reset the zoom (0)."""
@@ -135,8 +137,8 @@ class TerminalSurface(QWidget):
             self.update()
         else:
             self._update_changed(old, new)
-        if new.bell_count != self._bells:
-            self._bells = new.bell_count
+        if new.bell_count != self._bell_count:
+            self._bell_count = new.bell_count
             self._ring()
         self.setMouseTracking(MOUSE_MOVES in new.modes)
         if new.cursor != old.cursor and self.hasFocus():
@@ -146,17 +148,19 @@ class TerminalSurface(QWidget):
         self.frame_changed.emit()
 
     def _update_changed(self, old: TerminalFrame, new: TerminalFrame) -> None:
-        changed = {n for n, (a, b) in enumerate(zip(old.lines, new.lines, strict=True)) if a is not b}
+        changed = {
+            index for index, (before, after) in enumerate(zip(old.lines, new.lines, strict=True)) if before is not after
+        }
         if old.top != new.top and (self.selection.span or self._matches):
             changed = set(range(len(new.lines)))
         if (old.cursor, old.cursor_shape) != (new.cursor, new.cursor_shape):
             changed |= {cursor[1] for cursor in (old.cursor, new.cursor) if cursor is not None}
-        for n in changed:
-            self.update(self._line_rect(n))
+        for index in changed:
+            self.update(self._line_rect(index))
 
-    def _line_rect(self, n: int) -> QRect:
+    def _line_rect(self, index: int) -> QRect:
         grid = self.line_painter().cell_metrics
-        top = MARGIN + n * grid.height
+        top = MARGIN + index * grid.height
         return QRectF(0, top, self.width(), grid.height).toAlignedRect()
 
     def scroll_to(self, top: int | None) -> None:
@@ -200,44 +204,44 @@ class TerminalSurface(QWidget):
     # ---- Painting
 
     def paintEvent(self, event: QPaintEvent) -> None:
-        p = QPainter(self)
-        painter = self.line_painter()
-        grid = painter.cell_metrics
+        painter = QPainter(self)
+        line_painter = self.line_painter()
+        grid = line_painter.cell_metrics
         colors = palette.PALETTES[theme.theme_name()]
         frame = self.frame
-        background = painter.color(colors.text if frame.reverse_video else colors.background)
+        background = line_painter.color(colors.text if frame.reverse_video else colors.background)
         region = event.region()
-        p.fillRect(event.rect(), background)
-        for n, line in enumerate(frame.lines):
-            y = MARGIN + n * grid.height
-            if region.intersects(self._line_rect(n)):
-                painter.draw(
-                    painter=p,
+        painter.fillRect(event.rect(), background)
+        for index, line in enumerate(frame.lines):
+            y = MARGIN + index * grid.height
+            if region.intersects(self._line_rect(index)):
+                line_painter.draw(
+                    painter=painter,
                     line=line,
                     x=MARGIN,
                     y=y,
                     columns=frame.columns,
                     reverse=frame.reverse_video,
-                    highlights=self._highlights(frame.top + n),
+                    highlights=self._highlights(frame.top + index),
                 )
-        self._paint_cursor(p, painter)
+        self._paint_cursor(painter, line_painter)
         if self._bell_timer.isActive():
-            p.setPen(theme.role_color("warn"))
-            p.drawRect(self.rect().adjusted(0, 0, -1, -1))
-            p.drawRect(self.rect().adjusted(1, 1, -2, -2))
+            painter.setPen(theme.role_color("warn"))
+            painter.drawRect(self.rect().adjusted(0, 0, -1, -1))
+            painter.drawRect(self.rect().adjusted(1, 1, -2, -2))
 
-    def _highlights(self, number: int) -> list[tuple[int, int, str]]:
+    def _highlights(self, line_number: int) -> list[tuple[int, int, str]]:
         colors = palette.PALETTES[theme.theme_name()]
-        spans = [(span, colors.match) for span in self._matches if span.start.line <= number <= span.end.line]
+        spans = [(span, colors.match) for span in self._matches if span.start.line <= line_number <= span.end.line]
         if self.selection.span is not None:
             spans.append((self.selection.span, colors.selected))
         if self._current_match is not None:
             spans.append((self._current_match, colors.current_match))
         highlights = []
         for span, background in spans:
-            if span.start.line <= number <= span.end.line:
-                first = span.start.column if number == span.start.line else 0
-                end = span.end.column if number == span.end.line else self.frame.columns
+            if span.start.line <= line_number <= span.end.line:
+                first = span.start.column if line_number == span.start.line else 0
+                end = span.end.column if line_number == span.end.line else self.frame.columns
                 if first < end:
                     highlights.append((first, min(end, self.frame.columns), background))
         return highlights
@@ -247,7 +251,7 @@ class TerminalSurface(QWidget):
         column, line = self.frame.cursor or (0, 0)
         return QRectF(MARGIN + column * grid.width, MARGIN + line * grid.height, grid.width, grid.height)
 
-    def _paint_cursor(self, p: QPainter, painter: LinePainter) -> None:
+    def _paint_cursor(self, painter: QPainter, line_painter: LinePainter) -> None:
         frame = self.frame
         if frame.cursor is None or frame.cursor[1] >= len(frame.lines):
             return
@@ -257,18 +261,18 @@ class TerminalSurface(QWidget):
             (colors.background, colors.text) if frame.reverse_video else (colors.text, colors.background)
         )
         if self.preedit:
-            self._paint_preedit(p, painter, rect, foreground, background=background)
+            self._paint_preedit(painter, line_painter, rect, foreground, background=background)
             return
-        pixel = painter.cell_metrics.device_pixel
+        pixel = line_painter.cell_metrics.device_pixel
         if not (self.hasFocus() and self._live):
-            p.setPen(painter.color(foreground))
-            p.drawRect(rect.adjusted(pixel / 2, pixel / 2, -pixel / 2, -pixel / 2))
+            painter.setPen(line_painter.color(foreground))
+            painter.drawRect(rect.adjusted(pixel / 2, pixel / 2, -pixel / 2, -pixel / 2))
         elif frame.cursor_shape == "block":
             line = frame.lines[frame.cursor[1]]
-            p.save()
-            p.setClipRect(rect)
-            painter.draw(
-                painter=p,
+            painter.save()
+            painter.setClipRect(rect)
+            line_painter.draw(
+                painter=painter,
                 line=line,
                 x=MARGIN,
                 y=rect.y(),
@@ -276,17 +280,19 @@ class TerminalSurface(QWidget):
                 reverse=frame.reverse_video,
                 highlights=[(frame.cursor[0], frame.cursor[0] + 1, foreground)],
             )
-            p.restore()
+            painter.restore()
         elif frame.cursor_shape == "bar":
-            p.fillRect(QRectF(rect.x(), rect.y(), 2, rect.height()), painter.color(foreground))
+            painter.fillRect(QRectF(rect.x(), rect.y(), 2, rect.height()), line_painter.color(foreground))
         else:
-            p.fillRect(QRectF(rect.x(), rect.bottom() - 2, rect.width(), 2), painter.color(foreground))
+            painter.fillRect(QRectF(rect.x(), rect.bottom() - 2, rect.width(), 2), line_painter.color(foreground))
 
-    def _paint_preedit(self, p: QPainter, painter: LinePainter, rect: QRectF, foreground: str, background: str) -> None:
+    def _paint_preedit(
+        self, painter: QPainter, line_painter: LinePainter, rect: QRectF, foreground: str, background: str
+    ) -> None:
         """Paint the input method's uncommitted text, underlined."""
-        p.setFont(painter.font())
-        text_width = p.fontMetrics().horizontalAdvance(self.preedit)
-        p.fillRect(QRectF(rect.x(), rect.y(), text_width, rect.height()), painter.color(background))
-        p.setPen(painter.color(foreground))
-        p.drawText(QPointF(rect.x(), rect.y() + painter.cell_metrics.ascent), self.preedit)
-        p.fillRect(QRectF(rect.x(), rect.bottom() - 2, text_width, 1), painter.color(foreground))
+        painter.setFont(line_painter.font())
+        text_width = painter.fontMetrics().horizontalAdvance(self.preedit)
+        painter.fillRect(QRectF(rect.x(), rect.y(), text_width, rect.height()), line_painter.color(background))
+        painter.setPen(line_painter.color(foreground))
+        painter.drawText(QPointF(rect.x(), rect.y() + line_painter.cell_metrics.ascent), self.preedit)
+        painter.fillRect(QRectF(rect.x(), rect.bottom() - 2, text_width, 1), line_painter.color(foreground))

@@ -89,8 +89,7 @@ class TerminalTab(QWidget):
         has_unseen_bell: Whether the bell rang while the terminal did not have the focus.
 
     Signals:
-        command: A command for the window: "new", "close", "leave" (focus the tab bar), "tab-before" or "tab-after"
-            (switch to the previous or next tab).
+        command: A command for the window: "new", "close", "focus-tab-bar", "previous-tab" or "next-tab".
         changed: The name, status or title changed.
     """
 
@@ -105,10 +104,10 @@ class TerminalTab(QWidget):
         self.number = number
         self.protected_paths: Sequence[NodeComponent] = ()
         self.has_unseen_bell = False
-        notifier = change_relay()
-        listener_id = notifier.subscribe(self._on_session_changed)
+        relay = change_relay()
+        listener_id = relay.subscribe(self._on_session_changed)
         self._listener_id = listener_id
-        self.session = TerminalSession(node, shells, lambda: notifier.notify(listener_id), record)
+        self.session = TerminalSession(node, shells, lambda: relay.notify(listener_id), record)
         self.view = TerminalView(self.session.terminal, self._send, _("Terminal on {node}").format(node=node))
         self.scroll_bar = QScrollBar(Qt.Orientation.Vertical)
         self.scroll_bar.setFocusPolicy(Qt.FocusPolicy.NoFocus)
@@ -122,13 +121,13 @@ class TerminalTab(QWidget):
         body = row((self.view, 1), self.scroll_bar, gap=0)
         self.setLayout(col(self._bars, (body, 1), self.find_bar, gap=0))
         self._shown: tuple[object, ...] = ()
-        self._connect()
+        self._connect_signals()
         # updates the times in the banners and hides the new shell notice
         self._clock = repeating_timer(self, 1000, self._show_status)
         self._clock.start()
         self._show_status()
 
-    def _connect(self) -> None:
+    def _connect_signals(self) -> None:
         self.view.resized.connect(self.session.resize)
         self.view.command.connect(self.run_command)
         self.view.frame_changed.connect(self._update_scroll_bar)
@@ -216,7 +215,7 @@ class TerminalTab(QWidget):
 
     def icon(self) -> tuple[str, str]:
         """Return the tab's icon and colour role."""
-        icon, role, _word = _phase_appearance(self.session.status.phase)
+        icon, role, _label = _phase_appearance(self.session.status.phase)
         return ("bell", "warn") if self.has_unseen_bell else (icon, role)
 
     def running_programs(self) -> tuple[str, ...] | None:
@@ -307,9 +306,9 @@ class TerminalTab(QWidget):
             (_("Find…"), "find", "Ctrl+Shift+F", True),
             (_("Clear scrollback"), "clear", "", self.view.frame.screen_top > self.view.frame.oldest_line),
         )
-        for text, command, hint, enabled in entries:
+        for text, command, shortcut, enabled in entries:
             action = menu.addAction(
-                f"{text}\t{native_shortcut_text(hint)}" if hint else text, partial(self.run_command, command)
+                f"{text}\t{native_shortcut_text(shortcut)}" if shortcut else text, partial(self.run_command, command)
             )
             action.setEnabled(enabled)
         return menu
@@ -317,7 +316,7 @@ class TerminalTab(QWidget):
     def describe(self) -> str:
         status = self.session.status
         text = _("{name}, {phase} since {time}")
-        phase = _phase_appearance(status.phase)[2]
+        _icon, _role, phase = _phase_appearance(status.phase)
         return text.format(name=self.name(), phase=phase, time=short_time(status.since))
 
 

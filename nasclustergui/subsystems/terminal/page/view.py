@@ -52,7 +52,7 @@ class TerminalView(TerminalSurface):
         self._wheel_delta = 0
         self._double_clicked_at = 0.0
         self._held_button = keys.NO_BUTTON
-        self._last_reported = (-1, -1)
+        self._last_reported_cell = (-1, -1)
         self._by_characters = True
         self._drag_timer = repeating_timer(self, 50, self._auto_scroll)
         self.setFocusPolicy(Qt.FocusPolicy.StrongFocus)
@@ -100,7 +100,7 @@ class TerminalView(TerminalSurface):
         """Handle dead keys and input methods."""
         self.preedit = event.preeditString()
         if event.commitString():
-            self.send_input(keys.encode_text(event.commitString(), 0))
+            self.send_input(keys.encode_text(event.commitString(), modifiers=0))
         self.update()
         event.accept()
 
@@ -126,10 +126,10 @@ class TerminalView(TerminalSurface):
 
     # ---- Mouse
 
-    def _cell_at(self, point: QPointF, between: bool = True) -> CellPosition:
-        """Return the cell under the pointer or, with `between`, the nearest boundary between two cells."""
+    def _cell_at(self, point: QPointF, nearest_boundary: bool = True) -> CellPosition:
+        """Return the cell under the pointer or, with `nearest_boundary`, the nearest boundary between two cells."""
         grid = self.line_painter().cell_metrics
-        column = int((point.x() - MARGIN) / grid.width + (0.5 if between else 0.0))
+        column = int((point.x() - MARGIN) / grid.width + (0.5 if nearest_boundary else 0.0))
         line = int((point.y() - MARGIN) // grid.height)
         last = max(len(self.frame.lines) - 1, 0)
         if line > last:
@@ -146,15 +146,15 @@ class TerminalView(TerminalSurface):
             return False
         if self.scroll_top is not None:
             return False
-        position = self._cell_at(event.position(), between=False)
+        position = self._cell_at(event.position(), nearest_boundary=False)
         column = min(position.column, self.frame.columns - 1)
         cell = (column, position.line - self.frame.top)
-        if kind != "move" or cell != self._last_reported:
-            mods = terminal_modifiers(event.modifiers())
-            data = keys.encode_mouse(kind, button, *cell, mods, self.frame.modes)
+        if kind != "move" or cell != self._last_reported_cell:
+            modifiers = terminal_modifiers(event.modifiers())
+            data = keys.encode_mouse(kind, button, *cell, modifiers, self.frame.modes)
             if data:
                 self._send(data)
-        self._last_reported = cell
+        self._last_reported_cell = cell
         return True
 
     def mousePressEvent(self, event: QMouseEvent) -> None:
@@ -164,7 +164,7 @@ class TerminalView(TerminalSurface):
             return
         if event.button() == Qt.MouseButton.LeftButton:
             is_triple_click = time.monotonic() - self._double_clicked_at < QApplication.doubleClickInterval() / 1000
-            self._select(event, 3 if is_triple_click else 1)
+            self._select(event, clicks=3 if is_triple_click else 1)
         elif event.button() == Qt.MouseButton.MiddleButton:
             self.command.emit("paste-selection")
         elif event.button() == Qt.MouseButton.RightButton:
@@ -174,11 +174,11 @@ class TerminalView(TerminalSurface):
         """Select a word. A third click shortly afterwards selects the line."""
         if event.button() == Qt.MouseButton.LeftButton and not self._report_mouse("press", keys.LEFT, event):
             self._double_clicked_at = time.monotonic()
-            self._select(event, 2)
+            self._select(event, clicks=2)
 
     def _select(self, event: QMouseEvent, clicks: int) -> None:
         self._by_characters = clicks == 1
-        position = self._cell_at(event.position(), between=self._by_characters)
+        position = self._cell_at(event.position(), nearest_boundary=self._by_characters)
         if clicks == 1 and event.modifiers() & Qt.KeyboardModifier.ShiftModifier and self.selection.span is not None:
             self.selection.dragging = True
             self.selection.extend(position)
@@ -188,7 +188,7 @@ class TerminalView(TerminalSurface):
 
     def mouseMoveEvent(self, event: QMouseEvent) -> None:
         if self.selection.dragging:
-            self.selection.extend(self._cell_at(event.position(), between=self._by_characters))
+            self.selection.extend(self._cell_at(event.position(), nearest_boundary=self._by_characters))
             outside = not 0 <= event.position().y() <= self.height()
             if outside and not self._drag_timer.isActive():
                 self._drag_timer.start()
@@ -238,6 +238,6 @@ class TerminalView(TerminalSurface):
                     self._report_mouse("press", keys.WHEEL_UP if up else keys.WHEEL_DOWN, event)
                 return
         elif self.frame.alternate_screen and ALTERNATE_SCROLL in modes:
-            self._send(keys.encode_named_key("up" if up else "down", 0, modes) * abs(line_steps))
+            self._send(keys.encode_named_key("up" if up else "down", modifiers=0, modes=modes) * abs(line_steps))
             return
         self.scroll_by(-line_steps)

@@ -25,9 +25,8 @@ from nasclustergui.ui.theme import manager as theme
 from nasclustergui.ui.widgets.environment import EnvironmentStripe, environment_tag
 from nasclustergui.ui.widgets.parts import Background, ElidedLabel, Separator, button, col, row
 
-# initial size
-COLUMNS = 110
-LINES = 34
+INITIAL_COLUMNS = 110
+INITIAL_LINES = 34
 
 
 class TerminalWindow(QWidget):
@@ -58,8 +57,8 @@ class TerminalWindow(QWidget):
         self.environment_stripe = EnvironmentStripe(profile.environment, profile.colour)
         self.setLayout(col(self.environment_stripe, Background("sidebar", head), Separator(), (self.stack, 1), gap=0))
         self.setMinimumSize(theme.px(480), theme.px(280))
-        self._sized = False
-        self.tab_bar.currentChanged.connect(self._on_current)
+        self._has_initial_size = False
+        self.tab_bar.currentChanged.connect(self._on_current_changed)
         self.tab_bar.tabMoved.connect(lambda source, destination: self.tabs.insert(destination, self.tabs.pop(source)))
         self.tab_bar.close_requested.connect(lambda index: self.close_tab(self.tabs[index]))
         self.tabs: list[TerminalTab] = []
@@ -74,14 +73,14 @@ class TerminalWindow(QWidget):
         tab = TerminalTab(profile=self.profile, node=node, shells=self._shells, record=self._record, number=number)
         tab.session.program = program
         tab.protected_paths = self._protected.get(node, ())
-        tab.command.connect(lambda command: self._run(tab, command))
+        tab.command.connect(lambda command: self._run_command(tab, command))
         tab.changed.connect(lambda: self._update_tab(tab))
         tab.view.zoom_factor = self.current.view.zoom_factor if self.current else 1.0
         self.tabs.append(tab)
         self.stack.addWidget(tab)
-        if not self._sized:
-            self._sized = True
-            size = tab.view.size_for_cells(COLUMNS, LINES)
+        if not self._has_initial_size:
+            self._has_initial_size = True
+            size = tab.view.size_for_cells(INITIAL_COLUMNS, INITIAL_LINES)
             self.resize((size + QSize(16, theme.px(48))).boundedTo(max_window_size(self)))
         self.tab_bar.setCurrentIndex(self.tab_bar.add(tab.name(), *tab.icon()))
         self.show()
@@ -96,7 +95,7 @@ class TerminalWindow(QWidget):
         index = self.tab_bar.currentIndex()
         return self.tabs[index] if 0 <= index < len(self.tabs) else None
 
-    def _on_current(self, index: int) -> None:
+    def _on_current_changed(self, index: int) -> None:
         if 0 <= index < len(self.tabs):
             self.stack.setCurrentWidget(self.tabs[index])
             if not self.tab_bar.hasFocus():
@@ -129,13 +128,13 @@ class TerminalWindow(QWidget):
 
     # ---- Commands
 
-    def _run(self, tab: TerminalTab, command: str) -> None:
-        step = {"tab-before": -1, "tab-after": 1}.get(command)
+    def _run_command(self, tab: TerminalTab, command: str) -> None:
+        step = {"previous-tab": -1, "next-tab": 1}.get(command)
         if command == "new":
             self.open(tab.session.node, tab.session.program)
         elif command == "close":
             self.close_tab(tab)
-        elif command == "leave":
+        elif command == "focus-tab-bar":
             self.setAttribute(Qt.WidgetAttribute.WA_KeyboardFocusChange)
             self.tab_bar.setFocus(Qt.FocusReason.BacktabFocusReason)
         elif step is not None and self.tabs:
