@@ -163,14 +163,15 @@ class TerminalSession:
             shell = self._shell_opener.open(self.node, *self.terminal.size(), self._wakeup)
             self._record_opened(shell)
         except NasError as error:
-            self._set_phase(TerminalPhase.LOST if self.status.shell_count else TerminalPhase.FAILED, error)
+            will_retry = self.status.shell_count > 0 and not isinstance(error, LoginRefused)
+            self._set_phase(TerminalPhase.LOST if will_retry else TerminalPhase.FAILED, error)
             return False
         except Exception as error:  # a bug or a corrupt file: report it and keep the screen contents
             log_bug(error)
             self._set_phase(TerminalPhase.FAILED, as_shell_error(self.node, error))
             return False
         if self._closed:
-            shell.close()
+            self._close_shell(shell)
             return False
         self._shell = shell
         self.user = shell.user
@@ -211,9 +212,12 @@ class TerminalSession:
                     self._wakeup.wait(monitor.sleep_seconds())
         finally:
             self._shell = None
-            shell.close()
-            with suppress(NasError):
-                self._record("closed", self.node, shell.user, shell.exit_status)
+            self._close_shell(shell)
+
+    def _close_shell(self, shell: LoginShell) -> None:
+        shell.close()
+        with suppress(NasError):
+            self._record("closed", self.node, shell.user, shell.exit_status)
 
     def _read(self, shell: LoginShell) -> bool:
         """Feed received data to the emulator in slices. Return whether there was any."""
@@ -259,7 +263,7 @@ class TerminalSession:
         """
         deadline = time.monotonic() + delay
         while not (self._closed or self._reconnect_requested):
-            auto_reconnect = self.status.phase is TerminalPhase.LOST and not isinstance(self.status.error, LoginRefused)
+            auto_reconnect = self.status.phase is TerminalPhase.LOST
             remaining = deadline - time.monotonic()
             if auto_reconnect and remaining <= 0 and self._shell_opener.is_online(self.node):
                 return

@@ -64,7 +64,7 @@ def apply_sgr(style: CellStyle, parameters: str) -> CellStyle:
 
 
 def _parse_number(value: str) -> int:
-    return min(int(value), 9999) if value.isascii() and value.isdigit() else 0
+    return min(int(value), 9999) if value.isascii() and value.isdigit() and len(value) < 9 else 0
 
 
 def _apply_code(style: CellStyle, code: int, subparameters: str) -> CellStyle:

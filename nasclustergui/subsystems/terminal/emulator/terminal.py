@@ -125,6 +125,10 @@ class TerminalEmulator:
             return first, stored + [rows[index].line() for index in live]
 
     @property
+    def bell_count(self) -> int:
+        return self._screen.bell_count
+
+    @property
     def directory(self) -> str:
         """The working directory that the shell reported, "" if none."""
         return self._screen.directory

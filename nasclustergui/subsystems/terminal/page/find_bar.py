@@ -7,6 +7,7 @@ from PySide6.QtGui import QKeyEvent
 from PySide6.QtWidgets import QLineEdit, QWidget
 
 from nasclustergui.core.i18n import _
+from nasclustergui.subsystems.terminal.emulator.terminal import TerminalFrame
 from nasclustergui.subsystems.terminal.find import MAX_MATCHES, CellSpan, find_matches
 from nasclustergui.subsystems.terminal.page.surface import TerminalSurface
 from nasclustergui.ui.theme import manager as theme
@@ -34,7 +35,7 @@ class FindBar(QWidget):
         self._surface = surface
         self.matches: list[CellSpan] = []
         self.index = -1
-        self._searched_range = (-1, -1)
+        self._searched_frame: TerminalFrame | None = None
         self.field = QLineEdit(placeholderText=_("Find in this terminal"), clearButtonEnabled=True)
         self.field.setAccessibleName(_("Find in this terminal"))
         self.field.addAction(theme.icon("search", "text3"), QLineEdit.ActionPosition.LeadingPosition)
@@ -88,8 +89,8 @@ class FindBar(QWidget):
         self._show()
 
     def _find_matches(self) -> None:
+        self._searched_frame = self._surface.terminal.frame()
         first, lines = self._surface.terminal.lines()
-        self._searched_range = (first, first + len(lines))
         self.matches = find_matches(first, lines, self.field.text())
 
     def _refresh(self) -> None:
@@ -106,10 +107,10 @@ class FindBar(QWidget):
         return self.matches[self.index] if self.index >= 0 else None
 
     def _on_frame_changed(self) -> None:
-        if self.isVisible() and self.field.text() and not self._refresh_timer.isActive():
-            frame = self._surface.frame
-            if self._searched_range != (frame.oldest_line, frame.screen_top + len(frame.lines)):
-                self._refresh_timer.start()
+        if not self.isVisible() or not self.field.text() or self._refresh_timer.isActive():
+            return
+        if self._surface.terminal.frame() != self._searched_frame:
+            self._refresh_timer.start()
 
     def step(self, step: int) -> None:
         """Go to the previous (-1) or next (1) match, wrapping around."""

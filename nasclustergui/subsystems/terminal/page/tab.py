@@ -146,7 +146,8 @@ class TerminalTab(QWidget):
     # ---- From the session to the screen
 
     def _on_session_changed(self) -> None:
-        if self.isVisible():
+        bell_rang = self.session.terminal.bell_count != self.view.frame.bell_count
+        if self.isVisible() or bell_rang:
             self.view.schedule_refresh()
         self._show_status()
 

@@ -172,7 +172,11 @@ class TerminalView(TerminalSurface):
 
     def mouseDoubleClickEvent(self, event: QMouseEvent) -> None:
         """Select a word. A third click shortly afterwards selects the line."""
-        if event.button() == Qt.MouseButton.LeftButton and not self._report_mouse("press", keys.LEFT, event):
+        if event.button() != Qt.MouseButton.LeftButton:
+            return
+        if self._report_mouse("press", keys.LEFT, event):
+            self._held_button = keys.LEFT
+        else:
             self._double_clicked_at = time.monotonic()
             self._select(event, clicks=2)
 

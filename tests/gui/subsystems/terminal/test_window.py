@@ -358,13 +358,41 @@ def test_middle_click_closes_idle_terminal_without_asking(scene: TerminalScene) 
     assert scene.window.tabs == []
 
 
+def test_banner_reports_a_login_refused_on_reconnect(scene: TerminalScene) -> None:
+    scene.shells.refusal = LoginRefused("node1", "the password for root was rejected")
+    scene.shell.end(status=None, lost=True)
+
+    scene.until(lambda: "was rejected" in scene.tab.status_bar.banner.title())
+
+
+def test_double_click_reports_both_releases_to_the_program(scene: TerminalScene) -> None:
+    scene.print("\x1b[?1000h\x1b[?1006h")
+    point = scene.cell_point(0, 0)
+
+    QTest.mouseClick(scene.tab.view, Qt.MouseButton.LeftButton, pos=point)
+    QTest.mouseDClick(scene.tab.view, Qt.MouseButton.LeftButton, pos=point)
+    QTest.mouseRelease(scene.tab.view, Qt.MouseButton.LeftButton, pos=point)
+
+    scene.wait_for_input(b"\x1b[<0;1;1M\x1b[<0;1;1m" * 2)
+
+
+def test_search_finds_new_output_that_does_not_scroll(scene: TerminalScene) -> None:
+    size_without_bar = scene.tab.session.terminal.size()
+    scene.tab.find_bar.open("")
+    scene.until(lambda: scene.tab.session.terminal.size() != size_without_bar)
+    scene.tab.find_bar.field.setText("failed")
+
+    scene.print("failed\r\n")
+
+    scene.until(lambda: len(scene.tab.find_bar.matches) == 1)
+
+
 def test_bell_marks_a_background_tab(scene: TerminalScene) -> None:
     second = scene.window.open("node2")
     scene.until(lambda: len(scene.shells.opened) == 2)
     assert scene.window.current is second
     scene.shell.print("\x07")
-    scene.tab.view.refresh()
-    scene.until(lambda: scene.tab.view.refresh() or scene.tab.has_unseen_bell)
+    scene.until(lambda: scene.tab.has_unseen_bell)
     assert scene.window.tab_bar.tabData(0) == ("bell", "warn")
     scene.window.tab_bar.setCurrentIndex(0)
     assert scene.window.tab_bar.tabData(0) == ("terminal", "text2")

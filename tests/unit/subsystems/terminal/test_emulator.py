@@ -348,6 +348,11 @@ def test_osc_7_sets_the_directory() -> None:
     assert SmallTerminal().feed("\x1b]7;file://node1/bricks/d1\x1b\\").terminal.directory == "/bricks/d1"
 
 
+def test_overlong_style_parameter_does_not_stop_the_terminal() -> None:
+    screen = SmallTerminal().feed("\x1b[" + "1" * 250).feed("1" * 4090 + "mok")
+    assert screen.frame.lines[0].text == "ok"
+
+
 def test_bells_are_counted() -> None:
     assert SmallTerminal().feed("\x07\x07").frame.bell_count == 2
 

@@ -10,6 +10,7 @@ from queue import Queue
 import pytest
 
 from nasclustergui.core.errors import AuditFailed, LoginRefused, Unreachable
+from nasclustergui.core.threads import WakeupEvent
 from nasclustergui.subsystems.terminal import manager
 from nasclustergui.subsystems.terminal.emulator.terminal import FEED_SLICE_BYTES
 from nasclustergui.subsystems.terminal.manager import TerminalSession
@@ -175,6 +176,19 @@ def test_refused_login_is_reported_and_not_retried(harness: SessionHarness) -> N
     harness.shells.refusal = None
     harness.session.reconnect()
     harness.wait_for_phase(TerminalPhase.OPEN)
+
+
+def test_closing_while_connecting_is_recorded(harness: SessionHarness, monkeypatch: pytest.MonkeyPatch) -> None:
+    def close_while_opening(_node: str, _columns: int, _lines: int, wakeup: WakeupEvent) -> FakeShell:
+        harness.session.close()
+        return FakeShell(wakeup, "root")
+
+    monkeypatch.setattr(harness.shells, "open", close_while_opening)
+
+    harness.session.start()
+    harness.wait_for_phase(TerminalPhase.CLOSED)
+
+    assert [event for event, *_details in harness.recorded] == ["opened", "closed"]
 
 
 def test_no_shell_is_opened_without_an_audit_entry(harness: SessionHarness) -> None:
