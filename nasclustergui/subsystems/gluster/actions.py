@@ -4,13 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from enum import StrEnum
+from typing import NamedTuple
 
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.gluster.bricks.removal import find_removal
 from nasclustergui.subsystems.gluster.bricks.replica_count import increase_blocker, reduce_blocker
 from nasclustergui.subsystems.gluster.model import (
     GlusterState,
-    PeerState,
     TaskKind,
     TaskState,
     Volume,
@@ -46,27 +46,32 @@ MOUNT_ACTION = "mount"  # as in the action ID "gluster.mount:data"
 REMOVAL_ACTIONS = (VolumeAction.REMOVAL_FINISH, VolumeAction.REMOVAL_RETRY, VolumeAction.REMOVAL_STOP)
 
 
-def action_labels() -> Mapping[VolumeAction, tuple[str, str]]:
+class ActionLabel(NamedTuple):
+    text: str
+    icon: str
+
+
+def action_labels() -> Mapping[VolumeAction, ActionLabel]:
     """Return the text and icon of every action, as used on buttons, in menus and in the search."""
     return {
-        VolumeAction.START: (_("Start…"), "play"),
-        VolumeAction.STOP: (_("Stop…"), "circle-stop"),
-        VolumeAction.DELETE: (_("Delete…"), "trash-2"),
-        VolumeAction.REBALANCE: (_("Rebalance…"), "arrow-left-right"),
-        VolumeAction.FIX_LAYOUT: (_("Fix layout only…"), "git-compare"),
-        VolumeAction.REBALANCE_STOP: (_("Stop rebalance…"), "circle-stop"),
-        VolumeAction.HEAL: (_("Index heal…"), "heart-pulse"),
-        VolumeAction.HEAL_FULL: (_("Full heal…"), "search"),
-        VolumeAction.ADD_BRICKS: (_("Add bricks…"), "plus"),
-        VolumeAction.RESTART_BRICKS: (_("Start offline bricks…"), "rotate-cw"),
-        VolumeAction.FAILED_DISK: (_("Replace failed disk…"), "disc"),
-        VolumeAction.REPLACE_BRICK: (_("Replace brick…"), "hard-drive"),
-        VolumeAction.RESET_BRICK: (_("Reset brick…"), "undo-2"),
-        VolumeAction.INCREASE_REPLICAS: (_("Increase replica count…"), "copy"),
-        VolumeAction.REMOVE_BRICKS: (_("Remove bricks…"), "minus"),
-        VolumeAction.REMOVAL_FINISH: (_("Monitor and commit removal…"), "circle-check"),
-        VolumeAction.REMOVAL_RETRY: (_("Retry removal…"), "rotate-cw"),
-        VolumeAction.REMOVAL_STOP: (_("Stop removal…"), "circle-stop"),
+        VolumeAction.START: ActionLabel(_("Start…"), "play"),
+        VolumeAction.STOP: ActionLabel(_("Stop…"), "circle-stop"),
+        VolumeAction.DELETE: ActionLabel(_("Delete…"), "trash-2"),
+        VolumeAction.REBALANCE: ActionLabel(_("Rebalance…"), "arrow-left-right"),
+        VolumeAction.FIX_LAYOUT: ActionLabel(_("Fix layout only…"), "git-compare"),
+        VolumeAction.REBALANCE_STOP: ActionLabel(_("Stop rebalance…"), "circle-stop"),
+        VolumeAction.HEAL: ActionLabel(_("Index heal…"), "heart-pulse"),
+        VolumeAction.HEAL_FULL: ActionLabel(_("Full heal…"), "search"),
+        VolumeAction.ADD_BRICKS: ActionLabel(_("Add bricks…"), "plus"),
+        VolumeAction.RESTART_BRICKS: ActionLabel(_("Start offline bricks…"), "rotate-cw"),
+        VolumeAction.FAILED_DISK: ActionLabel(_("Replace failed disk…"), "disc"),
+        VolumeAction.REPLACE_BRICK: ActionLabel(_("Replace brick…"), "hard-drive"),
+        VolumeAction.RESET_BRICK: ActionLabel(_("Reset brick…"), "undo-2"),
+        VolumeAction.INCREASE_REPLICAS: ActionLabel(_("Increase replica count…"), "copy"),
+        VolumeAction.REMOVE_BRICKS: ActionLabel(_("Remove bricks…"), "minus"),
+        VolumeAction.REMOVAL_FINISH: ActionLabel(_("Monitor and commit removal…"), "circle-check"),
+        VolumeAction.REMOVAL_RETRY: ActionLabel(_("Retry removal…"), "rotate-cw"),
+        VolumeAction.REMOVAL_STOP: ActionLabel(_("Stop removal…"), "circle-stop"),
     }
 
 
@@ -123,7 +128,7 @@ def disabled_reasons(volume: Volume, state: GlusterState, unreadable: str = "") 
 
 
 def _delete_blocker(state: GlusterState) -> str:
-    disconnected = [peer.name for peer in state.peers if peer.state is PeerState.DISCONNECTED]
+    disconnected = state.disconnected_peer_names
     text = _("GlusterFS can only delete a volume while all peers are connected. Disconnected: {node}.")
     return text.format(node=", ".join(disconnected)) if disconnected else ""
 

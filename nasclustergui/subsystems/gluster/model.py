@@ -492,6 +492,10 @@ class GlusterState:
         )
 
     @property
+    def disconnected_peer_names(self) -> list[str]:
+        return [peer.name for peer in self.peers if peer.state is PeerState.DISCONNECTED]
+
+    @property
     def disconnected_uuids(self) -> frozenset[str]:
         """The UUIDs of the disconnected peers."""
         return frozenset(peer.uuid for peer in self.peers if peer.state is PeerState.DISCONNECTED)

@@ -6,7 +6,7 @@ from collections.abc import Callable, Mapping
 
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.gluster.commands.volumes import split_brick
-from nasclustergui.subsystems.gluster.model import GlusterState, PeerState, TaskKind, TaskState, Volume, VolumeStatus
+from nasclustergui.subsystems.gluster.model import GlusterState, TaskKind, TaskState, Volume, VolumeStatus
 
 CHECKS_NEEDING_STATUS = frozenset({"no_task", "rebalance_running"})  # they need `volume status`, and so glusterd's lock
 CheckArgs = Mapping[str, str]
@@ -88,7 +88,7 @@ def _check_bricks_unused(args: CheckArgs, state: GlusterState) -> str:
 
 
 def _check_peers_connected(args: CheckArgs, state: GlusterState) -> str:
-    disconnected = [peer.name for peer in state.peers if peer.state is PeerState.DISCONNECTED]
+    disconnected = state.disconnected_peer_names
     text = _("GlusterFS would reject this while peers are disconnected: {nodes}.")
     return text.format(nodes=_escape_braces(", ".join(disconnected))) if disconnected else ""
 

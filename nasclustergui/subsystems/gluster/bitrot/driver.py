@@ -68,8 +68,8 @@ def bitrot_good_copies(pool: Pool, step: Step, job: Job) -> str:
 
 def follow_bitrot_healed(pool: Pool, step: Step, job: Job) -> None:
     """Wait until every removed copy is rebuilt and matches the others. Raises OutcomeUnknown if progress stalls."""
-    # (GFID, brick) pairs, from lines of "gfid@brick"
-    waiting = [line.partition("@")[::2] for line in step.args["files"].splitlines()]
+    copies = (line.split("@", 1) for line in step.args["files"].splitlines())
+    waiting = [(gfid, brick) for gfid, brick in copies]
     total = len(waiting)
     seconds_left = STALL_TIMEOUT
     while waiting:

@@ -71,9 +71,9 @@ def read_copies(pool: Pool, volume: Volume, brick: str, gfid: str, job: Job) -> 
     """
     data_bricks = [other for other in volume.set_of(brick) if not other.arbiter]
 
-    def inspect_copy(b: Brick) -> FileCopy:
-        command = shell_command(INSPECT_SCRIPT, b.path, gfid, timeout=READ_TIMEOUT)
-        return parse_copy(b.name, pool.run_on_node(b.node, command, job))
+    def inspect_copy(member: Brick) -> FileCopy:
+        command = shell_command(INSPECT_SCRIPT, member.path, gfid, timeout=READ_TIMEOUT)
+        return parse_copy(member.name, pool.run_on_node(member.node, command, job))
 
     copies, errors = query_each([brick for brick in data_bricks if brick.node], inspect_copy)
     not_in_profile = _("its node is not in the profile")

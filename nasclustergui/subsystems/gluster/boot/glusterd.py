@@ -5,7 +5,6 @@ A running glusterd works from memory, so damage to its files only shows at the n
 
 from __future__ import annotations
 
-import ipaddress
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
@@ -19,11 +18,12 @@ from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.certificates import find_certificate_problem
 from nasclustergui.machines.scripts import parse_tagged_lines, unexpected_output_error
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume, VolumeStatus
+from nasclustergui.subsystems.gluster.names import is_ip_address
+from nasclustergui.subsystems.gluster.options.value_types import is_on
 from nasclustergui.subsystems.gluster.pool import Pool, query_each, shell_command
 
 _VOLFILE_PATTERN = re.compile(r"volume \S+\n(?:(?:type \S+|option \S+ .+)\n)+end-volume\n")
 _DEFAULT_CERTIFICATE = "/etc/ssl/glusterfs.pem"
-_TRUE_VALUES = ("on", "yes", "true", "enable", "1")
 
 
 @dataclass(frozen=True)
@@ -178,15 +178,7 @@ def _needed_names(state: GlusterState, node: str) -> list[tuple[str, ...]]:
     """Return groups of host names. The node must be able to resolve one name in each group."""
     groups = [peer.hostnames for peer in state.peers if peer.node != node and peer.connected]
     groups += [(brick.host,) for volume in state.volumes for brick in volume.bricks if brick.online]
-    return [names for names in groups if names and not any(map(_is_address, names))]
-
-
-def _is_address(host: str) -> bool:
-    try:
-        ipaddress.ip_address(host)
-    except ValueError:
-        return False
-    return True
+    return [names for names in groups if names and not any(map(is_ip_address, names))]
 
 
 def _running_bricks(state: GlusterState, node: str) -> list[tuple[Volume, Brick]]:
@@ -199,7 +191,7 @@ def _certificate_faults(pool: Pool, state: GlusterState, node: str, store: Glust
     defaults = {"ssl.own-cert": store.certificate, "ssl.private-key": f"{stem}.key", "ssl.ca-list": f"{stem}.ca"}
     identities = [tuple(defaults.values())] if store.secure_access else []
     for volume, _brick in _running_bricks(state, node):
-        if volume.options.get("server.ssl", "").lower() in _TRUE_VALUES:
+        if is_on(volume.options.get("server.ssl", "")):
             identities.append(tuple(volume.options.get(name, default) for name, default in defaults.items()))
     for certificate, key, authority in dict.fromkeys(identities):
         if fault := find_certificate_problem(

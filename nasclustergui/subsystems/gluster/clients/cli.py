@@ -24,8 +24,9 @@ def clients(session: Session, options: Namespace) -> Exit:
         raise InvalidInput(_("Volume {volume} is not started.").format(volume=volume.name), field="name")
     listing = run_query(session, read_clients, volume)
     shown = [client for client in listing.clients if options.daemons or client.kind is not ClientKind.DAEMON]
-    for node, error in {} if options.json else listing.node_errors.items():
-        print_note(_("Could not inspect the processes on {node}: {reason}").format(node=node, reason=error))
+    if not options.json:
+        for node, error in listing.node_errors.items():
+            print_note(_("Could not inspect the processes on {node}: {reason}").format(node=node, reason=error))
     if listing.unreported_bricks and not options.json:
         print_note(
             _("These bricks did not report their clients: {bricks}.").format(

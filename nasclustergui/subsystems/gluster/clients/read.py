@@ -48,6 +48,7 @@ for pid in $(ss -Htnp state established | sed -n 's/.*pid=\([0-9]*\).*/\1/p' | s
 done
 exit 0"""
 
+SOCKET_LINE = re.compile(r"\s(?P<address>\S+):(?P<port>\d+)\s+\S+:(?P<brick_port>\d+)\s+users:.*?pid=(?P<pid>\d+)")
 DAEMON_NAMES = {
     "glustershd": N_("Self-heal daemon"),
     "quotad": N_("Quota daemon"),
@@ -106,9 +107,11 @@ def parse_processes(answer: GlusterResponse) -> tuple[ClientProcess, ...]:
     sockets, mark, listed = answer.result.stdout.partition("@ps\n")
     if answer.result.status or not mark:
         raise UnexpectedOutput(answer.result.stderr.strip())
-    matches = (re.search(r"\s(\S+):(\d+)\s+(\S+):(\d+)\s+users:.*?pid=(\d+)", line) for line in sockets.splitlines())
+    matches = (SOCKET_LINE.search(line) for line in sockets.splitlines())
     endpoints = group_by_key(
-        (int(match[5]), (bare_address(match[1]), match[2], match[4])) for match in matches if match
+        (int(match["pid"]), (bare_address(match["address"]), match["port"], match["brick_port"]))
+        for match in matches
+        if match
     )
     pairs = (line.split(" ", 1) for line in listed.splitlines())
     argv_by_pid = {int(pair[0]): pair[1].split("\037") for pair in pairs if len(pair) == 2 and pair[0].isdigit()}
@@ -130,6 +133,7 @@ def _classify_process(
         )
     name = next((argv[i + 1] for i, word in enumerate(argv[:-1]) if word == "--process-name"), "")
     if name == "fuse" or (not name and _argv_option(argv, "--volfile-server")):
+        # The mounts that GlusterFS makes for itself have a negative client PID.
         is_internal = _argv_option(argv, "--client-pid").startswith("-")
         mount_point = argv[-1] if argv[-1].startswith("/") else ""
         return ClientProcess(
@@ -171,7 +175,7 @@ def read_clients_of_volumes(pool: Pool, volumes: Sequence[Volume], job: Job) -> 
     command = shell_command(PROCESS_SCRIPT, timeout=6.0)
     by_node, node_errors = query_each(pool.nodes, lambda node: pool.query_node(node, command, parse_processes, job))
     processes = [process for node_processes in by_node.values() for process in node_processes]
-    node_addresses = {endpoint[0] for process in processes for endpoint in process.endpoints}
+    node_addresses = {address for process in processes for address, _port, _brick_port in process.endpoints}
     addresses = {connection.address for connections, _reporting in statuses for connection in connections}
     external = sorted(addresses - node_addresses - {pool.nodes[node].host for node in pool.nodes})
     names = _resolve_names(pool, external, job)
@@ -243,7 +247,11 @@ def group_connections(
         else:
             kind = ClientKind.UNKNOWN if source in unqueried_addresses else ClientKind.OUTSIDE
             result.append(_client(connection_group, host=names.get(source, source), kind=kind, process=None))
-    return tuple(sorted(result, key=lambda c: (c.kind is ClientKind.DAEMON, c.host, c.mount_point, c.name)))
+    return tuple(
+        sorted(
+            result, key=lambda client: (client.kind is ClientKind.DAEMON, client.host, client.mount_point, client.name)
+        )
+    )
 
 
 def _client(

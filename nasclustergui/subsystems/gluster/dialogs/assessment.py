@@ -23,8 +23,8 @@ class FailureOutcome(IntEnum):
     """The result of a failure: data may be lost, the data is intact but inaccessible, or it stays accessible."""
 
     LOST = 0
-    DATA_ONLY = 1  # the data is intact, but clients cannot fully use it
-    ACCESS = 2
+    INACCESSIBLE = 1  # the data is intact, but clients cannot fully use it
+    ACCESSIBLE = 2
 
 
 @dataclass(frozen=True)
@@ -42,7 +42,7 @@ def set_outcome(shape: SetShape, online_slots: list[int]) -> FailureOutcome:
         return FailureOutcome.LOST
     # with the default quorum settings
     access = set_access(shape.as_volume(), [slot in online_slots for slot in range(shape.size)])
-    return FailureOutcome.ACCESS if access is Access.FULL else FailureOutcome.DATA_ONLY
+    return FailureOutcome.ACCESSIBLE if access is Access.FULL else FailureOutcome.INACCESSIBLE
 
 
 def worst_outcome(draft: LayoutDraft, losses: int, domain: str = "node") -> FailureOutcome | None:
@@ -51,8 +51,8 @@ def worst_outcome(draft: LayoutDraft, losses: int, domain: str = "node") -> Fail
     Sets share no files and depend only on their own nodes, so the worst set determines the result.
     """
     outcomes: list[FailureOutcome] = []
-    for number in draft.complete_sets():
-        domains = [getattr(disk, domain) for disk in draft.members(number)]
+    for set_index in draft.complete_sets():
+        domains = [getattr(disk, domain) for disk in draft.members(set_index)]
         names = sorted(set(domains))
         outcomes.extend(
             set_outcome(draft.shape, [slot for slot, name in enumerate(domains) if name not in failed])
@@ -66,13 +66,13 @@ def critical_pairs(draft: LayoutDraft) -> str:
 
     Return "" unless there are only one or two such pairs.
     """
-    slots = [(slot, disk) for number in draft.complete_sets() for slot, disk in enumerate(draft.members(number))]
+    slots = [(slot, disk) for set_index in draft.complete_sets() for slot, disk in enumerate(draft.members(set_index))]
     volume = draft.shape.as_volume(
         tuple(Brick(d.node, path="", arbiter=draft.shape.is_arbiter(slot)) for slot, d in slots)
     )
     critical = critical_combinations(volume)
     nodes = {disk.node for _slot, disk in slots}
-    worth_naming = 0 < len(critical) <= 2 < len(nodes) and all(len(names) == 2 for names in critical)
+    worth_naming = len(critical) in (1, 2) and len(nodes) > 2 and all(len(names) == 2 for names in critical)
     return format_node_sets(*critical) if worth_naming else ""
 
 
@@ -82,10 +82,10 @@ def has_racks(disks: list[Disk]) -> bool:
     return "" not in racks and len(racks) > 1
 
 
-def set_badge(draft: LayoutDraft, number: int) -> LayoutNote:
+def set_badge(draft: LayoutDraft, set_index: int) -> LayoutNote:
     """Return a set's badge: its fault tolerance, or how many disks it still needs."""
     shape = draft.shape
-    members = draft.members(number)
+    members = draft.members(set_index)
     missing = shape.size - len(members)
     if missing:
         text = ngettext("needs {n} disk", "needs {n} disks", missing)
@@ -99,7 +99,7 @@ def set_badge(draft: LayoutDraft, number: int) -> LayoutNote:
         outcome = set_outcome(shape, [slot for slot, name in enumerate(nodes) if name != node])
         if outcome is FailureOutcome.LOST:
             return LayoutNote("critical", _("data loss if {node} fails").format(node=node))
-        if outcome is FailureOutcome.DATA_ONLY:
+        if outcome is FailureOutcome.INACCESSIBLE:
             return LayoutNote("warn", _("no access without {node}").format(node=node))
     if shape.risks_split_brain:
         return LayoutNote("warn", _("2 replicas: risk of split-brain"))
@@ -121,11 +121,8 @@ def drop_hint(draft: LayoutDraft, disk: Disk, position: SlotPosition) -> LayoutN
     reason = draft.rejection_reason(disk, position)
     if reason:
         return LayoutNote("critical", _("Not here: {reason}").format(reason=reason))
-    others = [
-        d
-        for d in (draft.members(position.set_index) if position.set_index < len(draft.sets) else [])
-        if d.key != disk.key
-    ]
+    members = draft.members(position.set_index) if position.set_index < len(draft.sets) else []
+    others = [member for member in members if member.key != disk.key]
     nodes = {other.node for other in others}
     racks = {other.rack for other in others}
     if draft.shape.size > 1 and disk.node in nodes:
@@ -143,13 +140,13 @@ def drop_hint(draft: LayoutDraft, disk: Disk, position: SlotPosition) -> LayoutN
 
 def layout_warnings(draft: LayoutDraft) -> list[LayoutNote]:
     """Return all warnings about the draft, most severe first."""
-    notes = [note for number in range(len(draft.sets)) for note in _set_warnings(draft, number)]
+    notes = [note for set_index in range(len(draft.sets)) for note in _set_warnings(draft, set_index)]
     if draft.shape.risks_split_brain:
         text = _(
             "2 replicas can end up in split-brain if the nodes lose contact; an arbiter on a third node prevents this"
         )
         notes.append(LayoutNote("warn", text))
-    is_power_of_two = draft.shape.data_bricks & (draft.shape.data_bricks - 1) == 0
+    is_power_of_two = draft.shape.data_bricks.bit_count() == 1
     if draft.shape.type is VolumeType.DISPERSE and not is_power_of_two:
         notes.append(LayoutNote("info", _("Writes are fastest when the number of data bricks is 2, 4, 8 or 16")))
     for _position, disk in draft.assigned():
@@ -180,20 +177,22 @@ def needs_force(draft: LayoutDraft) -> bool:
     return draft.shape.size > 1 and any(len(set(names)) < len(names) for names in nodes)
 
 
-def _set_warnings(draft: LayoutDraft, number: int) -> Iterator[LayoutNote]:
+def _set_warnings(draft: LayoutDraft, set_index: int) -> Iterator[LayoutNote]:
     if draft.shape.size == 1:
         return
-    nodes = [disk.node for disk in draft.members(number)]
-    name = draft.first_set_number + number
+    nodes = [disk.node for disk in draft.members(set_index)]
+    name = draft.first_set_number + set_index
     for node in dict.fromkeys(nodes):
         if (n := nodes.count(node)) > 1:
             text = _("Set {set} has {n} bricks on {node}, so one failure takes them all offline")
             yield LayoutNote("warn", text.format(set=name, n=n, node=node))
-    data_disks = [(i, d) for i, d in enumerate(draft.sets[number]) if d is not None and not draft.shape.is_arbiter(i)]
+    data_disks = [
+        (i, d) for i, d in enumerate(draft.sets[set_index]) if d is not None and not draft.shape.is_arbiter(i)
+    ]
     smallest = min((disk.free for _slot, disk in data_disks), default=0)
     text = _("{disk} in {node} has {free} free, but only {used} can be used in set {set}")
     for slot, disk in data_disks:
-        if disk.free > smallest * MAX_SIZE_RATIO and not draft.is_fixed(SlotPosition(number, slot)):
+        if disk.free > smallest * MAX_SIZE_RATIO and not draft.is_fixed(SlotPosition(set_index, slot)):
             sizes = {"free": size(disk.free), "used": size(smallest)}
             yield LayoutNote("warn", text.format(disk=disk.label, node=disk.node, set=name, **sizes))
 

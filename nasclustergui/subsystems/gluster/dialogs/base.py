@@ -128,12 +128,7 @@ class FooterPlanDialog(ProposalDialog):
         self.update_footer()
 
     def refuse(self, error: NasError) -> None:
-        self.show_error(message_with_hint(error))
-
-
-def message_with_hint(error: NasError) -> str:
-    """Return the error message followed by its hint."""
-    return error.with_hint
+        self.show_error(error.with_hint)
 
 
 def validation_error(check: Callable[[str], object], text: str) -> str:
@@ -141,5 +136,5 @@ def validation_error(check: Callable[[str], object], text: str) -> str:
     try:
         check(text)
     except InvalidInput as error:
-        return message_with_hint(error)
+        return error.with_hint
     return ""

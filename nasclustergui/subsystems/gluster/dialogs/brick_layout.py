@@ -207,8 +207,10 @@ class BrickLayoutDialog(FooterPlanDialog):
         if "/" in self.directory() and self._has_blank_disks():
             return _("A blank disk has no parent directories; enter a directory name without “/”")
         text = _("{path} on {node} is already a brick; choose a different directory")
-        taken = (text.format(path=p, node=d.node) for d, p in self.bricks() if f"{d.node}:{p}" in self._existing_bricks)
-        return next(taken, "")
+        for disk, path in self.bricks():
+            if f"{disk.node}:{path}" in self._existing_bricks:
+                return text.format(path=path, node=disk.node)
+        return ""
 
     def update_footer(self) -> None:
         super().update_footer()

@@ -79,7 +79,8 @@ class DirectoryInspector(QObject):
         for brick_path in self.inspected_paths():
             issue = describe_path_problem(brick_path, self.volumes)
             if issue is not None and not (set_aside and brick_path.occupied):
-                notes.append(LayoutNote(THEME_STATES[issue[0]], issue[1]))
+                severity, description = issue
+                notes.append(LayoutNote(THEME_STATES[severity], description))
         return notes
 
     def blocking_reason(self, force: bool, set_aside: bool) -> str:
@@ -91,7 +92,8 @@ class DirectoryInspector(QObject):
             if issue is None:
                 continue
             if is_unusable(brick_path):
-                return issue[1]
+                _severity, description = issue
+                return description
             if brick_path.needs_force and not force and not (set_aside and brick_path.occupied):
                 text = _("{path} on {node} is itself a mount point; choose a subdirectory")
                 if brick_path.occupied:
@@ -103,9 +105,9 @@ class DirectoryInspector(QObject):
         if self.inspect is None:
             return []
         return [
-            node_path
-            for node_path in self._wanted
-            if node_path not in self._results and node_path[0] not in self._node_errors
+            (node, path)
+            for node, path in self._wanted
+            if (node, path) not in self._results and node not in self._node_errors
         ]
 
     def _schedule(self) -> None:
@@ -121,11 +123,11 @@ class DirectoryInspector(QObject):
         on_result = partial(self._on_result, wanted)
         self.inspect(paths_by_node, on_result, lambda error: on_result(dict.fromkeys(paths_by_node, error)))
 
-    def _on_result(self, requested: Sequence[NodePath], sites_by_node: BrickPathsByNode) -> None:
+    def _on_result(self, requested: Sequence[NodePath], paths_by_node: BrickPathsByNode) -> None:
         self._in_flight -= set(requested)
-        for node, sites in sites_by_node.items():
-            if isinstance(sites, NasError):
-                self._node_errors[node] = sites
+        for node, brick_paths in paths_by_node.items():
+            if isinstance(brick_paths, NasError):
+                self._node_errors[node] = brick_paths
             else:
-                self._results.update({(brick_path.node, brick_path.path): brick_path for brick_path in sites})
+                self._results.update({(brick_path.node, brick_path.path): brick_path for brick_path in brick_paths})
         self.changed.emit()

@@ -48,7 +48,7 @@ class SetShape:
         `nodes` gives the node of each brick. By default they are all different.
         """
         names = nodes or [str(slot) for slot in range(self.size)]
-        return tolerated_failures(self.as_volume(tuple(Brick(node, path="") for node in names)), 0)
+        return tolerated_failures(self.as_volume(tuple(Brick(node, path="") for node in names)), set_index=0)
 
     def as_volume(self, bricks: tuple[Brick, ...] = ()) -> Volume:
         """Return an unnamed volume with this set structure and these bricks."""
@@ -122,8 +122,8 @@ class LayoutDraft:
         """Return the newly assigned disks, in brick order."""
         return [disk for position, disk in self.assigned() if not self.is_fixed(position)]
 
-    def members(self, number: int) -> list[Disk]:
-        return [disk for disk in self.sets[number] if disk is not None]
+    def members(self, set_index: int) -> list[Disk]:
+        return [disk for disk in self.sets[set_index] if disk is not None]
 
     def complete_sets(self) -> list[int]:
         """Return the indices of the sets that have no empty slot."""
@@ -164,7 +164,9 @@ class LayoutDraft:
 
     def _drop_empty_sets(self, keep: int = -1) -> None:
         if self.can_add_sets:
-            self.sets = [g for n, g in enumerate(self.sets) if n == keep or any(g)] or [self._empty_set()]
+            self.sets = [brick_set for n, brick_set in enumerate(self.sets) if n == keep or any(brick_set)] or [
+                self._empty_set()
+            ]
 
     def update_disks(self, disks: Iterable[Disk]) -> None:
         """Update the assigned disks with current data.
@@ -199,9 +201,9 @@ class LayoutDraft:
         """
         if disk.unusable_reason or self.position_of(disk) is not None:
             return None
-        for number, brick_set in enumerate(self.sets):
-            if disk.node not in {member.node for member in self.members(number)} and None in brick_set:
-                return SlotPosition(number, brick_set.index(None))
+        for set_index, brick_set in enumerate(self.sets):
+            if disk.node not in {member.node for member in self.members(set_index)} and None in brick_set:
+                return SlotPosition(set_index, brick_set.index(None))
         grows = self.can_add_sets and self.complete_sets() and not self.partial_sets()
         return SlotPosition(len(self.sets), 0) if grows else None
 
@@ -221,7 +223,7 @@ class LayoutDraft:
         return 0
 
     def _arrange(self, free: list[Disk], max_ratio: float) -> int:
-        placed = sum(self._fill_set(number, free, max_ratio) for number in range(len(self.sets)))
+        placed = sum(self._fill_set(set_index, free, max_ratio) for set_index in range(len(self.sets)))
         while self.can_add_sets and self.complete_sets() and not self.partial_sets():
             self.sets.append(self._empty_set())
             added = self._fill_set(len(self.sets) - 1, free, max_ratio)
@@ -231,35 +233,35 @@ class LayoutDraft:
             placed += added
         return placed
 
-    def _fill_set(self, number: int, free: list[Disk], max_ratio: float) -> int:
+    def _fill_set(self, set_index: int, free: list[Disk], max_ratio: float) -> int:
         """Fill all empty slots of a set from `free`, removing the disks used, or fill none.
 
         `max_ratio` limits how many times larger than the smallest disk another one may be.
         """
-        group = list(self.sets[number])
+        slots = list(self.sets[set_index])
         chosen = []
-        for slot, occupant in enumerate(group):
+        for slot, occupant in enumerate(slots):
             if occupant is None:
                 remaining = [disk for disk in free if disk not in chosen]
-                best = self._best_disk(group, remaining, math.inf if self.shape.is_arbiter(slot) else max_ratio)
+                best = self._best_disk(slots, remaining, math.inf if self.shape.is_arbiter(slot) else max_ratio)
                 if best is None:
                     break
-                group[slot] = best
+                slots[slot] = best
                 chosen.append(best)
-        if None in group:
+        if None in slots:
             return 0
-        self.sets[number] = group
+        self.sets[set_index] = slots
         free[:] = [disk for disk in free if disk not in chosen]
         return len(chosen)
 
-    def _best_disk(self, group: list[Disk | None], free: list[Disk], max_ratio: float) -> Disk | None:
+    def _best_disk(self, slots: list[Disk | None], free: list[Disk], max_ratio: float) -> Disk | None:
         """Return the best disk for the set's next empty slot.
 
         It must be on a new node. Prefer a new rack, then the closest size (the smallest for an arbiter), then the node
         with the most free disks, so that as many sets as possible can be formed.
         """
-        arbiter = self.shape.is_arbiter(group.index(None))
-        members = [disk for disk in group if disk is not None]
+        arbiter = self.shape.is_arbiter(slots.index(None))
+        members = [disk for disk in slots if disk is not None]
         nodes = {member.node for member in members}
         racks = {member.rack for member in members if member.rack}
         free_per_node = Counter(disk.node for disk in free)
@@ -276,18 +278,18 @@ class LayoutDraft:
     def usable_bytes(self, numbers: list[int] | None = None) -> int:
         """Return the usable bytes of these sets; by default of all complete ones. A set's smallest disk limits it."""
         return sum(
-            self.usable_bytes_of_set(number) for number in (self.complete_sets() if numbers is None else numbers)
+            self.usable_bytes_of_set(set_index) for set_index in (self.complete_sets() if numbers is None else numbers)
         )
 
-    def usable_bytes_of_set(self, number: int) -> int:
+    def usable_bytes_of_set(self, set_index: int) -> int:
         """Return the bytes that the set will provide once it is complete."""
-        free = (None if disk is None else disk.free for disk in self.sets[number])
+        free = (None if disk is None else disk.free for disk in self.sets[set_index])
         bricks = (Brick("", path="", arbiter=self.shape.is_arbiter(n), free=space) for n, space in enumerate(free))
         return self.shape.as_volume(tuple(bricks)).available or 0
 
     def raw_bytes(self) -> int:
         """Return the raw disk space that the complete sets occupy."""
-        return sum(disk.free for number in self.complete_sets() for disk in self.members(number))
+        return sum(disk.free for set_index in self.complete_sets() for disk in self.members(set_index))
 
 
 class ReplicaDraft(LayoutDraft):

@@ -56,8 +56,8 @@ class LayoutSummary(QWidget):
 
     def refresh(self) -> None:
         self._show_usable()
-        self._show_tolerance(self.one_failure, 1)
-        self._show_tolerance(self.two_failures, 2)
+        self._show_tolerance(self.one_failure, losses=1)
+        self._show_tolerance(self.two_failures, losses=2)
 
     def _show_usable(self) -> None:
         draft = self._draft
@@ -81,12 +81,13 @@ class LayoutSummary(QWidget):
         match worst_outcome(draft, losses):
             case None:
                 tile.set_content(DASH, unit="", foot=_("no set is complete"))
-            case FailureOutcome.ACCESS:
-                racks = has_racks([disk for _place, disk in draft.assigned()]) and worst_outcome(draft, losses, "rack")
+            case FailureOutcome.ACCESSIBLE:
+                disks = [disk for _position, disk in draft.assigned()]
+                rack_outcome = worst_outcome(draft, losses, domain="rack") if has_racks(disks) else None
                 more = ngettext("and any {n} rack", "and any {n} racks", losses).format(n=losses)
-                unit = more if racks is FailureOutcome.ACCESS else ""
+                unit = more if rack_outcome is FailureOutcome.ACCESSIBLE else ""
                 tile.set_content(_("Yes"), unit, _("reads and writes continue"), "ok")
-            case FailureOutcome.DATA_ONLY:
+            case FailureOutcome.INACCESSIBLE:
                 foot = _("no access until it is back") if losses == 1 else _("no access until one is back")
                 foot = _("no access without {node}").format(node=critical_nodes) if critical_nodes else foot
                 tile.set_content(_("Data only"), unit="", foot=foot, state="warn")
@@ -123,7 +124,8 @@ class NoteList(QWidget):
             if n < len(shown):
                 icon.set_state(shown[n].state)
                 text.set_text(shown[n].text)
-        self._lines[-1][2].setToolTip("\n".join(note.text for note in hidden))
+        _line, _icon, last_label = self._lines[-1]
+        last_label.setToolTip("\n".join(note.text for note in hidden))
 
     def texts(self) -> list[str]:
         """Return the text of all notes, including those that do not fit."""

@@ -56,7 +56,7 @@ class SetEditor(QWidget):
         self._drop_target: SlotPosition | None = None
         self._hover: SlotPosition | None = None
         self._pressed: tuple[QPointF, SlotPosition] | None = None
-        self.slot_geometry = lay_out(draft, 600)
+        self.slot_geometry = lay_out(draft, width=600)
         self.setAcceptDrops(True)
         self.setMouseTracking(True)
         self.setFocusPolicy(Qt.FocusPolicy.StrongFocus)
@@ -85,7 +85,7 @@ class SetEditor(QWidget):
         return self.slot_geometry.rect_of(position) or QRectF()
 
     def _positions(self) -> list[SlotPosition]:
-        start = [SlotPosition(len(self.draft.sets), 0)] if self.slot_geometry.start is not None else []
+        start = [SlotPosition(len(self.draft.sets), 0)] if self.slot_geometry.new_set_area is not None else []
         return [slot.position for slot in self.slot_geometry.slots] + start
 
     def _removable_disk_at(self, position: SlotPosition) -> Disk | None:
@@ -276,13 +276,13 @@ class SetEditor(QWidget):
         painter.setRenderHint(QPainter.RenderHint.Antialiasing)
         for box in self.slot_geometry.boxes:
             self._paint_box(painter, box)
-        start = self.slot_geometry.start
-        if start is not None:
-            self._paint_new_set_area(painter, start)
+        new_set_area = self.slot_geometry.new_set_area
+        if new_set_area is not None:
+            self._paint_new_set_area(painter, new_set_area)
         if self.hasFocus() and self._dragged is None:
             rect = self.slot_geometry.rect_of(self.current_slot)
             if rect is not None:
-                slot_paint.draw_focus_frame(painter, rect.adjusted(3, 3, -3, -3) if rect == start else rect)
+                slot_paint.draw_focus_frame(painter, rect.adjusted(3, 3, -3, -3) if rect == new_set_area else rect)
 
     def _paint_box(self, painter: QPainter, box: SetBox) -> None:
         title = _("Set {n}").format(n=self.draft.first_set_number + box.number)

@@ -43,10 +43,10 @@ class SetBox:
 
 @dataclass(frozen=True)
 class EditorGeometry:
-    """All rectangles of the editor. `start` is the drop area for a new set, or None if there is none."""
+    """All rectangles of the editor. `new_set_area` is the drop area for a new set, or None if there is none."""
 
     boxes: tuple[SetBox, ...]
-    start: QRectF | None
+    new_set_area: QRectF | None
     height: int
 
     @property
@@ -61,7 +61,7 @@ class EditorGeometry:
         for box in self.boxes:
             if box.rect.contains(point):
                 return next((slot.position for slot in box.slots if draft.disk_at(slot.position) is None), None)
-        if self.start is not None and self.start.contains(point):
+        if self.new_set_area is not None and self.new_set_area.contains(point):
             return SlotPosition(len(draft.sets), 0)
         return None
 
@@ -69,7 +69,7 @@ class EditorGeometry:
         for slot in self.slots:
             if slot.position == position:
                 return slot.rect
-        return self.start
+        return self.new_set_area
 
 
 def lay_out(draft: LayoutDraft, width: int) -> EditorGeometry:
@@ -78,7 +78,7 @@ def lay_out(draft: LayoutDraft, width: int) -> EditorGeometry:
         positions = [SlotPosition(n, 0) for n in range(len(draft.sets)) if draft.members(n)]
         positions.append(SlotPosition(len(positions), 0))
         box = _lay_out_box(0, positions, 0.0, width, columns=max(1, min(3, _max_columns(width))))
-        return EditorGeometry((box,), start=None, height=round(box.rect.bottom()))
+        return EditorGeometry((box,), new_set_area=None, height=round(box.rect.bottom()))
     boxes: list[SetBox] = []
     y = 0.0
     for number in range(len(draft.sets)):
@@ -86,9 +86,9 @@ def lay_out(draft: LayoutDraft, width: int) -> EditorGeometry:
         box = _lay_out_box(number, positions, y, width, columns=_column_count(draft.shape.size, width))
         boxes.append(box)
         y = box.rect.bottom() + BOX_SPACING
-    start = QRectF(0, y, width, theme.px(NEW_SET_HEIGHT)) if draft.can_add_sets and any(draft.sets[-1]) else None
+    new_set_area = QRectF(0, y, width, theme.px(NEW_SET_HEIGHT)) if draft.can_add_sets and any(draft.sets[-1]) else None
     return EditorGeometry(
-        tuple(boxes), start, round(y + theme.px(NEW_SET_HEIGHT) if start is not None else y - BOX_SPACING)
+        tuple(boxes), new_set_area, round(y + theme.px(NEW_SET_HEIGHT) if new_set_area is not None else y - BOX_SPACING)
     )
 
 

@@ -29,7 +29,7 @@ def run(session: Session, options: Namespace) -> Exit:
     if first == "status" and not rest:
         return _print_sessions(sessions, options)
     target = parse_target(first)
-    name = session.profile.name
+    cluster = session.profile.name
     match rest:
         case ["status", *_more]:
             return _print_sessions([geo_session for geo_session in sessions if geo_session.target == target], options)
@@ -41,7 +41,7 @@ def run(session: Session, options: Namespace) -> Exit:
                 prerequisites=prerequisites,
                 sessions=sessions,
                 state=state,
-                cluster=name,
+                cluster=cluster,
                 start=not options.no_start,
             )
         case ["create", *_more]:
@@ -65,19 +65,19 @@ def _find_session(sessions: Sequence[GeoSession], target: SecondaryVolume) -> Ge
 
 
 def _build_plan(session: Session, geo_session: GeoSession, state: GlusterState, words: Sequence[str]) -> Plan:
-    name = session.profile.name
+    cluster = session.profile.name
     match words:
         case ["start" | "stop" as word, *force] if force in ([], ["force"]):
             planner = plans.plan_start if word == "start" else plans.plan_stop
-            return planner(geo_session, state, name, force=bool(force))
+            return planner(geo_session, state, cluster, force=bool(force))
         case ["pause" | "resume" as word]:
-            return (plans.plan_pause if word == "pause" else plans.plan_resume)(geo_session, state, name)
+            return (plans.plan_pause if word == "pause" else plans.plan_resume)(geo_session, state, cluster)
         case ["delete", *reset] if reset in ([], ["reset-sync-time"]):
-            return plans.plan_delete(geo_session, state, name, reset_sync_time=bool(reset))
+            return plans.plan_delete(geo_session, state, cluster, reset_sync_time=bool(reset))
         case ["config", option, value]:
             current_value = run_query(session, read_config, geo_session).get(option.replace("-", "_"), "")
             return plans.plan_config(
-                geo_session, option, value=value, current_value=current_value, state=state, cluster=name
+                geo_session, option, value=value, current_value=current_value, state=state, cluster=cluster
             )
     raise InvalidInput(
         _("“{arguments}” is not a geo-replication subcommand.").format(arguments=" ".join(words)),
@@ -110,7 +110,9 @@ def session_json(geo_session: GeoSession) -> dict[str, Any]:
 
 
 def _print_config(config: Mapping[str, str], names: Sequence[str], options: Namespace) -> Exit:
-    selected = {n: v for n, v in config.items() if not names or n == names[0].replace("-", "_")}
+    selected = {
+        option: setting for option, setting in config.items() if not names or option == names[0].replace("-", "_")
+    }
     if options.json:
         print_json(selected)
         return Exit.OK

@@ -401,7 +401,7 @@ def _single_step_plan(
     `undo_description` is a sentence that explains how to undo it.
     """
     volume = _require_volume(session, state)
-    (icon, risk, follow) = SUBCOMMANDS[subcommand[0]]
+    icon, risk, follow = SUBCOMMANDS[subcommand[0]]
     step = _session_step(
         volume,
         session.target,

@@ -182,7 +182,7 @@ def read_sessions(pool: Pool, volume: str, job: Job) -> tuple[GeoSession, ...]:
     raise LockBusy(
         "gluster",
         str(status_command(volume)),
-        2,
+        status=2,
         stderr="",
         message=_("the sessions of the volume could not be listed"),
     )

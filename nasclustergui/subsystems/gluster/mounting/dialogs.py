@@ -12,7 +12,7 @@ from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
 from nasclustergui.core.profile import Profile
 from nasclustergui.subsystems.gluster.model import GlusterState
-from nasclustergui.subsystems.gluster.mounting.model import PACKAGES, build_client_mount
+from nasclustergui.subsystems.gluster.mounting.model import DEBIAN_PACKAGE, RPM_PACKAGE, build_client_mount
 from nasclustergui.ui.dialogs.frame import DialogFrame
 from nasclustergui.ui.pages.section import build_tabs
 from nasclustergui.ui.theme import manager as theme
@@ -85,8 +85,8 @@ class MountDialog(DialogFrame):
         self._state = state
         self.mount_point_edit = QLineEdit(f"/mnt/{volume}")
         self._field = Field(_("Mount point on the client"), self.mount_point_edit)
-        self.fstab_line = CopyText(_("Add this line to /etc/fstab:"), _("fstab line"), 3)
-        self.unit = CopyText("", _("systemd unit file"), 11)
+        self.fstab_line = CopyText(_("Add this line to /etc/fstab:"), _("fstab line"), lines=3)
+        self.unit = CopyText("", _("systemd unit file"), lines=11)
         self.fstab_command = CopyLine("")
         self.unit_command = CopyLine("")
         methods = {_("fstab"): (self.fstab_line, self.fstab_command), _("systemd unit"): (self.unit, self.unit_command)}
@@ -105,7 +105,7 @@ class MountDialog(DialogFrame):
     def _body(self) -> QLayout:
         needs = _("A client needs the package {debian} (Debian, Ubuntu) or {others} (Fedora, RHEL, SUSE).")
         reach = _("It must be able to reach every node of the pool by the names below.")
-        text = f"{needs.format(debian=PACKAGES[0], others=PACKAGES[1])} {reach}"
+        text = f"{needs.format(debian=DEBIAN_PACKAGE, others=RPM_PACKAGE)} {reach}"
         tabs = col(row(self.tabs, None), Separator(), gap=0)
         items = (label(text, "body", "text2", wrap=True), self._field, tabs, (self._pages, 1))
         return col(*items, gap=12, margins=(24, 16, 24, 12))

@@ -12,7 +12,8 @@ from nasclustergui.core.text import printable
 from nasclustergui.subsystems.gluster.model import GlusterState, PeerState
 from nasclustergui.subsystems.gluster.placement import preferred_host_name
 
-PACKAGES = ("glusterfs-client", "glusterfs-fuse")  # Debian and Ubuntu; Fedora, RHEL and SUSE
+DEBIAN_PACKAGE = "glusterfs-client"  # also on Ubuntu
+RPM_PACKAGE = "glusterfs-fuse"  # Fedora, RHEL and SUSE
 _NEEDS_ESCAPE = re.compile(rb"[^A-Za-z0-9:_.]")  # characters that must be escaped in a unit name
 
 

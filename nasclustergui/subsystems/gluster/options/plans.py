@@ -275,7 +275,7 @@ def _plan_title(scope: str, pending: OptionValues) -> str:
 def _consequences(changes: list[OptionChange], pending: OptionValues, options: OptionSet) -> Iterator[Consequence]:
     """Yield the consequences: the most severe first, and last what applies to all changes."""
     warnings = [warning for change in changes for warning in option_warnings(change)]
-    yield from (warning.consequence for warning in sorted(warnings, key=lambda d: -d.consequence.severity))
+    yield from (warning.consequence for warning in sorted(warnings, key=lambda warning: -warning.consequence.severity))
     for change in changes:
         value = pending[change.name]
         problem = (

@@ -46,7 +46,9 @@ class ReportedValue(NamedTuple):
 
 def set_option(scope: str, option: str, value: str | None) -> Command:
     """Build the command that sets an option, or resets it if `value` is None. `scope` is a volume name or POOL."""
-    return change_command("volume", *(("reset", scope, option) if value is None else ("set", scope, option, value)))
+    if value is None:
+        return change_command("volume", "reset", scope, option)
+    return change_command("volume", "set", scope, option, value)
 
 
 def parse_values(response: GlusterResponse) -> Mapping[str, ReportedValue]:
@@ -90,13 +92,15 @@ def read_options(pool: Pool, scope: str, explicit: Mapping[str, str], job: Job) 
     CommandFailed if the volume no longer exists.
     """
     pool_values = pool.query(gluster("volume", "get", POOL, "all"), parse_values, job)
-    helps = _cached_help(pool, pool_values, job)
+    help_by_name = _cached_help(pool, pool_values, job)
     if scope == POOL:
-        by_name = {name: _pool_option(name, value, helps) for name, value in pool_values.items()}
+        by_name = {name: _pool_option(name, value, help_by_name) for name, value in pool_values.items()}
     else:
         values = pool.query(gluster("volume", "get", scope, "all"), parse_values, job)
-        names = dict.fromkeys((*values, *helps, *explicit))
-        by_name = {name: build_option(name, values, helps, explicit) for name in names if name not in pool_values}
+        names = dict.fromkeys((*values, *help_by_name, *explicit))
+        by_name = {
+            name: build_option(name, values, help_by_name, explicit) for name in names if name not in pool_values
+        }
     return OptionSet(scope, by_name, wall_time())
 
 
@@ -115,21 +119,25 @@ def _cached_help(pool: Pool, pool_values: Mapping[str, ReportedValue], job: Job)
 
 
 def build_option(
-    name: str, values: Mapping[str, ReportedValue], helps: Mapping[str, OptionHelp], explicit: Mapping[str, str]
+    name: str, values: Mapping[str, ReportedValue], help_by_name: Mapping[str, OptionHelp], explicit: Mapping[str, str]
 ) -> VolumeOption:
     """Combine the output of `volume get`, `volume set help` and `volume info` into one option."""
-    help_ = helps.get(name)
+    help_entry = help_by_name.get(name)
     default = None
-    if help_ is not None:
-        default = "" if help_.default == "(null)" else help_.default
+    if help_entry is not None:
+        default = "" if help_entry.default == "(null)" else help_entry.default
     reported = values.get(name)
     if name in explicit:
         return VolumeOption(
-            name=name, value=explicit[name], default=default, is_set=True, description=_description(help_)
+            name=name, value=explicit[name], default=default, is_set=True, description=_description(help_entry)
         )
     value = reported.value if reported else (default or "")
     return VolumeOption(
-        name=name, value=value, default=value if reported else default, is_set=False, description=_description(help_)
+        name=name,
+        value=value,
+        default=value if reported else default,
+        is_set=False,
+        description=_description(help_entry),
     )
 
 
@@ -154,16 +162,18 @@ def read_explicit_value(pool: Pool, scope: str, name: str, job: Job) -> str | No
     return pool.volume(scope, job).options.get(name)
 
 
-def _pool_option(name: str, value: ReportedValue, helps: Mapping[str, OptionHelp]) -> VolumeOption:
-    help_ = helps.get(name)
-    documented_default = help_.default if help_ and help_.default != "(null)" else None
+def _pool_option(name: str, value: ReportedValue, help_by_name: Mapping[str, OptionHelp]) -> VolumeOption:
+    help_entry = help_by_name.get(name)
+    documented_default = help_entry.default if help_entry and help_entry.default != "(null)" else None
     default = value.value if value.is_default else documented_default
     is_set = not value.is_default and name not in (OP_VERSION, MAX_OP_VERSION)
-    return VolumeOption(name=name, value=value.value, default=default, is_set=is_set, description=_description(help_))
+    return VolumeOption(
+        name=name, value=value.value, default=default, is_set=is_set, description=_description(help_entry)
+    )
 
 
-def _description(help_: OptionHelp | None) -> str:
-    return " ".join(help_.description.split()) if help_ else ""
+def _description(help_entry: OptionHelp | None) -> str:
+    return " ".join(help_entry.description.split()) if help_entry else ""
 
 
 GROUPS_DIRECTORY = "/var/lib/glusterd/groups"

@@ -187,8 +187,9 @@ def _check_reserve(change: OptionChange) -> OptionWarning | None:
         detail = _("On a completely full disk, self-heal, deletions and gluster's own metadata updates can fail.")
         return _warning(Severity.WARN, _("Bricks can fill up completely"), detail, Risk.CAUTION)
     sizes = [brick.size for brick in change.volume.bricks if brick.size] if change.volume else []
-    excessive = number > 50 if number <= 100 or text.endswith("%") else bool(sizes) and number > min(sizes) / 2
-    if not excessive:
+    is_percentage = number <= 100 or text.endswith("%")
+    whole_brick = 100 if is_percentage else min(sizes, default=None)
+    if whole_brick is None or number <= whole_brick / 2:
         return None
     detail = _(
         "Gluster does not validate this value. On a brick with less free space, every write fails with “no space left”."

@@ -86,15 +86,16 @@ def infer_value_type(option: VolumeOption) -> ValueType:
         return ValueType(ValueKind.CHOICE, CHOICES[name])
     low, high = _range(option)
     if name in _PERCENT_OPTIONS or default.endswith("%"):
-        return ValueType(ValueKind.PERCENT, (), low, high)
-    if (word := default.lower()) in (*TRUE_VALUES[:-1], *FALSE_VALUES[:-1]):
+        return ValueType(ValueKind.PERCENT, low=low, high=high)
+    word = default.lower()
+    if word in (*TRUE_VALUES, *FALSE_VALUES) and not word.isdigit():
         index = TRUE_VALUES.index(word) if word in TRUE_VALUES else FALSE_VALUES.index(word)
         # the pair of words that this option uses
         return ValueType(ValueKind.SWITCH, (TRUE_VALUES[index], FALSE_VALUES[index]))
     if _SIZE_PATTERN.fullmatch(default):
         return ValueType(ValueKind.SIZE)
     if re.fullmatch(r"-?\d+", default):
-        return ValueType(ValueKind.NUMBER, (), low, high)
+        return ValueType(ValueKind.NUMBER, low=low, high=high)
     return ValueType(ValueKind.TEXT)
 
 

@@ -145,7 +145,7 @@ def removal_badge(volume: Volume, brick: Brick) -> StatusBadge | None:
     """Return the badge of a brick that is being removed, which only the volume's tasks reveal, or else None."""
     for task in volume.tasks:
         if task.kind is TaskKind.REMOVE_BRICK and brick.name in task.bricks:
-            done = task.state is TaskState.COMPLETED and not any(node.failures or node.skipped for node in task.nodes)
+            done = task.state is TaskState.COMPLETED and not task.files_not_migrated
             return StatusBadge("drain", _("Emptied") if done else _("Removing"))
     return None
 
@@ -171,7 +171,7 @@ def _failure_badge(volume: Volume, peers: Sequence[Peer]) -> StatusBadge | None:
     if degraded:
         worst = min(degraded, key=lambda health: (health.accessible, health.tolerated_failures))
         return StatusBadge(worst.severity, _access_label(volume), _failure_detail(volume, worst))
-    split = sum(max((brick.split_brain or 0 for brick in brick_set), default=0) for brick_set in volume.sets)
+    split = volume.split_brain_count
     if split:
         return StatusBadge(
             "critical", _("Split-brain"), ngettext("{n} file", "{n} files", split).format(n=count(split))

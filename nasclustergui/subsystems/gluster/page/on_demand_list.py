@@ -62,7 +62,7 @@ class OnDemandList(QWidget, Generic[T]):
 
     loaded = Signal(object)
 
-    def __init__(self, context: StorageContext, spec: ListSpec[T], **tree: bool) -> None:
+    def __init__(self, context: StorageContext, spec: ListSpec[T], **table_options: bool) -> None:
         super().__init__()
         self.loaded_data: T | None = None
         self._context = context
@@ -72,10 +72,11 @@ class OnDemandList(QWidget, Generic[T]):
         self._busy = False
         self._summary = ""
         self._loaded_at = 0.0
-        self.tree = build_table(spec.name, spec.columns, flat=True, **tree)
+        self.tree = build_table(spec.name, spec.columns, flat=True, **table_options)
         self._summary_label = ElidedLabel("", "caption", "text3")
         self.refresh_button = tool_button(spec.refresh_text, "refresh-cw", self.start)
-        self.load_button = button(spec.load_button[1], icon=spec.load_button[0], on_click=self.start)
+        load_icon, load_text = spec.load_button
+        self.load_button = button(load_text, icon=load_icon, on_click=self.start)
         head = row(self._summary_label, None, self.refresh_button, gap=8, margins=(12, 6, 12, 6))
         self.stack = ContentStack(box(col(head, (self.tree, 1), gap=0)), spec.loading_text, self.cancel)
         self.stack.retry.connect(self.start)

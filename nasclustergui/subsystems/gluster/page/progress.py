@@ -52,7 +52,7 @@ class VolumeProgress:
 
 def pending_removal_bar(removal: Task) -> ProgressValue:
     """Return the bar for a brick removal that is neither migrating files nor committed."""
-    remaining = sum(node.failures + node.skipped for node in removal.nodes)
+    remaining = removal.files_not_migrated
     if removal.state is TaskState.NOT_STARTED:
         return ProgressValue(
             0.0, _("paused: node offline"), _("GlusterFS resumes the removal once the nodes are back online.")
@@ -107,8 +107,11 @@ def _estimate_bar(estimate: ProgressEstimate, details: str = "") -> ProgressValu
     percentage = percent(int(estimate.progress * 100))
     if estimate.seconds_left is None:
         return ProgressValue(estimate.progress, _("{percent}, no estimate yet").format(percent=percentage), details)
-    text = _("{percent}, {time} left").format(percent=percentage, time=duration(estimate.seconds_left[1]))
+    _low, likely, _high = estimate.seconds_left
+    text = _("{percent}, {time} left").format(percent=percentage, time=duration(likely))
     lines = [estimate_text(*estimate.seconds_left)]
     if estimate.rate:
         lines.append(_("{n} files per minute").format(n=count(estimate.rate * 60)))
-    return ProgressValue(estimate.progress, text, "\n".join([*lines, *([details] if details else [])]))
+    if details:
+        lines.append(details)
+    return ProgressValue(estimate.progress, text, "\n".join(lines))

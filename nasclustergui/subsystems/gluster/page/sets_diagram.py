@@ -66,8 +66,8 @@ class SetsDiagram(QWidget):
         if self._volume is None:
             return ""
         parts = []
-        for number, group in enumerate(self._volume.sets):
-            bricks = ", ".join(f"{brick.node_or_host} {self._brick_badge(brick, number).label}" for brick in group)
+        for number, brick_set in enumerate(self._volume.sets):
+            bricks = ", ".join(f"{brick.node_or_host} {self._brick_badge(brick, number).label}" for brick in brick_set)
             parts.append(_("Set {n}: {bricks}.").format(n=number + 1, bricks=bricks))
         return " ".join(parts)
 
@@ -90,11 +90,11 @@ class SetsDiagram(QWidget):
         columns = max(1, min(len(volume.sets), (width + BOX_SPACING) // (preferred_width + BOX_SPACING)))
         box_width = (width - (columns - 1) * BOX_SPACING) / columns
         bottom = y = 0
-        for number, group in enumerate(volume.sets):
+        for number, brick_set in enumerate(volume.sets):
             column = number % columns
             if number and column == 0:
                 y = bottom + BOX_SPACING
-            bottom = self._place_box(number, group, QRectF(column * (box_width + BOX_SPACING), y, box_width, 0))
+            bottom = self._place_box(number, brick_set, QRectF(column * (box_width + BOX_SPACING), y, box_width, 0))
         return bottom
 
     def _place_box(self, number: int, bricks: tuple[Brick, ...], area: QRectF) -> int:
@@ -168,10 +168,10 @@ class SetsDiagram(QWidget):
         return StatusBadge("ok", _("Source")) if badge.state == "ok" and is_heal_source else badge
 
     def _paint_slot(self, painter: QPainter, rect: QRectF, brick: Brick, badge: StatusBadge) -> None:
-        bad = badge.state == "critical"
+        is_critical = badge.state == "critical"
         fill, line = (
             (theme.state_tint("critical"), theme.state_color("critical"))
-            if bad
+            if is_critical
             else (theme.role_color("surface"), theme.role_color("line"))
         )
         theme.draw_round_rect(painter, rect, radius=6, fill=fill, line=line)

@@ -32,8 +32,8 @@ def volume_action_groups(
     def entries(*actions: VolumeAction) -> list[MenuEntry]:
         return [
             MenuEntry(
-                icon=labels[action][1],
-                text=labels[action][0],
+                icon=labels[action].icon,
+                text=labels[action].text,
                 callback=partial(run, action),
                 disabled_reason=disabled_reasons[action],
                 destructive=action in _DESTRUCTIVE_ACTIONS,

@@ -306,6 +306,11 @@ def pool_summary(state: GlusterState) -> str:
     return " · ".join(parts)
 
 
+class _CachedRow(NamedTuple):
+    inputs: object
+    row: Row
+
+
 class VolumeRowCache:
     """Builds the rows of the volume tree, rebuilding only those whose inputs have changed.
 
@@ -314,7 +319,7 @@ class VolumeRowCache:
     """
 
     def __init__(self) -> None:
-        self._cache: dict[str, tuple[object, Row]] = {}  # by volume name: the row's inputs, and the row
+        self._cache: dict[str, _CachedRow] = {}  # by volume name
         self.last_known_space: dict[str, LastKnownSpace] = {}
 
     def remember_sizes(self, before: GlusterState, after: GlusterState) -> None:
@@ -331,9 +336,11 @@ class VolumeRowCache:
         for volume in state.volumes:
             inputs = _row_inputs(volume, context)
             cached = self._cache.get(volume.name)
-            cache[volume.name] = cached if cached and cached[0] == inputs else (inputs, volume_row(volume, context))
+            if cached is None or cached.inputs != inputs:
+                cached = _CachedRow(inputs, volume_row(volume, context))
+            cache[volume.name] = cached
         self._cache = cache
-        return [cache[name][1] for name in sorted(cache, key=str.casefold)]
+        return [cache[name].row for name in sorted(cache, key=str.casefold)]
 
     def badge_states(self) -> dict[str, str]:
         """Return the badge state of each volume in the rows built last."""

@@ -30,7 +30,7 @@ def status(session: Session, options: Namespace) -> Exit:
         (_("Peer"), _("Host names"), _("Status"), _("Version"), _("Bricks"), _("Not connected to"))
     ]
     for peer in state.peers:
-        name = plans.peer_name(peer)
+        name = peer.name
         config = survey.configs.get(peer.node)
         version = config.version if config is not None and config.version else DASH
         unseen = ", ".join(diagnosis.unseen_peers.get(name, ()))
@@ -140,7 +140,7 @@ def _peer_json(peer: Peer, state: GlusterState, survey: PoolSurvey, diagnosis: P
         "version": config.version if config is not None else None,
         "op_version": config.op_version if config is not None else None,
         "bricks": [f"{volume.name} {brick.name}" for volume, brick in plans.bricks_on(peer, state)],
-        "does_not_see": diagnosis.unseen_peers.get(plans.peer_name(peer), ()),
+        "does_not_see": diagnosis.unseen_peers.get(peer.name, ()),
         "error": survey.node_errors.get(peer.node),
     }
 

@@ -35,8 +35,8 @@ done
 echo "@end"
 """
 
-# Resolves the name $1 and tests a connection to its port $2. See `parse_reach`.
-REACH_SCRIPT = r"""host=$1; port=$2
+# Resolves the name $1 and tests a connection to its port $2. See `parse_reachability`.
+REACHABILITY_SCRIPT = r"""host=$1; port=$2
 getent ahosts "$host" | awk '{print "@address " $1}' | sort -u
 if command -v bash >/dev/null 2>&1; then
   connect='exec 3<>"/dev/tcp/$1/$2"'
@@ -82,7 +82,7 @@ find . -mindepth 1 -maxdepth 1 -exec rm -rf {} + && cp -a "$1/." .
 STOP = Command(("systemctl", "stop", "glusterd"), timeout=60.0)  # Debian's unit also stops the bricks
 START = shell_command(START_SCRIPT, timeout=60.0)  # resets the start limit, and waits until glusterd responds
 # glusterd's unit allows only six starts per hour. Beyond that, a restart would only stop it.
-ALLOW_START = Command(("systemctl", "reset-failed", "glusterd"), timeout=20.0)
+RESET_START_LIMIT = Command(("systemctl", "reset-failed", "glusterd"), timeout=20.0)
 # systemd waits 90 seconds before it kills a hung glusterd.
 RESTART = Command(("systemctl", "restart", "glusterd"), timeout=180.0)
 
@@ -135,7 +135,7 @@ def _parse_volume(name: str, block: str) -> VolumeConfig:
     )
 
 
-def parse_reach(result: Result) -> tuple[tuple[str, ...], bool | None]:
+def parse_reachability(result: Result) -> tuple[tuple[str, ...], bool | None]:
     """Return the name's addresses (empty if it doesn't resolve) and whether the port is open (None if unknown)."""
     tags = _parse_tags(result.stdout)
     port = {"open": True, "closed": False}.get(next(iter(tags.get("port", ())), ""))

@@ -114,13 +114,13 @@ def _find_rejected(survey: PoolSurvey, members: Mapping[str, NodeConfig], voters
     return tuple(rejected)
 
 
-def _rejects(view: tuple[Peer, ...], uuid: str, differs: bool) -> bool:
+def _rejects(peer_list: tuple[Peer, ...], uuid: str, differs: bool) -> bool:
     """Return whether this peer list rejects the peer.
 
     A one-sided rejection leaves a peer half accepted. A joining peer is half accepted too, but doesn't differ.
     """
     states = {PeerState.REJECTED, PeerState.HALF_ACCEPTED} if differs else {PeerState.REJECTED}
-    return any(peer.uuid == uuid and peer.state in states for peer in view)
+    return any(peer.uuid == uuid and peer.state in states for peer in peer_list)
 
 
 def _compare_volumes(
@@ -128,7 +128,8 @@ def _compare_volumes(
 ) -> tuple[VolumeDifference, ...]:
     names = sorted({name for config in members.values() for name in config.volumes})
     differences = (
-        _compare_volume(name, {n: c.volumes.get(name) for n, c in members.items()}, agreeing_nodes) for name in names
+        _compare_volume(name, {n: member.volumes.get(name) for n, member in members.items()}, agreeing_nodes)
+        for name in names
     )
     return tuple(difference for difference in differences if difference is not None)
 
@@ -145,7 +146,12 @@ def _compare_volume(
     keys = sorted({key for lines in stored.values() for key in lines})
     values = {key: _nodes_by_value({node: lines.get(key, "") for node, lines in stored.items()}) for key in keys}
     return VolumeDifference(
-        name, differing, missing, tuple(SettingDifference(key, v) for key, v in values.items() if len(v) > 1)
+        name,
+        differing,
+        missing,
+        tuple(
+            SettingDifference(key, nodes_by_value) for key, nodes_by_value in values.items() if len(nodes_by_value) > 1
+        ),
     )
 
 
@@ -166,8 +172,8 @@ def _find_unseen_peers(
     connected = [peer for peer in state.peers if peer.state is PeerState.CONNECTED and peer.node not in rejected]
     names = {peer.uuid: peer.name for peer in connected}
     unseen = {}
-    for node, view in ((node, survey.peer_lists[node]) for node in members if node in survey.peer_lists):
-        visible = {peer.uuid for peer in view if peer.state is PeerState.CONNECTED or LOCALHOST in peer.hostnames}
+    for node, peer_list in ((node, survey.peer_lists[node]) for node in members if node in survey.peer_lists):
+        visible = {peer.uuid for peer in peer_list if peer.state is PeerState.CONNECTED or LOCALHOST in peer.hostnames}
         if missing := tuple(name for uuid, name in names.items() if uuid not in visible):
             unseen[node] = missing
     return unseen

@@ -128,9 +128,10 @@ def follow_glusterd_answers(pool: Pool, step: Step, job: Job) -> None:
     uuid = step.args["id"]
 
     def pending_nodes(pool_survey: PoolSurvey) -> list[str]:
-        return _nodes_not_connected(pool_survey, uuid) or [
-            name for name in (node,) if name not in pool_survey.peer_lists
-        ]
+        not_connected = _nodes_not_connected(pool_survey, uuid)
+        if not_connected or node in pool_survey.peer_lists:
+            return not_connected
+        return [node]
 
     _wait_for_pool(pool, job, pending_nodes, _("Waiting until glusterd on {peer} responds").format(peer=node))
     _wait_for_bricks(pool, uuid, node, job, only_bricks=step.args["bricks"].splitlines())
@@ -202,11 +203,11 @@ def _nodes_not_connected(pool_survey: PoolSurvey, uuid: str) -> list[str]:
         others = (peer.uuid for n, other in pool_survey.peer_lists.items() if n != node for peer in other)
         if node_uuid != uuid and node_uuid not in others:
             continue  # ignore a node of the profile that is in no pool or in another one
-        if not (
-            all(map(_is_connected, peer_list))
-            if node_uuid == uuid
-            else any(peer.uuid == uuid and _is_connected(peer) for peer in peer_list)
-        ):
+        if node_uuid == uuid:
+            connected = all(map(_is_connected, peer_list))
+        else:
+            connected = any(peer.uuid == uuid and _is_connected(peer) for peer in peer_list)
+        if not connected:
             nodes.append(node)
     return nodes
 

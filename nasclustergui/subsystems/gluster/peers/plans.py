@@ -82,7 +82,7 @@ def plan_probe(preflight: PeerPreflight, state: GlusterState, cluster: str) -> P
     ]
     consequences = (
         *warnings,
-        *_quorum_consequences(state, +1),
+        *_quorum_consequences(state, change=+1),
         Consequence(Severity.OK, _("Its disks become available for bricks")),
     )
     undo = _("Remove it from the pool again, provided that it has no bricks.")
@@ -102,7 +102,7 @@ def plan_probe(preflight: PeerPreflight, state: GlusterState, cluster: str) -> P
 
 def _plan_add_host_name(peer: Peer, host: str, state: GlusterState, cluster: str) -> Plan:
     """Plan adding a host name to a member, such as one known only by address, by probing it from another member."""
-    name = peer_name(peer)
+    name = peer.name
     if host in peer.hostnames:
         text = _("{host} is already in the pool.").format(host=host)
         raise AlreadyInEffect(text, field="host", hint=_("The peer list shows its status."))
@@ -138,7 +138,7 @@ def _plan_add_host_name(peer: Peer, host: str, state: GlusterState, cluster: str
 @replannable
 def plan_detach(peer: Peer, state: GlusterState, cluster: str, force: bool = False) -> Plan:
     """Plan removing a peer without bricks. `force` is for a permanently lost peer, which is not notified."""
-    name = peer_name(peer)
+    name = peer.name
     host = peer.hostnames[0]
     reason, hint = detach_blocker(peer, state, force)
     if reason:
@@ -206,7 +206,13 @@ def plan_restart_glusterd(node: str, state: GlusterState, cluster: str) -> Plan:
     undo_text = _("Nothing to undo")
     title = _("Reset systemd's start limit for glusterd on {node}").format(node=node)
     reset_start_limit = gluster_step(
-        title, node, command=commands.ALLOW_START, check="glusterd_hangs", args=args, undo_text=undo_text, expect=""
+        title,
+        node,
+        command=commands.RESET_START_LIMIT,
+        check="glusterd_hangs",
+        args=args,
+        undo_text=undo_text,
+        expect="",
     )
     title = _("Restart glusterd on {node}").format(node=node)
     command = commands.RESTART
@@ -262,22 +268,18 @@ def plan_repair_peer(node: str, diagnosis: PeerDiagnosis, state: GlusterState, c
     clear = shell_command(commands.CLEAR_SCRIPT, backup, *commands.POOL_STATE_ENTRIES.split(), timeout=60.0)
     restore = shell_command(commands.RESTORE_SCRIPT, backup, timeout=120.0)
     probe = commands.local_probe_command(source_peer.hostnames[0])
+    stop_step = step(_("Stop glusterd on {node}"), stop, _("Undo: start it"), undo=start, check="peer_rejected")
+    start_step = step(_("Start glusterd on {node}"), start, _("Undo: stop it"), undo=stop)
     steps = [
-        step(
-            title=_("Stop glusterd on {node}"),
-            command=stop,
-            undo_text=_("Undo: start it"),
-            undo=start,
-            check="peer_rejected",
-        ),
+        stop_step,
         step(_("Back up its configuration"), copy, _("The backup is kept")),
         step(_("Delete its copy of the pool configuration"), clear, _("Undo: restore the backup"), restore),
-        step(_("Start glusterd on {node}"), start, _("Undo: stop it"), stop),
+        start_step,
         step(_("Fetch the pool's configuration"), probe, _("No separate undo")),
     ]
     undo = _("If a step fails, the previous steps are rolled back. The backup is kept in {folder} on {node}.")
     if node not in diagnosis.differing_nodes:  # the configurations match again, so a restart is enough
-        steps = [steps[0], steps[3]]  # stop and start glusterd
+        steps = [stop_step, start_step]
         undo = _("If a step fails, glusterd is started again.")
     steps[-1] = replace(steps[-1], follow="peer_mended").verified_by(observed_by("peer_mended", args))
     names = ["all", *(volume.name for volume in state.volumes)]  # the settings of all volumes are copied
@@ -314,11 +316,6 @@ def bricks_on(peer: Peer, state: GlusterState) -> tuple[tuple[Volume, Brick], ..
     )
 
 
-def peer_name(peer: Peer) -> str:
-    """Return the peer's node name from the profile, or else its first host name."""
-    return peer.node or next(iter(peer.hostnames), peer.uuid[:8])
-
-
 def _require_member(node: str, state: GlusterState, hint: str = "") -> Peer:
     member = next((peer for peer in state.peers if node and peer.node == node), None)
     if member is None:
@@ -336,7 +333,7 @@ def _another_node(peer: Peer, state: GlusterState) -> str:
     ]
     if not others:
         text = _("{peer} is the only reachable member, and it cannot run this command on itself.")
-        raise InvalidInput(text.format(peer=peer_name(peer)), hint=_("Connect to another node of the pool."))
+        raise InvalidInput(text.format(peer=peer.name), hint=_("Connect to another node of the pool."))
     return state.queried_node if state.queried_node in others else others[0]
 
 
@@ -345,7 +342,7 @@ def _another_node(peer: Peer, state: GlusterState) -> str:
 
 def detach_blocker(peer: Peer, state: GlusterState, force: bool = False) -> tuple[str, str]:
     """Return why GlusterFS would refuse to detach the peer and a hint, or ("", "") if it wouldn't."""
-    name = peer_name(peer)
+    name = peer.name
     bricks = bricks_on(peer, state)
     if len(state.peers) < 2:
         return _("{peer} is the only member of the pool.").format(peer=name), ""
@@ -361,7 +358,7 @@ def detach_blocker(peer: Peer, state: GlusterState, force: bool = False) -> tupl
         text = _("{peer} is not connected.").format(peer=name)
         return text, _("Bring it back online first. If it is permanently lost, force its removal.")
     disconnected = [
-        peer_name(known_peer)
+        known_peer.name
         for known_peer in state.peers
         if known_peer.state is PeerState.DISCONNECTED and known_peer.uuid != peer.uuid
     ]
@@ -417,7 +414,7 @@ def _detach_consequences(name: str, state: GlusterState, force: bool) -> Iterato
         yield Consequence(Severity.CRITICAL, _("{peer} is not notified of its removal").format(peer=name), text)
     text = _("They keep working, but no longer receive configuration changes. Remount them through another node.")
     yield Consequence(Severity.WARN, _("Clients that mounted through {peer} must be remounted").format(peer=name), text)
-    yield from _quorum_consequences(state, -1)
+    yield from _quorum_consequences(state, change=-1)
     yield Consequence(Severity.OK, _("No files are affected, because the node has no bricks"))
 
 

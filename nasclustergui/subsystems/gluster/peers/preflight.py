@@ -9,6 +9,7 @@ from ipaddress import ip_address
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.subsystems.gluster.model import GlusterState, Peer
+from nasclustergui.subsystems.gluster.names import is_ip_address
 from nasclustergui.subsystems.gluster.peers.model import NodeConfig, PeerPreflight, PreflightFinding
 
 
@@ -41,7 +42,7 @@ def evaluate_host(observed: HostObservations, state: GlusterState) -> PeerPrefli
     findings = [*_reachability_findings(observed)]
     if member is None:
         findings += [*_host_findings(observed, uuid, state), *_name_resolution_findings(observed)]
-    if _is_address(observed.host):
+    if is_ip_address(observed.host):
         detail = _("Bricks and clients will use the address. A host name can be added later.")
         findings.append(
             PreflightFinding(
@@ -53,7 +54,7 @@ def evaluate_host(observed: HostObservations, state: GlusterState) -> PeerPrefli
 
 
 def known_by_address_only(peer: Peer) -> bool:
-    return all(_is_address(name) for name in peer.hostnames)
+    return all(is_ip_address(name) for name in peer.hostnames)
 
 
 def _find_member(observed: HostObservations, uuid: str, state: GlusterState) -> Peer | None:
@@ -74,14 +75,14 @@ def _reachability_findings(observed: HostObservations) -> Iterator[PreflightFind
         return
     unresolved = [node for node, (addresses, _port) in observed.reachability.items() if not addresses]
     loopback = [
-        n
-        for n, (resolved, _port) in observed.reachability.items()
-        if n != observed.node and any(map(_is_loopback, resolved))
+        node
+        for node, (resolved, _port) in observed.reachability.items()
+        if node != observed.node and any(map(_is_loopback, resolved))
     ]
     closed = [
-        n
-        for n, (resolved, port_open) in observed.reachability.items()
-        if resolved and port_open is False and n not in loopback
+        node
+        for node, (resolved, port_open) in observed.reachability.items()
+        if resolved and port_open is False and node not in loopback
     ]
     if unresolved:
         text = _("{host} cannot be resolved on {nodes}").format(host=host, nodes=", ".join(unresolved))
@@ -105,7 +106,9 @@ def _reachability_findings(observed: HostObservations) -> Iterator[PreflightFind
     if len(address_sets) > 1:
         text = _("The nodes resolve {host} to different addresses").format(host=host)
         yield PreflightFinding(
-            Severity.WARN, text, "; ".join(f"{n}: {', '.join(a)}" for n, (a, _p) in observed.reachability.items())
+            Severity.WARN,
+            text,
+            "; ".join(f"{node}: {', '.join(addresses)}" for node, (addresses, _port) in observed.reachability.items()),
         )
     if not (unresolved or loopback or closed):
         text = _("All pool members can resolve {host} and reach its glusterd").format(host=host)
@@ -131,7 +134,7 @@ def _host_findings(observed: HostObservations, uuid: str, state: GlusterState) -
     yield from _version_findings(observed, config, state)
     duplicate = next((peer for peer in state.peers if uuid and peer.uuid == uuid), None)
     if duplicate is not None:
-        name = duplicate.node or next(iter(duplicate.hostnames), uuid[:8])
+        name = duplicate.name
         text = _("{host} has the same GlusterFS UUID as {node}: it was cloned").format(host=observed.host, node=name)
         detail = _("Stop glusterd there, delete /var/lib/glusterd/glusterd.info and start glusterd again.")
         yield PreflightFinding(Severity.CRITICAL, text, detail)
@@ -193,13 +196,6 @@ def _name_resolution_findings(observed: HostObservations) -> Iterator[PreflightF
         yield PreflightFinding(Severity.OK, _("{host} can resolve the names of all members").format(host=observed.host))
 
 
-def _is_address(text: str) -> bool:
-    try:
-        ip_address(text)
-    except ValueError:
-        return False
-    return True
-
-
 def _is_loopback(text: str) -> bool:
-    return _is_address(text.split("%")[0]) and ip_address(text.split("%")[0]).is_loopback
+    address, _percent, _zone = text.partition("%")
+    return is_ip_address(address) and ip_address(address).is_loopback

@@ -20,12 +20,12 @@ from nasclustergui.subsystems.gluster.pool import Pool, query_each, shell_comman
 
 def survey_pool(pool: Pool, job: Job) -> PoolSurvey:
     """Read the stored configuration and the peer list of every node in the profile."""
-    configs, unread = query_each(pool.nodes, lambda node: read_node_config(pool, node, job))
+    configs, config_errors = query_each(pool.nodes, lambda node: read_node_config(pool, node, job))
     running = [node for node, node_config in configs.items() if node_config.active in ("active", "")]
     peer_lists, errors = query_each(
         running, lambda node: pool.client.query_node(node, gluster.pool_list(), parse_peers, job)
     )
-    return PoolSurvey(configs, peer_lists, unread | errors)
+    return PoolSurvey(configs, peer_lists, config_errors | errors)
 
 
 def read_node_config(pool: Pool, node: str, job: Job) -> NodeConfig:
@@ -47,11 +47,9 @@ def run_preflight(pool: Pool, host: str, state: GlusterState, job: Job) -> PeerP
     check_host(host)
     members = {peer.node: peer for peer in state.peers if peer.node and peer.connected}
     reachability = _check_reachability(pool, host, members, job)
-    for other in (
-        _alternative_names(pool, host, job)
-        if host in set(pool.nodes) and not _resolves_everywhere(reachability)
-        else ()
-    ):
+    needs_other_name = host in set(pool.nodes) and not _resolves_everywhere(reachability)
+    alternatives = _alternative_names(pool, host, job) if needs_other_name else ()
+    for other in alternatives:
         other_reachability = _check_reachability(pool, other, members, job)
         if _resolves_everywhere(other_reachability):
             host = other
@@ -94,9 +92,12 @@ Reachability = Mapping[str, tuple[tuple[str, ...], bool | None]]
 
 
 def _check_reachability(pool: Pool, host: str, members: Iterable[str], job: Job) -> Reachability:
-    """Resolve the host and test its port from each member. See `parse_reach`."""
-    command = shell_command(commands.REACH_SCRIPT, host, commands.GLUSTERD_PORT, timeout=12.0)
-    return query_each(members, lambda node: commands.parse_reach(pool.run_on_node(node, command, job)))[0]
+    """Resolve the host and test its port from each member. See `parse_reachability`."""
+    command = shell_command(commands.REACHABILITY_SCRIPT, host, commands.GLUSTERD_PORT, timeout=12.0)
+    reachability, _errors = query_each(
+        members, lambda node: commands.parse_reachability(pool.run_on_node(node, command, job))
+    )
+    return reachability
 
 
 def _resolves_everywhere(reachability: Reachability) -> bool:

@@ -37,9 +37,9 @@ def _build_plan(target: plans.QuotaTarget, words: list[str]) -> Plan:
         case ["enable" | "disable" as word]:
             return (plans.plan_enable if word == "enable" else plans.plan_disable)(target)
         case ["limit-usage" | "limit-objects" as word, path, amount, *soft] if len(soft) <= 1:
-            return plans.plan_limit(target, path, amount, "".join(soft), word == "limit-objects")
+            return plans.plan_limit(target, path, amount, percent="".join(soft), objects=word == "limit-objects")
         case ["remove" | "remove-objects" as word, path]:
-            return plans.plan_remove(target, path, word == "remove-objects")
+            return plans.plan_remove(target, path, objects=word == "remove-objects")
         case [setting, value] if setting in SETTINGS:
             return plans.plan_setting(target, setting, value)
     raise InvalidInput(_("This is not a valid quota subcommand."), field="words", hint=USAGE)
@@ -63,9 +63,9 @@ def _columns() -> tuple[Column[DirectoryQuota], ...]:
     """Return the window's columns, but with the file count written out and the status last."""
     directory, _state, used_percent, used_bytes, limit, free, soft, _files = quota_columns()
     files = Column[DirectoryQuota](
-        _("Files"), lambda d: d.objects and f"{count(d.objects.used)} / {count(d.objects.hard)}"
+        _("Files"), lambda quota: quota.objects and f"{count(quota.objects.used)} / {count(quota.objects.hard)}"
     )
-    state = Column[DirectoryQuota](_("Status"), lambda d: status_labels()[d.status][1])
+    state = Column[DirectoryQuota](_("Status"), lambda quota: status_labels()[quota.status][1])
     return directory, used_percent, used_bytes, limit, free, soft._replace(title=_("Soft")), files, state
 
 

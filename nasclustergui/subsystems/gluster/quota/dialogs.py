@@ -105,7 +105,9 @@ class QuotaLimitDialog(CompactPlanDialog):
     def _directory(self) -> str:
         """Return the entered path up to the last "/"."""
         head, slash, _tail = self.path.text().rpartition("/")
-        return head or "/" if slash else ""
+        if not slash:
+            return ""
+        return head or "/"
 
     def _on_path(self) -> None:
         directory = self._directory()

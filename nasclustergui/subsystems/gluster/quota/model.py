@@ -68,14 +68,10 @@ class DirectoryQuota:
     def status(self) -> LimitStatus:
         """The worse status of the two limits. UNKNOWN ranks worse than BELOW."""
         statuses = [limit.status for limit in (self.size, self.objects) if limit is not None]
-        return next(
-            (
-                status
-                for status in (LimitStatus.FULL, LimitStatus.SOFT_EXCEEDED, LimitStatus.UNKNOWN)
-                if status in statuses
-            ),
-            LimitStatus.BELOW,
-        )
+        for status in (LimitStatus.FULL, LimitStatus.SOFT_EXCEEDED, LimitStatus.UNKNOWN):
+            if status in statuses:
+                return status
+        return LimitStatus.BELOW
 
 
 @dataclass(frozen=True)

@@ -148,9 +148,9 @@ def plan_remove(target: QuotaTarget, path: str, objects: bool = False) -> Plan:
     title = _("Remove the file count limit from {path}") if objects else _("Remove the size limit from {path}")
     text = _("Limits on parent directories still apply.")
     consequences = (Consequence(Severity.INFO, _("The directory can grow until the volume is full"), text),)
-    undo_args = _undo_arguments(target, path, previous or UNCOUNTED, objects) | (
-        {} if previous else {"undo_advice": ""}
-    )
+    undo_args = _undo_arguments(target, path, previous or UNCOUNTED, objects)
+    if previous is None:
+        undo_args["undo_advice"] = ""
     subcommand = ("remove-objects" if objects else "remove", path)
     title = title.format(path=printable(path))
     verify = [_limit_is(target.volume.name, path, hard=None, objects=objects)]
@@ -164,7 +164,7 @@ def plan_setting(target: QuotaTarget, setting: str, value: str) -> Plan:
     """Plan a change of one of `SETTINGS`: default-soft-limit, soft-timeout, hard-timeout or alert-time."""
     _require_enabled(target.volume)
     value = value.strip()
-    (option, default) = SETTINGS[setting]
+    option, default = SETTINGS[setting]
     name = target.volume.name
     if setting == "default-soft-limit":
         value = _parse_percent(value) or default

@@ -72,9 +72,15 @@ class QuotaListFailed(CommandFailed):
 
 def parse_stored_limits(result: Result) -> tuple[tuple[int, int | None] | None, ...]:
     """Parse each directory's hard limit and soft percentage (None for the default), or None if it has no limit."""
-    matches = (re.search(r"=0x([0-9a-f]{16})([0-9a-f]{16})", line) for line in result.stdout.splitlines())
-    numbers = ((int(item[1], 16), int(item[2], 16)) if item else None for item in matches)
-    return tuple(item and (item[0], None if item[1] == DEFAULT_SOFT_LIMIT_MARKER else item[1]) for item in numbers)
+    return tuple(map(_parse_stored_limit, result.stdout.splitlines()))
+
+
+def _parse_stored_limit(line: str) -> tuple[int, int | None] | None:
+    match = re.search(r"=0x(?P<hard>[0-9a-f]{16})(?P<percent>[0-9a-f]{16})", line)
+    if match is None:
+        return None
+    percent = int(match["percent"], 16)
+    return int(match["hard"], 16), None if percent == DEFAULT_SOFT_LIMIT_MARKER else percent
 
 
 def parse_limits(response: GlusterResponse) -> Mapping[str, QuotaLimit] | None:
@@ -105,7 +111,9 @@ def parse_limits(response: GlusterResponse) -> Mapping[str, QuotaLimit] | None:
         raise
     if missing := NO_SUCH_PATH.search(response.result.stderr):
         message = _("directory {path} does not exist on the volume").format(path=missing["path"])
-        raise NoSuchDirectory(response.node, str(response.command), 0, response.result.stderr, message=message)
+        raise NoSuchDirectory(
+            response.node, str(response.command), status=0, stderr=response.result.stderr, message=message
+        )
     if root.find("volQuota") is None:
         raise unexpected_output_error(response, _("it contains no quota list"))
     with parsing(response):
@@ -210,10 +218,16 @@ def read_quota(pool: Pool, volume: Volume, job: Job) -> VolumeQuota:
     settings = {word: options[name] for word, (name, _default) in SETTINGS.items() if name in options}
     if not is_enabled(options) or volume.status is not VolumeStatus.STARTED:
         return VolumeQuota(is_enabled(options), (), settings, read_at=response_time())
-    sizes = with_stored_limits(pool, volume, limits=read_limits(pool, volume.name, False, job), objects=False, job=job)
+    sizes = with_stored_limits(
+        pool, volume, limits=read_limits(pool, volume.name, objects=False, job=job), objects=False, job=job
+    )
     has_inode_quota = options.get("features.inode-quota", "off") == "on"
     objects = with_stored_limits(
-        pool, volume, limits=read_limits(pool, volume.name, True, job) if has_inode_quota else {}, objects=True, job=job
+        pool,
+        volume,
+        limits=read_limits(pool, volume.name, objects=True, job=job) if has_inode_quota else {},
+        objects=True,
+        job=job,
     )
     paths = sorted({*sizes, *objects}, key=lambda path: path.split("/"))
     limits = tuple(DirectoryQuota(path, sizes.get(path), objects.get(path)) for path in paths)
@@ -257,7 +271,7 @@ def read_daemons(pool: Pool, volume: Volume, job: Job) -> Mapping[str, QuotaDaem
     """Read which quota processes run on the volume's nodes. Queries the nodes directly, without the lock."""
     nodes = dict.fromkeys(brick.node for brick in volume.bricks if brick.node in set(pool.nodes))
     command = Command(("ps", "-ww", "-C", "glusterfs", "-o", "args="), timeout=5.0)
-    daemons, _silent = query_each(nodes, lambda node: parse_processes(pool.run_on_node(node, command, job)))
+    daemons, _errors = query_each(nodes, lambda node: parse_processes(pool.run_on_node(node, command, job)))
     return {node: daemons.get(node) or QuotaDaemons() for node in nodes}
 
 
@@ -290,7 +304,10 @@ def read_limits(pool: Pool, volume: str, objects: bool, job: Job, *paths: str) -
     words = ("volume", "quota", volume, "list-objects" if objects else "list", *paths)
     xml, plain = (gluster(*words, timeout=LIST_TIMEOUT, locks_glusterd=True, xml=xml) for xml in (True, False))
     limits, node = _list_on_working_node(pool, xml, job)
-    return limits if limits is not None else pool.client.query(plain, parse_plain_limits, job, preferred_node=node)[0]
+    if limits is not None:
+        return limits
+    plain_limits, _node = pool.client.query(plain, parse_plain_limits, job, preferred_node=node)
+    return plain_limits
 
 
 def _list_on_working_node(pool: Pool, command: Command, job: Job) -> tuple[Mapping[str, QuotaLimit] | None, str]:

@@ -100,7 +100,7 @@ class QuotaSection(StorageSection):
         """
         volume = self.volume
         fresh = pool.read_info(job).volume(volume.name) if volume is not None else None
-        return read_quota(pool, fresh, job) if fresh is not None else VolumeQuota(False)
+        return read_quota(pool, fresh, job) if fresh is not None else VolumeQuota(enabled=False)
 
     def _show(self) -> None:
         volume = self.volume
@@ -163,7 +163,9 @@ class QuotaSection(StorageSection):
         volume = self._target().volume
         current = {setting: volume.options.get(option, default) for setting, (option, default) in SETTINGS.items()}
 
-        planner = lambda setting, value: plans.plan_setting(self._target(), setting, value)  # noqa: E731
+        def planner(setting: str, value: str) -> Plan:
+            return plans.plan_setting(self._target(), setting, value)
+
         dialog = QuotaSettingDialog(
             volume=volume.name, current=current, plan=planner, profile=self.reader.profile, parent=self.window()
         )
@@ -178,8 +180,12 @@ class QuotaSection(StorageSection):
             return plans.plan_limit(self._target(), path, amount, percent, objects)
 
         def load_subdirectories(directory: str) -> None:
-            read = lambda pool, job: read_directories(pool, target.volume, directory, job)  # noqa: E731
-            self.reader.read(dialog, read, lambda names: dialog.set_listing(directory, names), lambda _error: None)
+            self.reader.read(
+                dialog,
+                lambda pool, job: read_directories(pool, target.volume, directory, job),
+                lambda names: dialog.set_listing(directory, names),
+                lambda _error: None,
+            )
 
         existing = target.quota.limits
         dialog = QuotaLimitDialog(
@@ -191,7 +197,7 @@ class QuotaSection(StorageSection):
         )
         dialog.listing_requested.connect(load_subdirectories)
         if limit is not None:
-            dialog.edit(limit, limit.size is None)
+            dialog.edit(limit, files=limit.size is None)
         self.open_plan_dialog(dialog)
         return dialog
 
@@ -200,7 +206,9 @@ class QuotaSection(StorageSection):
 
     def _target(self) -> plans.QuotaTarget:
         assert self.volume is not None
-        return plans.QuotaTarget(self.volume, self.reading.value or VolumeQuota(False), self.state, self.reader.cluster)
+        return plans.QuotaTarget(
+            self.volume, self.reading.value or VolumeQuota(enabled=False), self.state, self.reader.cluster
+        )
 
 
 def _reload_key(volume: Volume) -> tuple[object, ...]:

@@ -98,7 +98,7 @@ class SnapshotInventory:
     def of_volume(self, volume: str) -> tuple[Snapshot, ...]:
         """Return the snapshots of a volume, newest first."""
         snapshots = [snapshot for snapshot in self.snapshots if snapshot.volume == volume]
-        return tuple(sorted(snapshots, key=lambda s: (s.created or 0.0, s.name), reverse=True))
+        return tuple(sorted(snapshots, key=lambda snapshot: (snapshot.created or 0.0, snapshot.name), reverse=True))
 
     def by_name(self, name: str) -> Snapshot | None:
         return next((snapshot for snapshot in self.snapshots if snapshot.name == name), None)

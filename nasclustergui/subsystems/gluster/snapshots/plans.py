@@ -45,7 +45,6 @@ from nasclustergui.subsystems.gluster.snapshots.validation import (
     check_description,
     check_name,
     check_name_unused,
-    disconnected_peers,
     snapshot_args,
 )
 
@@ -396,7 +395,7 @@ def plan_restore(
         text = _("Volume {volume} no longer exists.").format(volume=snapshot.volume)
         raise InvalidInput(text, hint=_("Clone the snapshot to a new volume instead."))
     require_no_task(volume)
-    if disconnected := disconnected_peers(state):
+    if disconnected := state.disconnected_peer_names:
         hint = _("The bricks of an offline node would not be restored. Bring the node back online first.")
         raise InvalidInput(_("Some peers are disconnected: {nodes}.").format(nodes=", ".join(disconnected)), hint=hint)
     node = command_node(state)
@@ -563,7 +562,7 @@ def _config_step(volume: str, node: str, option: str, new: int | None, current: 
     undo_text = _("Undo: restore {value}").format(value=old)
     title = title.format(option=option, value=value)
     check = "volume_exists" if volume else ""
-    scope = volume.split()  # no argument for the pool
+    scope = [volume] if volume else []  # no argument for the pool
     command = snapshot_command("config", *scope, option, value)
     undo = snapshot_command("config", *scope, option, old)
     risk = Risk.CAUTION if (option, value) == ("auto-delete", "enable") else Risk.SAFE

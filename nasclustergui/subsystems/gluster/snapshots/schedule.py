@@ -180,9 +180,9 @@ def parse_schedules(node: str, result: Result) -> tuple[NodeSchedule, ...]:
 def _parse_node_schedule(node: str, unit: re.Match[str], block: Sequence[str]) -> NodeSchedule:
     volume = unit["volume"]
     period = SchedulePeriod(unit["period"])
-    unit_lines = dict(line.partition(" ")[::2] for line in block)  # "exec" → the command line
-    properties = dict(line.partition("=")[::2] for line in block)  # "timer ActiveState" → "active"
-    argv = unit_lines.get("exec", "").split()
+    unit_lines = dict(line.split(" ", 1) for line in block if " " in line)  # "exec" → the command line
+    properties = dict(line.split("=", 1) for line in block if "=" in line)  # "timer ActiveState" → "active"
+    argv = unit_lines.get("exec", "").split()  # SCRIPT VOLUME PERIOD KEEP UUID…
     last = [line.removeprefix("last ") for line in block if line.startswith("last ")]
     next_at = properties.get("timer NextElapseUSecRealtime", "").partition(" ")[2]  # "Tue 2026-11-24 02:00:00 UTC"
     # `last` holds the lines of the result file: the Unix time, the outcome and the message.

@@ -6,7 +6,7 @@ import re
 
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken
 from nasclustergui.core.i18n import _, ngettext
-from nasclustergui.subsystems.gluster.model import GlusterState, PeerState, Volume, VolumeStatus
+from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.snapshots.model import (
     BrickStorage,
     Snapshot,
@@ -68,14 +68,9 @@ def check_can_snapshot(volume: Volume, inventory: SnapshotInventory, state: Glus
     if down := [brick.name for brick in volume.bricks if brick.online is False]:
         text = _("Bricks of {volume} are offline: {bricks}.").format(volume=volume.name, bricks=", ".join(down))
         raise InvalidInput(text, hint=_("Gluster can only take a snapshot while all bricks are online."))
-    if disconnected := disconnected_peers(state):
+    if disconnected := state.disconnected_peer_names:
         hint = _("Gluster can only take a snapshot while all peers are connected.")
         raise InvalidInput(_("Some peers are disconnected: {nodes}.").format(nodes=", ".join(disconnected)), hint=hint)
-
-
-def disconnected_peers(state: GlusterState) -> list[str]:
-    """Return the names of the peers that are disconnected."""
-    return [peer.name for peer in state.peers if peer.state is PeerState.DISCONNECTED]
 
 
 def check_name_unused(name: str, inventory: SnapshotInventory, volume: str = "") -> None:

@@ -16,25 +16,30 @@ def bitrot_columns() -> tuple[Column[NodeScrubStatus], ...]:
     return (
         Column(
             _("Node / corrupted file"),
-            lambda n: n.node,
+            lambda node: node.node,
             ColumnKind.NAME,
             width=STRETCH,
             icon="server",
             strong=lambda _node: True,
         ),
         Column(_("Status"), node_badge, ColumnKind.STATE, width=150),
-        Column(_("Scrubbed"), lambda n: n.scrubbed if n.last_run_at is not None else None, ColumnKind.COUNT, width=96),
+        Column(
+            _("Scrubbed"),
+            lambda node: node.scrubbed if node.last_run_at is not None else None,
+            ColumnKind.COUNT,
+            width=96,
+        ),
         Column(
             title=_("Skipped"),
-            value=lambda n: n.skipped if n.last_run_at is not None else None,
+            value=lambda node: node.skipped if node.last_run_at is not None else None,
             kind=ColumnKind.COUNT,
             width=96,
             hide_below=760,
         ),
-        Column(_("Last run ended"), lambda n: n.last_run_at, ColumnKind.TIME, width=150),
+        Column(_("Last run ended"), lambda node: node.last_run_at, ColumnKind.TIME, width=150),
         Column(
             title=_("Duration"),
-            value=lambda n: round(n.seconds) if n.last_run_at is not None else None,
+            value=lambda node: round(node.seconds) if node.last_run_at is not None else None,
             kind=ColumnKind.DURATION,
             width=110,
             hide_below=900,
@@ -43,9 +48,9 @@ def bitrot_columns() -> tuple[Column[NodeScrubStatus], ...]:
 
 
 def bitrot_rows(scrub: ScrubStatus, stale: bool = False) -> list[Row]:
-    nodes = build_rows(bitrot_columns(), scrub.nodes, lambda n: f"n/{n.node}", stale)
+    node_rows = build_rows(bitrot_columns(), scrub.nodes, lambda node: f"n/{node.node}", stale)
     return [
-        row._replace(children=tuple(map(_file_row, n.corrupted))) for row, n in zip(nodes, scrub.nodes, strict=True)
+        row._replace(children=tuple(map(_file_row, n.corrupted))) for row, n in zip(node_rows, scrub.nodes, strict=True)
     ]
 
 

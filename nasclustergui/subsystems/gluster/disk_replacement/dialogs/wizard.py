@@ -16,7 +16,7 @@ from nasclustergui.core.plan import Plan
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.units import count
 from nasclustergui.machines.block_devices.candidates import BlankDisk
-from nasclustergui.subsystems.gluster.dialogs.base import FooterPlanDialog, message_with_hint
+from nasclustergui.subsystems.gluster.dialogs.base import FooterPlanDialog
 from nasclustergui.subsystems.gluster.dialogs.blank_disks import prepare_blank_disks_first
 from nasclustergui.subsystems.gluster.disk_replacement.blank_disk import blank_disks_for_same_path, expected_storage
 from nasclustergui.subsystems.gluster.disk_replacement.dialogs.panels import (
@@ -173,7 +173,7 @@ class DiskWizard(FooterPlanDialog):
         if brick != self._inspected_brick:
             return
         self._destination = None if isinstance(destination, NasError) else destination
-        self._destination_error = message_with_hint(destination) if isinstance(destination, NasError) else ""
+        self._destination_error = destination.with_hint if isinstance(destination, NasError) else ""
         self._refresh()
 
     def set_disks(self, disks: tuple[Disk, ...], host_of: Callable[[str], str]) -> None:
@@ -290,7 +290,7 @@ class DiskWizard(FooterPlanDialog):
         try:
             storage = expected_storage(disk, path, thin=self.remedy_choice.thin_box.isChecked())
         except NasError as error:
-            self._destination_error = message_with_hint(error)
+            self._destination_error = error.with_hint
             return
         host = self._host_of(disk.node)
         brick = BrickSpec(host, path, disk.node, mount=disk.planned_mount, size=storage.size, free=storage.free)

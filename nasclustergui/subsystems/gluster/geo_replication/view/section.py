@@ -225,8 +225,12 @@ class GeoReplicationSection(StorageSection):
                 )
             )
 
-        read = lambda pool, job: read_config(pool, session, job)  # noqa: E731
-        self.reader.read(self, read, opened, lambda error: show_error(self.window(), error))
+        self.reader.read(
+            self,
+            lambda pool, job: read_config(pool, session, job),
+            opened,
+            lambda error: show_error(self.window(), error),
+        )
 
 
 def _session_note(session: GeoSession) -> str:

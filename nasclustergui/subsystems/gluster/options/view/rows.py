@@ -66,8 +66,10 @@ def option_rows(
     expanded: bool = False,
 ) -> list[Row]:
     """Return groups with the options that match the filter. With `expanded`, groups start out expanded."""
-    visible = (o for o in options if not only_set or o.is_set or edits.get(o.name))
-    groups = group_by_key((o.group, o) for o in sorted(visible, key=lambda o: o.name) if o.matches(text))
+    visible = (option for option in options if not only_set or option.is_set or edits.get(option.name))
+    groups = group_by_key(
+        (option.group, option) for option in sorted(visible, key=lambda option: option.name) if option.matches(text)
+    )
     descriptions = group_descriptions()
     expanded = expanded or bool(text.strip()) or only_set
     return [

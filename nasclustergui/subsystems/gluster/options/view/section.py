@@ -161,7 +161,7 @@ class OptionsSection(StorageSection):
         """Return the options that are known to be set explicitly."""
         if self.is_pool:
             return (
-                {o.name: o.value for o in self.latest_reading.options if o.is_set}
+                {option.name: option.value for option in self.latest_reading.options if option.is_set}
                 if self.latest_reading is not None
                 else {}
             )
@@ -170,7 +170,7 @@ class OptionsSection(StorageSection):
     def _read(self, pool: Pool, job: Job) -> OptionsReading | None:
         volume = self.volume
         if self.is_pool:
-            return OptionsReading(read_options(pool, POOL, {}, job), (), {})
+            return OptionsReading(read_options(pool, POOL, {}, job), groups=(), explicit={})
         if volume is None:
             return None
         return OptionsReading(

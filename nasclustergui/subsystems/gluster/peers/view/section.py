@@ -12,6 +12,7 @@ from functools import partial
 from nasclustergui.core.clock import is_playback
 from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import N_, _, ngettext
+from nasclustergui.core.plan import Plan
 from nasclustergui.core.units import short_time
 from nasclustergui.subsystems.gluster.model import GlusterState, Peer
 from nasclustergui.subsystems.gluster.page.context import StorageContext
@@ -22,6 +23,7 @@ from nasclustergui.subsystems.gluster.peers.model import PeerPreflight, PoolSurv
 from nasclustergui.subsystems.gluster.peers.plans import plan_detach, plan_probe, plan_repair_peer
 from nasclustergui.subsystems.gluster.peers.read import run_preflight, survey_pool
 from nasclustergui.subsystems.gluster.peers.view.table import (
+    DETAILS_COLUMN,
     NO_DIAGNOSIS,
     NO_SURVEY,
     PeerAction,
@@ -175,14 +177,17 @@ class PeersSection(StorageSection):
                 unreadable=self.unreadable(),
             )
         else:
-            self.card.show_node(str(selected.data), explanation=selected.cells[5].text)
+            self.card.show_node(str(selected.data), explanation=selected.cells[DETAILS_COLUMN].text)
 
     # ---- Actions
 
     def open_add_dialog(self, host: str = "") -> AddPeerDialog:
         member_nodes = {peer.node for peer in self.state.peers}
         candidates = [node for node in self._nodes() if node not in member_nodes]
-        plan = lambda preflight: plan_probe(preflight, self.state, self.reader.cluster)  # noqa: E731
+
+        def plan(preflight: PeerPreflight) -> Plan:
+            return plan_probe(preflight, self.state, self.reader.cluster)
+
         dialog = AddPeerDialog(
             candidates=candidates,
             check_host=self._check_host,

@@ -13,7 +13,7 @@ from nasclustergui.subsystems.gluster.model import GlusterState, Peer, PeerState
 from nasclustergui.subsystems.gluster.page.selection_card import CardAction, SelectionCard
 from nasclustergui.subsystems.gluster.peers.diagnosis import PeerDiagnosis, SettingDifference, VolumeDifference
 from nasclustergui.subsystems.gluster.peers.model import NodeConfig, PoolSurvey
-from nasclustergui.subsystems.gluster.peers.plans import bricks_on, detach_blocker, peer_name
+from nasclustergui.subsystems.gluster.peers.plans import bricks_on, detach_blocker
 from nasclustergui.subsystems.gluster.peers.preflight import known_by_address_only
 from nasclustergui.subsystems.gluster.versions import format_versions
 from nasclustergui.ui.tables.cell import CellKind, natural_sort_key
@@ -24,6 +24,7 @@ from nasclustergui.ui.widgets.parts import Cell, Label, Row, Tree
 
 NO_DIAGNOSIS = PeerDiagnosis()
 NO_SURVEY = PoolSurvey({}, {})
+DETAILS_COLUMN = 5
 MAX_DIFFERENCE_ROWS = 6  # rows of differences shown before scrolling
 
 
@@ -63,7 +64,7 @@ def peer_rows(
     """Return a row per peer, followed by those node names in `profile` that are not in the pool."""
     members = [
         _peer_row(peer, state, survey, diagnosis)
-        for peer in sorted(state.peers, key=lambda p: natural_sort_key(peer_name(p)))
+        for peer in sorted(state.peers, key=lambda peer: natural_sort_key(peer.name))
     ]
     member_nodes = {peer.node for peer in state.peers}
     return members + [_non_member_row(node, survey) for node in profile if node not in member_nodes]
@@ -71,7 +72,7 @@ def peer_rows(
 
 def peer_badge(peer: Peer, diagnosis: PeerDiagnosis = NO_DIAGNOSIS) -> StatusBadge:
     """Return the peer's status badge and its explanation."""
-    name = peer_name(peer)
+    name = peer.name
     in_majority = diagnosis.has_majority and name in diagnosis.agreeing_nodes and name not in diagnosis.rejected
     if in_majority and peer.state is PeerState.REJECTED:
         text = _("The queried node is the rejected one; this peer belongs to the majority.")
@@ -136,14 +137,14 @@ def _peer_row(peer: Peer, state: GlusterState, survey: PoolSurvey, diagnosis: Pe
     if not peer.node and not explanation:
         explanation = _("The application cannot log in to this peer. Add it to the cluster's profile.")
     cells = (
-        Cell(peer_name(peer), CellKind.NAME, "server", sub=subtitle, strong=True),
+        Cell(peer.name, CellKind.NAME, "server", sub=subtitle, strong=True),
         Cell(", ".join(peer.hostnames), CellKind.MONO),
         _version_cell(survey.configs.get(peer.node)),
         Cell(count(bricks), CellKind.NUMBER),
         Cell(badge.label, CellKind.STATE, state=badge.state),
         Cell(explanation, tip=explanation),
     )
-    return Row("peer/" + peer.uuid, cells, sort=(peer_name(peer), None, None, float(bricks)), data=peer)
+    return Row("peer/" + peer.uuid, cells, sort=(peer.name, None, None, float(bricks)), data=peer)
 
 
 def _non_member_row(node: str, survey: PoolSurvey) -> Row:
@@ -202,7 +203,7 @@ class PeerCard(SelectionCard):
     ) -> None:
         """Show a pool member. `unreadable` is why nothing can be changed now, or ""."""
         badge = peer_badge(peer, diagnosis)
-        name = peer_name(peer)
+        name = peer.name
         config = survey.configs.get(peer.node)
         facts = [", ".join(peer.hostnames), _("UUID {id}").format(id=peer.uuid)]
         if config is not None and config.version:
@@ -212,7 +213,7 @@ class PeerCard(SelectionCard):
         note = badge.detail or _("It is connected to all other peers and has the same configuration.")
         if not badge.detail and name not in survey.peer_lists:
             note = survey.node_errors.get(name, "")
-        bricks = ", ".join(f"{v.name} ({b.path})" for v, b in bricks_on(peer, state)) or _("none")
+        bricks = ", ".join(f"{volume.name} ({brick.path})" for volume, brick in bricks_on(peer, state)) or _("none")
         self._bricks.set_text(_("Bricks: {bricks}").format(bricks=bricks))
         self._bricks.show()
         self._show_differences(name, diagnosis)
@@ -223,9 +224,11 @@ class PeerCard(SelectionCard):
         }
         if name in diagnosis.rejected or (peer.state is PeerState.REJECTED and name not in diagnosis.agreeing_nodes):
             actions = {PeerAction.REPAIR: unreadable}
-        actions[PeerAction.DETACH] = unreadable or detach_blocker(peer, state)[0]
+        blocker, _hint = detach_blocker(peer, state)
+        actions[PeerAction.DETACH] = unreadable or blocker
         if peer.state is PeerState.DISCONNECTED:
-            actions[PeerAction.FORCE_DETACH] = unreadable or detach_blocker(peer, state, force=True)[0]
+            blocker, _hint = detach_blocker(peer, state, force=True)
+            actions[PeerAction.FORCE_DETACH] = unreadable or blocker
         self.show_item(name, badge, facts=" · ".join(facts), note=note, actions=actions)
 
     def _show_differences(self, name: str, diagnosis: PeerDiagnosis) -> None:
@@ -249,9 +252,7 @@ def _volume_row(volume: VolumeDifference, name: str, diagnosis: PeerDiagnosis) -
         own_text = majority_text = _("same settings, different checksum")
     cells = (Cell(volume.volume, CellKind.NAME, "database", strong=True), Cell(majority_text), Cell(own_text))
     lines = tuple(_setting_row(volume.volume, line, name, diagnosis) for line in volume.settings)
-    return Row(
-        volume.volume, cells, children=() if own_text and majority_text and not volume.settings else lines, open=True
-    )
+    return Row(volume.volume, cells, children=lines, open=True)
 
 
 def _setting_row(volume: str, line: SettingDifference, name: str, diagnosis: PeerDiagnosis) -> Row:

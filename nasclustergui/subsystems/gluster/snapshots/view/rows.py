@@ -152,15 +152,16 @@ def _volume_row(
     badge = volume_badge(volume, name, inventory, node_info)
     snapshots = inventory.of_volume(name)
     storages = node_info.storage.get(name, ())
-    newest = next((s.created for s in snapshots if s.created is not None), None)
+    newest = next((snapshot.created for snapshot in snapshots if snapshot.created is not None), None)
     count_text = _("{n} of {limit}").format(n=len(snapshots), limit=inventory.config.limit(name))
     # the first unsupported brick
     blocker = next(
         (f"{storage.brick}: {storage.reason}" for storage in storages if storage.supports_snapshots is False), ""
     )
     details = blocker if badge.state == "stopped" and volume is not None else ""
-    children = tuple(_schedule_row(s, inventory) for s in node_info.schedules_of(name)) + tuple(
-        _snapshot_row(s, stale) for s in snapshots
+    children = (
+        *(_schedule_row(status, inventory) for status in node_info.schedules_of(name)),
+        *(_snapshot_row(snapshot, stale) for snapshot in snapshots),
     )
     rank = min([SEVERITY[badge.state], *(row.rank for row in children if row.rank is not None)])
     cells = _cells(

@@ -63,7 +63,9 @@ class SnapshotsSection(StorageSection):
         self.tree = snapshot_tree()
         self.details_pane = self.card = SnapshotCard(self)
         self.take_button = tool_button(_("Take snapshot…"), "camera", lambda: self.run_action("take"))
-        self.pool_limits_button = tool_button(_("Pool limits…"), "sliders-horizontal", lambda: self.run_action("pool"))
+        self.pool_limits_button = tool_button(
+            _("Pool limits…"), "sliders-horizontal", lambda: self.run_action("pool-limits")
+        )
         self.action_bar: ActionBar = ActionBar(
             [self.take_button, self.card.buttons["schedule"]],
             menu=lambda: [[self.take_button, *self.card.relevant_buttons()], [self.pool_limits_button]],
@@ -149,7 +151,7 @@ class SnapshotsSection(StorageSection):
         return (
             []
             if inventory is None
-            else snapshot_rows(self.state, inventory, self.node_info, self.reading.error is not None)
+            else snapshot_rows(self.state, inventory, self.node_info, stale=self.reading.error is not None)
         )
 
     def _show(self) -> None:
@@ -203,7 +205,7 @@ class SnapshotsSection(StorageSection):
     def run_action(self, action: str) -> None:
         """Run an action such as "take", "schedule", "limits", "delete-all" or "activate" on the selected row.
 
-        "pool" opens the snapshot limits of the pool.
+        "pool-limits" opens the snapshot limits of the pool.
         """
         if self.reading.value is not None and action:
             self.propose(lambda: self._plan_or_open_dialog(action))
@@ -212,7 +214,7 @@ class SnapshotsSection(StorageSection):
         """Return the action's plan, or open a dialog and return None if it needs more input."""
         data = self.selected_item(object)
         volume = self.volume
-        if action == "pool":
+        if action == "pool-limits":
             self._open_limits("")
         elif isinstance(data, Snapshot) and action != "take":
             return self._snapshot_action(action, data)
@@ -270,7 +272,9 @@ class SnapshotsSection(StorageSection):
     def _open_take_dialog(self, volume: Volume) -> None:
         storage = self.node_info.storage
         others = [
-            v.name for v in self.state.volumes if v.name != volume.name and supports_snapshots(storage.get(v.name, ()))
+            other.name
+            for other in self.state.volumes
+            if other.name != volume.name and supports_snapshots(storage.get(other.name, ()))
         ]
 
         def plan(name: str, description: str, volumes: tuple[str, ...]) -> Plan:

@@ -17,7 +17,7 @@ from nasclustergui.core.recipe import replannable
 from nasclustergui.core.units import count, size
 from nasclustergui.subsystems.gluster import commands
 from nasclustergui.subsystems.gluster.connected_clients import ConnectedClients, client_consequences
-from nasclustergui.subsystems.gluster.model import GlusterState, PeerState, Volume, VolumeStatus, VolumeType
+from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.plans.steps import (
     DELETE_PROMPT,
     command_node,
@@ -131,7 +131,7 @@ def plan_delete(volume: Volume, state: GlusterState, cluster: str, clients: Conn
     if n := volume.snapshot_count:
         text = ngettext("Volume {volume} has {n} snapshot.", "Volume {volume} has {n} snapshots.", n)
         raise InvalidInput(text.format(volume=name, n=n), hint=_("Delete its snapshots first."))
-    disconnected = [peer.name for peer in state.peers if peer.state is PeerState.DISCONNECTED]
+    disconnected = state.disconnected_peer_names
     if disconnected:
         text = _("Volume {volume} cannot be deleted while peers are disconnected: {nodes}.")
         hint = _("GlusterFS requires all peers for this. Bring them back online first.")

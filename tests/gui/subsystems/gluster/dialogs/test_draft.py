@@ -132,23 +132,23 @@ def test_arrange_uses_smallest_disk_for_arbiter() -> None:
 @pytest.mark.parametrize(
     ("shape", "names", "one", "two"),
     [
-        (REPLICA3, ("node1", "node2", "node3"), FailureOutcome.ACCESS, FailureOutcome.DATA_ONLY),
-        (ARBITER, ("node1", "node2", "node3"), FailureOutcome.ACCESS, FailureOutcome.LOST),
-        (SetShape(VolumeType.REPLICATE, 2), ("node1", "node2"), FailureOutcome.ACCESS, FailureOutcome.LOST),
+        (REPLICA3, ("node1", "node2", "node3"), FailureOutcome.ACCESSIBLE, FailureOutcome.INACCESSIBLE),
+        (ARBITER, ("node1", "node2", "node3"), FailureOutcome.ACCESSIBLE, FailureOutcome.LOST),
+        (SetShape(VolumeType.REPLICATE, 2), ("node1", "node2"), FailureOutcome.ACCESSIBLE, FailureOutcome.LOST),
         (
             DISPERSE42,
             ("node1", "node2", "node3", "node4", "node5", "node6"),
-            FailureOutcome.ACCESS,
-            FailureOutcome.ACCESS,
+            FailureOutcome.ACCESSIBLE,
+            FailureOutcome.ACCESSIBLE,
         ),
         (
             SetShape(VolumeType.DISPERSE, 4, 1),
             ("node1", "node2", "node3", "node4"),
-            FailureOutcome.ACCESS,
+            FailureOutcome.ACCESSIBLE,
             FailureOutcome.LOST,
         ),
         (PLAIN, ("node1", "node2"), FailureOutcome.LOST, FailureOutcome.LOST),
-        (REPLICA3, ("node1", "node1", "node2"), FailureOutcome.DATA_ONLY, FailureOutcome.LOST),
+        (REPLICA3, ("node1", "node1", "node2"), FailureOutcome.INACCESSIBLE, FailureOutcome.LOST),
         (REPLICA3, ("node1", "node1", "node1"), FailureOutcome.LOST, FailureOutcome.LOST),
     ],
 )
@@ -183,11 +183,11 @@ def test_racks_count_as_failure_domains() -> None:
     spread = LayoutDraft(REPLICA3)
     for n, name in enumerate(("node1", "node2", "node3")):
         spread.assign(disk(name, "sdb"), SlotPosition(0, n))
-    assert worst_outcome(spread, 1, "rack") is FailureOutcome.ACCESS
+    assert worst_outcome(spread, 1, "rack") is FailureOutcome.ACCESSIBLE
     same = LayoutDraft(REPLICA3)
     for n, name in enumerate(("node1", "node4", "node2")):
         same.assign(disk(name, "sdb"), SlotPosition(0, n))
-    assert worst_outcome(same, 1, "rack") is FailureOutcome.DATA_ONLY
+    assert worst_outcome(same, 1, "rack") is FailureOutcome.INACCESSIBLE
 
 
 def test_smallest_disk_limits_usable_space() -> None:

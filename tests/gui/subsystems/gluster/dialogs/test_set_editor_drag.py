@@ -59,7 +59,7 @@ def test_drop_on_new_set_area_starts_set(dialog: CreateVolumeDialog) -> None:
         slot_paint.disk_mime_data(scenes.disk("node5", "sdc")),
         centre(dialog.set_editor, SlotPosition(0, 0)),
     )
-    strip = dialog.set_editor.slot_geometry.start
+    strip = dialog.set_editor.slot_geometry.new_set_area
     assert strip is not None
     assert drop(dialog.set_editor, slot_paint.disk_mime_data(scenes.disk("node6", "sdc")), strip.center().toPoint())
     assert len(dialog.draft.sets) == 2
