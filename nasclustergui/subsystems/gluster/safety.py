@@ -82,6 +82,15 @@ class PoolImpact:
         return max((volume.availability for volume in self.volumes), key=order.index, default=Availability.FULL)
 
 
+def volumes_needing_nodes(state: GlusterState, nodes: Collection[str]) -> list[str]:
+    """Return the volumes that clients can't fully use while the bricks on these nodes are offline."""
+    return [
+        impact.volume
+        for impact in node_loss_impact(state, nodes).volumes
+        if impact.availability is not Availability.FULL or impact.loses_unhealed_files
+    ]
+
+
 def node_loss_impact(state: GlusterState, failed_nodes: Collection[str]) -> PoolImpact:
     """Return the client access that would remain without these nodes.
 

@@ -111,9 +111,12 @@ def _check_quorum_type(change: OptionChange) -> OptionWarning | None:
 
 def _check_quorum_count(change: OptionChange) -> OptionWarning | None:
     replicas = change.volume.replica if change.volume else 0
-    if change.new.isdecimal() and 2 * int(change.new) <= replicas:
+    count = change.new
+    if not count and change.makes_split_brain_possible:
+        count = "1"  # a fixed quorum without a count needs one replica
+    if count.isdecimal() and 2 * int(count) <= replicas:
         text = _("{n} of {copies} replicas is not a majority: both sides of a network partition can write.")
-        detail = text.format(n=change.new, copies=replicas)
+        detail = text.format(n=count, copies=replicas)
         risk = Risk.DESTRUCTIVE if change.makes_split_brain_possible else Risk.CAUTION
         return _warning(Severity.CRITICAL, _("Replicas can diverge"), detail, risk)
     return None
@@ -288,7 +291,7 @@ def _check_boolean(name: str, enabled: bool) -> OptionWarning | None:
         case "features.worm", True:
             title = _("Files can be written once and never modified")
             text = _("Programs that modify or rename files get errors.")
-        case "cluster.self-heal-daemon", False:
+        case "cluster.self-heal-daemon" | "cluster.disperse-self-heal-daemon", False:
             title = _("Replicas are no longer healed automatically")
             text = _("After the next failure, only one good replica may be left without anyone noticing.")
         case "server.ssl", True:

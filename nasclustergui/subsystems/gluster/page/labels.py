@@ -176,6 +176,8 @@ def _failure_badge(volume: Volume, peers: Sequence[Peer]) -> StatusBadge | None:
         return StatusBadge(
             "critical", _("Split-brain"), ngettext("{n} file", "{n} files", split).format(n=count(split))
         )
+    if volume.thin_arbiter_online is False:
+        return StatusBadge("warn", _("Degraded"), _("Thin arbiter"))
     return None
 
 

@@ -70,7 +70,7 @@ def heal_facts(volume: Volume, state: GlusterState) -> list[Fact]:
     facts = [Fact(_("Pending heal"), backlog, tip=error)]
     if volume.heal_pending and volume.heal_seconds_left:
         facts.append(Fact(_("Time left"), estimate_text(*volume.heal_seconds_left)))
-    if split_brain := max(brick.split_brain or 0 for brick in volume.bricks):
+    if split_brain := volume.split_brain_count:
         facts.append(Fact(_("In split-brain"), _file_count(split_brain), "critical"))
     return [*facts, _heal_daemon_fact(volume)]
 

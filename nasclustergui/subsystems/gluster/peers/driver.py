@@ -15,7 +15,7 @@ from nasclustergui.core.plan import Step
 from nasclustergui.core.units import DASH
 from nasclustergui.subsystems.gluster.commands import gluster
 from nasclustergui.subsystems.gluster.commands.peers import LOCALHOST, parse_peers
-from nasclustergui.subsystems.gluster.model import Peer, PeerState
+from nasclustergui.subsystems.gluster.model import Peer, PeerState, VolumeStatus
 from nasclustergui.subsystems.gluster.peers.diagnosis import diagnose_peers
 from nasclustergui.subsystems.gluster.peers.model import PoolSurvey
 from nasclustergui.subsystems.gluster.peers.plans import bricks_on
@@ -88,9 +88,9 @@ def follow_peer_named(pool: Pool, step: Step, job: Job) -> None:
     def pending_nodes(pool_survey: PoolSurvey) -> list[str]:
         others = {node: peer_list for node, peer_list in pool_survey.peer_lists.items() if own_uuid(peer_list) != uuid}
         return [
-            n
-            for n, peer_list in others.items()
-            if not any(peer.uuid == uuid and host in peer.hostnames for peer in peer_list)
+            node
+            for node, peer_list in others.items()
+            if any(peer.uuid == uuid and host not in peer.hostnames for peer in peer_list)
         ]
 
     _wait_for_pool(pool, job, pending_nodes, _("Waiting until the pool knows {peer}").format(peer=host))
@@ -140,21 +140,29 @@ def follow_glusterd_answers(pool: Pool, step: Step, job: Job) -> None:
 def _wait_for_bricks(pool: Pool, uuid: str, node: str, job: Job, only_bricks: Collection[str] | None = None) -> None:
     """Wait until the peer's bricks, or those named in `only_bricks`, are online. Raises NasError on timeout."""
     deadline = time.monotonic() + SETTLE_TIMEOUT
-    down: list[str] = []
-    while time.monotonic() < deadline:
-        bricks = [brick for volume in pool.read(job).volumes for brick in volume.bricks if brick.host_uuid == uuid]
-        down = [
-            brick.name
-            for brick in bricks
-            if brick.online is False and (only_bricks is None or brick.name in only_bricks)
+    while True:
+        state = pool.read(job)
+        awaited = [
+            brick
+            for volume in state.volumes
+            if volume.status is VolumeStatus.STARTED
+            for brick in volume.bricks
+            if brick.host_uuid == uuid and (only_bricks is None or brick.name in only_bricks)
         ]
-        if not down:
+        pending = [brick for brick in awaited if not brick.online or state.status_error]
+        if not pending:
             return
-        job.report(_("Waiting for {bricks}").format(bricks=", ".join(down)))
+        if time.monotonic() >= deadline:
+            break
+        job.report(_("Waiting for {bricks}").format(bricks=", ".join(brick.name for brick in pending)))
         job.sleep(POLL_INTERVAL)
+    offline = [brick.name for brick in pending if brick.online is False]
+    if state.status_error or not offline:
+        text = _("{node} has rejoined the pool, but the status of its bricks is unknown.")
+        raise NasError(text.format(node=node), hint=state.status_error)
     text = _("{node} has rejoined the pool, but these bricks are offline: {bricks}")
     raise NasError(
-        text.format(node=node, bricks=", ".join(down)), hint=_("Start the offline bricks of the affected volumes.")
+        text.format(node=node, bricks=", ".join(offline)), hint=_("Start the offline bricks of the affected volumes.")
     )
 
 
@@ -200,8 +208,13 @@ def _nodes_not_connected(pool_survey: PoolSurvey, uuid: str) -> list[str]:
     nodes = []
     for node, peer_list in pool_survey.peer_lists.items():
         node_uuid = own_uuid(peer_list)
-        others = (peer.uuid for n, other in pool_survey.peer_lists.items() if n != node for peer in other)
-        if node_uuid != uuid and node_uuid not in others:
+        known_to_others = (
+            peer.uuid
+            for other_node, other_list in pool_survey.peer_lists.items()
+            if other_node != node
+            for peer in other_list
+        )
+        if node_uuid != uuid and node_uuid not in known_to_others:
             continue  # ignore a node of the profile that is in no pool or in another one
         if node_uuid == uuid:
             connected = all(map(_is_connected, peer_list))

@@ -36,7 +36,7 @@ from nasclustergui.subsystems.gluster.plans.steps import (
 from nasclustergui.subsystems.gluster.pool import shell_command
 from nasclustergui.subsystems.gluster.postconditions import observed_by, peer_is_member
 from nasclustergui.subsystems.gluster.quorum_rules import has_server_quorum_enabled, peers_needed
-from nasclustergui.subsystems.gluster.safety import Availability, node_loss_impact
+from nasclustergui.subsystems.gluster.safety import volumes_needing_nodes
 from nasclustergui.subsystems.gluster.versions import format_versions, major_versions, upgrade_advice
 
 PEERS_RESOURCE = f"{DRIVER}/peers"
@@ -253,7 +253,7 @@ def plan_repair_peer(node: str, diagnosis: PeerDiagnosis, state: GlusterState, c
     source_peer = next(peer for peer in state.peers if peer.node in diagnosis.agreeing_nodes and peer.node != node)
     backup = f"{commands.GLUSTERD_DIR}.before-mend-{timestamp_suffix()}"
     args = {"node": node, "id": peer.uuid, "peer": node, "backup": backup}
-    affected_volumes = _volumes_needing_node(node, state)
+    affected_volumes = volumes_needing_nodes(state, {node})
     risk = Risk.DESTRUCTIVE if affected_volumes else Risk.CAUTION
 
     def step(title: str, command: Command, undo_text: str, undo: Command | None = None, check: str = "") -> Step:
@@ -438,19 +438,10 @@ def _quorum_consequences(state: GlusterState, change: int) -> Iterator[Consequen
     yield Consequence(Severity.INFO if after > required else Severity.WARN, title, text)
 
 
-def _volumes_needing_node(node: str, state: GlusterState) -> list[str]:
-    """Return the volumes that clients can't fully use while the node's bricks are offline."""
-    return [
-        volume.volume
-        for volume in node_loss_impact(state, {node}).volumes
-        if volume.availability is not Availability.FULL
-    ]
-
-
 def _restart_consequences(
     node: str, bricks: tuple[tuple[Volume, Brick], ...], state: GlusterState
 ) -> Iterator[Consequence]:
-    if affected_volumes := _volumes_needing_node(node, state):
+    if affected_volumes := volumes_needing_nodes(state, {node}):
         title = _("Clients may lose access for a few seconds: {volumes}").format(volumes=", ".join(affected_volumes))
         yield Consequence(Severity.CRITICAL, title, _("These volumes need the bricks on {node}.").format(node=node))
     if bricks:

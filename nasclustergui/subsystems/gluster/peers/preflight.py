@@ -110,7 +110,12 @@ def _reachability_findings(observed: HostObservations) -> Iterator[PreflightFind
             text,
             "; ".join(f"{node}: {', '.join(addresses)}" for node, (addresses, _port) in observed.reachability.items()),
         )
-    if not (unresolved or loopback or closed):
+    if unresolved or loopback or closed:
+        return
+    if untested := [node for node, (_addresses, port_open) in observed.reachability.items() if port_open is None]:
+        text = _("The connection to {host} could not be tested from {nodes}")
+        yield PreflightFinding(Severity.WARN, text.format(host=host, nodes=", ".join(untested)))
+    else:
         text = _("All pool members can resolve {host} and reach its glusterd").format(host=host)
         yield PreflightFinding(Severity.OK, text)
 

@@ -39,7 +39,7 @@ from nasclustergui.subsystems.gluster.plans.steps import (
 from nasclustergui.subsystems.gluster.pool import shell_command
 from nasclustergui.subsystems.gluster.postconditions import no_rebalance, volume_started, volume_stopped
 from nasclustergui.subsystems.gluster.rebalance.read import TERMINATE_SCRIPT, node_state_command
-from nasclustergui.subsystems.gluster.safety import Availability, node_loss_impact
+from nasclustergui.subsystems.gluster.safety import volumes_needing_nodes
 
 ORPHAN_HOOK = "rebalance_left_over"  # as a `check`: the orphan still runs; as a `follow`: wait until it ends
 
@@ -196,11 +196,7 @@ def _brick_restart_consequence(state: GlusterState, nodes: Sequence[str]) -> Con
 
     Debian's systemd unit restarts the bricks together with glusterd.
     """
-    affected = [
-        volume_impact.volume
-        for volume_impact in node_loss_impact(state, nodes).volumes
-        if volume_impact.availability is not Availability.FULL or volume_impact.loses_unhealed_files
-    ]
+    affected = volumes_needing_nodes(state, nodes)
     text = _(
         "On Debian and Ubuntu, the node's bricks restart together with glusterd, which takes one to three seconds each."
     )

@@ -17,7 +17,7 @@ from nasclustergui.subsystems.gluster.health import find_problems
 from nasclustergui.subsystems.gluster.impact import failure_effects
 from nasclustergui.subsystems.gluster.layout import BrickSpec, VolumeSpec
 from nasclustergui.subsystems.gluster.model import VolumeType
-from nasclustergui.subsystems.gluster.page.labels import volume_type_label
+from nasclustergui.subsystems.gluster.page.labels import volume_badge, volume_type_label
 from nasclustergui.subsystems.gluster.quorum.model import allows_split_brain, describe_rule, quorum_status
 from nasclustergui.subsystems.gluster.safety import Availability
 from nasclustergui.subsystems.gluster.status_text import volume_data
@@ -122,3 +122,8 @@ def test_unreachable_thin_arbiter_is_a_problem() -> None:
     assert [problem.key for problem in find_problems(state(pair))] == ["gluster/data/thin-arbiter"]
     assert not find_problems(state(replace(pair, thin_arbiter_online=True)))
     assert not find_problems(state(replace(pair, shd_online={})))
+
+
+def test_volume_without_its_thin_arbiter_is_degraded() -> None:
+    pair = replace(PAIR, thin_arbiter=THIN_ARBITER, thin_arbiter_online=False)
+    assert volume_badge(pair, ()).label == "Degraded"

@@ -11,6 +11,7 @@ from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.units import DASH, short_time
 from nasclustergui.subsystems.gluster.model import GlusterState, Volume, VolumeStatus
 from nasclustergui.subsystems.gluster.page.selection_card import CardAction, SelectionCard
+from nasclustergui.subsystems.gluster.placement import preferred_host_name
 from nasclustergui.subsystems.gluster.snapshots.model import (
     BrickStorage,
     Snapshot,
@@ -347,8 +348,10 @@ class SnapshotCard(SelectionCard):
         actions |= {"restore": blocker or restore_blocker, "delete": blocker}
         mount = ""
         if snapshot.active:
-            node = next((peer.node for peer in state.peers if peer.node and peer.connected), "NODE")
-            mount = f"mount -t glusterfs {node}:/snaps/{snapshot.name}/{snapshot.volume} /mnt"
+            host = next(
+                (preferred_host_name(peer, state) for peer in state.peers if peer.node and peer.connected), "NODE"
+            )
+            mount = f"mount -t glusterfs {host}:/snaps/{snapshot.name}/{snapshot.volume} /mnt"
         name = snapshot.name or _("(unnamed)")
         badge = snapshot_badge(snapshot)
         self.show_item(name, badge, facts, note=snapshot.description, actions=actions, command=mount)

@@ -462,3 +462,16 @@ def test_reported_success_without_effect_fails(manager: GlusterManager) -> None:
 def test_ssl_allow_is_an_allow_list(value: str, titles: list[str]) -> None:
     change = OptionChange("auth.ssl-allow", old="web2", new=value, volume=volume(), state=state())
     assert [warning.consequence.title for warning in option_warnings(change)] == titles
+
+
+def test_disabling_the_disperse_heal_daemon_warns() -> None:
+    change = OptionChange(
+        "cluster.disperse-self-heal-daemon", old="enable", new="disable", volume=volume(), state=state()
+    )
+    assert option_warnings(change)
+
+
+def test_resetting_the_count_of_a_fixed_quorum_warns_of_split_brain() -> None:
+    fixed = volume(options={"cluster.quorum-type": "fixed", "cluster.quorum-count": "2"})
+    change = OptionChange("cluster.quorum-count", old="2", new="", volume=fixed, state=state(fixed))
+    assert [warning.risk for warning in option_warnings(change)] == [Risk.DESTRUCTIVE]

@@ -11,6 +11,7 @@ from nasclustergui.core.errors import InvalidInput, NasError
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.gluster.client import GlusterClient
 from nasclustergui.subsystems.gluster.drivers import Pool, checks, follows
+from nasclustergui.subsystems.gluster.model import GlusterState, VolumeStatus
 from nasclustergui.subsystems.gluster.peers import driver
 from nasclustergui.subsystems.gluster.peers.diagnosis import diagnose_peers
 from nasclustergui.subsystems.gluster.peers.plans import plan_detach, plan_restart_glusterd
@@ -138,3 +139,32 @@ def test_checks_use_current_pool_state(pool: Pool, nodes: FakePeers) -> None:
     nodes.sums[3] = "b"
     nodes.views[1] = nodes.views[2] = _pool_list(1, node3=6)
     assert check("peer_rejected", node="node3") == ""
+
+
+def _pool_in_state(nodes: FakePeers, current: GlusterState) -> Pool:
+    return Pool(GlusterClient(nodes), nodes, lambda _job: current, lambda _job: current)
+
+
+@pytest.mark.usefixtures("pool")
+@pytest.mark.parametrize(("online", "status_error"), [(None, ""), (True, "Timed out.")])
+def test_repair_is_not_done_while_brick_status_is_unknown(
+    nodes: FakePeers, online: bool | None, status_error: str
+) -> None:
+    volume = pools.with_bricks(pools.volume(), {"online": online})
+    current = replace(state(volume), status_error=status_error)
+    with pytest.raises(NasError, match="status of its bricks is unknown"):
+        _follow(_pool_in_state(nodes, current), "peer_mended", node="node1", id="uuid1")
+
+
+@pytest.mark.usefixtures("pool")
+def test_repair_does_not_wait_for_bricks_of_stopped_volumes(nodes: FakePeers) -> None:
+    stopped = pools.with_bricks(replace(pools.volume(), status=VolumeStatus.STOPPED), {"online": False})
+    _follow(_pool_in_state(nodes, state(stopped)), "peer_mended", node="node1", id="uuid1")
+
+
+def test_new_host_name_is_not_awaited_on_nodes_outside_the_pool(pool: Pool, nodes: FakePeers) -> None:
+    alone = "<peer><uuid>other</uuid><hostname>localhost</hostname><connected>1</connected></peer>"
+    nodes.views[3] = Result(0, xml(f"<peerStatus>{alone}</peerStatus>"))
+    _follow(pool, "peer_named", host="node2", id="uuid2")
+    with pytest.raises(NasError, match=r"waiting for: node1\."):
+        _follow(pool, "peer_named", host="files-b", id="uuid2")

@@ -375,3 +375,15 @@ def test_glusterfs_refusals_have_readable_messages() -> None:
 
 def test_empty_survey_gives_empty_diagnosis() -> None:
     assert diagnose_peers(PoolSurvey({}, {}), state()) == PeerDiagnosis()
+
+
+def test_untested_port_is_not_reported_as_reachable() -> None:
+    findings = preflight_of(reachability={"node1": (("10.0.0.4",), None)}).findings
+    assert findings[0].severity is Severity.WARN
+    assert "All pool members" not in str(findings)
+
+
+def test_glusterd_restart_warns_if_the_node_has_the_only_current_copies() -> None:
+    volume = pools.with_bricks(pools.volume(), {"heal_pending": 5}, {"heal_pending": 0}, {"heal_pending": 0})
+    plan = plan_restart_glusterd("node1", state(volume), "lab")
+    assert "Clients may lose access for a few seconds: data" in [consequence.title for consequence in plan.consequences]
