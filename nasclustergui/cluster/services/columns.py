@@ -9,9 +9,9 @@ from nasclustergui.ui.tables.columns import STRETCH, Column, ColumnKind
 from nasclustergui.ui.theme.states import DisplayState
 
 
-def instance_columns(*, is_stale: bool = False) -> list[Column[ServiceInstance]]:
+def instance_columns() -> list[Column[ServiceInstance]]:
     badges = {
-        InstanceHealth.PASSING: (DisplayState.STALE if is_stale else DisplayState.OK, _("Passing")),
+        InstanceHealth.PASSING: (DisplayState.OK, _("Passing")),
         InstanceHealth.WARNING: (DisplayState.WARNING, _("Warning")),
         InstanceHealth.CRITICAL: (DisplayState.CRITICAL, _("Critical")),
         InstanceHealth.MAINTENANCE: (DisplayState.INFO, _("Maintenance")),

@@ -145,4 +145,4 @@ def _instance_rows(catalog: ServiceCatalog, is_stale: bool) -> list[Row]:
     def key(instance: ServiceInstance) -> str:
         return f"{instance.store}/{instance.service}/{instance.node}/{instance.id}"
 
-    return build_rows(instance_columns(is_stale=is_stale), catalog.instances, key, stale=is_stale)
+    return build_rows(instance_columns(), catalog.instances, key, stale=is_stale)

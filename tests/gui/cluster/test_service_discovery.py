@@ -76,9 +76,7 @@ def test_an_incomplete_list_is_not_called_empty(page: ServiceDiscoveryPage) -> N
 
 def test_nothing_looks_healthy_after_a_failed_reading(page: ServiceDiscoveryPage) -> None:
     show(page, StoreError("etcd is not responding."))
-    states = {row.cells[2].state for row in page.section.tree.rows.shown_rows()}
-    assert "stale" in states
-    assert "ok" not in states
+    assert {row.cells[2].stale for row in page.section.tree.rows.shown_rows()} == {True}
     assert any("etcd is not responding." in text for text in visible_texts(page))
 
 
