@@ -9,6 +9,7 @@ trap 'exit 1' HUP PIPE TERM
 mkdir "$work/db"
 cp "$2/server/token" "$work/token"
 if [ "$1" = etcd ]; then
+    PATH=$PATH:/usr/local/bin
     k3s etcd-snapshot save --data-dir "$2" --etcd-snapshot-dir "$work/db" ${4:+--etcd-server "$4"}
 else
     # A copy of the file would be inconsistent while K3s writes to it.

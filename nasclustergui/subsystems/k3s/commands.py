@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+from dataclasses import replace
+
 from nasclustergui.core.command import Command
 from nasclustergui.core.resource_paths import resource_path
 from nasclustergui.subsystems.k3s.model import Kind, ObjectRef
@@ -20,6 +22,11 @@ def kubectl_on(ref: ObjectRef, subcommand: str, *arguments: str) -> Command:
     """Return a subcommand such as "rollout undo" for one object."""
     namespace = [f"--namespace={ref.namespace}"] if ref.namespace else []
     return kubectl(*subcommand.split(), f"{ref.kind.lower()}/{ref.name}", *arguments, *namespace)
+
+
+def with_k3s_on_path(command: Command) -> Command:
+    """Let the command find k3s in /usr/local/bin, which sudo's secure_path omits on RHEL."""
+    return replace(command, argv=("sh", "-c", 'PATH=$PATH:/usr/local/bin; exec "$@"', "sh", *command.argv))
 
 
 def touched_path(ref: ObjectRef) -> str:

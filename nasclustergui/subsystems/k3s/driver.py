@@ -7,13 +7,12 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from typing import TypeVar
 
-from nasclustergui.core.command import Command, Result
+from nasclustergui.core.command import Command, Result, check_result
 from nasclustergui.core.errors import NodeError, OutcomeUnknown, ServiceDown
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.remote.kubernetes.client import ApiError, KubernetesClient
-from nasclustergui.remote.node import run_checked
-from nasclustergui.subsystems.k3s.commands import KUBECTL
+from nasclustergui.subsystems.k3s.commands import KUBECTL, with_k3s_on_path
 from nasclustergui.subsystems.k3s.manager import K3sManager
 
 T = TypeVar("T")
@@ -29,7 +28,8 @@ def client_for_step(manager: K3sManager, node: str, job: Job) -> KubernetesClien
 
 
 def run_kubectl(manager: K3sManager, node: str, command: Command, job: Job) -> Result:
-    return run_checked(client_for_step(manager, node, job).node, command, job)
+    server = client_for_step(manager, node, job).node
+    return check_result(server.name, command, server.run(with_k3s_on_path(command), job))
 
 
 @contextmanager

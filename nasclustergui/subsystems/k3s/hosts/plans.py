@@ -15,7 +15,7 @@ from nasclustergui.core.postcondition import Postcondition, command_succeeds
 from nasclustergui.core.recipe import plan_time, replannable
 from nasclustergui.core.resources import compact_script
 from nasclustergui.machines.scripts import shell
-from nasclustergui.subsystems.k3s.commands import DRIVER, kubectl
+from nasclustergui.subsystems.k3s.commands import DRIVER, kubectl, with_k3s_on_path
 from nasclustergui.subsystems.k3s.hosts.model import DEFAULT_API_PORT, RENEWAL_SECONDS, Datastore, HostSurvey, K3sHost
 
 START_SECONDS = 300.0
@@ -32,7 +32,8 @@ def untested_notice() -> Consequence:
 
 def api_is_ready(server: str) -> Postcondition:
     description = _("The API server on {node} is ready").format(node=server)
-    return command_succeeds(description, kubectl("get", "--raw=/readyz"), node=server, timeout=START_SECONDS)
+    command = with_k3s_on_path(kubectl("get", "--raw=/readyz"))
+    return command_succeeds(description, command, node=server, timeout=START_SECONDS)
 
 
 @replannable

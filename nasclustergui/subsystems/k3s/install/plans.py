@@ -16,7 +16,7 @@ from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.files import write_file_step
 from nasclustergui.machines.scripts import shell
 from nasclustergui.machines.upload import upload_step
-from nasclustergui.subsystems.k3s.commands import kubectl
+from nasclustergui.subsystems.k3s.commands import kubectl, with_k3s_on_path
 from nasclustergui.subsystems.k3s.hosts.model import (
     AGENT_UNIT,
     DEFAULT_API_PORT,
@@ -154,7 +154,7 @@ def _start_step(facts: InstallFacts, target: InstallTarget) -> Step:
     unit = _unit(facts, target)
     is_ready = command_succeeds(
         _("{node} is a ready node of the K3s cluster").format(node=target.name),
-        kubectl("wait", "--for=condition=Ready", f"node/{target.host.node_name}"),
+        with_k3s_on_path(kubectl("wait", "--for=condition=Ready", f"node/{target.host.node_name}")),
         node=facts.server.name,
         timeout=START_SECONDS,
     )
