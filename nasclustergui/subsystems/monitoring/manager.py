@@ -8,6 +8,7 @@ application.
 
 from __future__ import annotations
 
+import math
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
@@ -176,9 +177,10 @@ class MonitoringManager(Manager[MonitoringState]):
         )
         settings = self._read_shared_settings(chain(*(snapshot.silences for snapshot in snapshots)), job)
         external = self._external.read(job, max_age=POLL_INTERVAL) if self._external else ExternalSnapshot()
+        rule_server = self._rule_server(central.node_state)
         all_alerts = chain(
             self._evaluate_rules(
-                settings.rules, self._rule_server(central.node_state, external), requery=bool(due), job=job
+                settings.rules, rule_server, requery=bool(due), is_server_down=bool(external.error), job=job
             ),
             external.alerts,
             *(snapshot.alerts for snapshot in snapshots),
@@ -209,10 +211,10 @@ class MonitoringManager(Manager[MonitoringState]):
         self._state = state
         return state
 
-    def _rule_server(self, central: MonitoringNode, external: ExternalSnapshot) -> str:
+    def _rule_server(self, central: MonitoringNode) -> str:
         """Return the server to query for PromQL rules, or "" if there is none or it evaluates them itself."""
         server = central.component(PROMETHEUS_SERVER)
-        if (server.running and server.managed) or external.error:
+        if server.running and server.managed:
             return ""
         return self._external_name or (central.node if server.running else "")
 
@@ -223,7 +225,9 @@ class MonitoringManager(Manager[MonitoringState]):
         server = self._external.server
         return server.own_node == node_state.node and server.port == PORTS[PROMETHEUS_SERVER]
 
-    def _evaluate_rules(self, rules: Iterable[AlertRule], server: str, requery: bool, job: Job) -> tuple[Alert, ...]:
+    def _evaluate_rules(
+        self, rules: Iterable[AlertRule], server: str, requery: bool, job: Job, *, is_server_down: bool = False
+    ) -> tuple[Alert, ...]:
         """Evaluate rules against the latest samples.
 
         PromQL rules are evaluated by querying an unmanaged Prometheus, which does not have them and so raises no alerts
@@ -234,7 +238,10 @@ class MonitoringManager(Manager[MonitoringState]):
         rules = [rule for rule in rules if rule.enabled and rule != prometheus_only.get(rule.name)]
         if requery:
             query_rules = [rule for rule in rules if not rule.metric and server]
-            self._query_values = {rule.name: self._query_rule(server, rule, job) for rule in query_rules}
+            self._query_values = {
+                rule.name: self._unknown_values(rule) if is_server_down else self._query_rule(server, rule, job)
+                for rule in query_rules
+            }
         nodes = self._cluster.machines.read().nodes
         samples = {node.name: node.sample for node in nodes if node.online and node.sample is not None}
         before = self._local_alerts if now - self._state.read_at < MAX_READING_GAP else ()
@@ -244,12 +251,16 @@ class MonitoringManager(Manager[MonitoringState]):
         )
         return self._local_alerts
 
+    def _unknown_values(self, rule: AlertRule) -> dict[SeriesIdentity, float]:
+        """Return NaN for each series that the rule last had, which neither raises nor resolves an alert."""
+        return dict.fromkeys(self._query_values.get(rule.name, ()), math.nan)
+
     def _query_rule(self, node: str, rule: AlertRule, job: Job) -> dict[SeriesIdentity, float]:
-        """Return the current value of each series of the rule's query; empty if the query fails."""
+        """Return the current value of each series of the rule's query."""
         try:
             curves = self._get(node, "/api/v1/query", job, api.parse_series, query={"query": rule.query})
         except NasError:
-            return {}
+            return self._unknown_values(rule)
         return {series: float(curve.values[-1]) for series, curve in self._by_series(curves, node).items()}
 
     def _by_series(self, curves: Sequence[QuerySeries], server: str) -> dict[SeriesIdentity, QuerySeries]:

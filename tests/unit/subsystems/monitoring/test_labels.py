@@ -7,10 +7,13 @@ from dataclasses import replace
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
+from unittest.mock import Mock
 
 import numpy as np
 import pytest
 
+from nasclustergui.core.clock import wall_time
+from nasclustergui.core.errors import ServiceDown
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import NodeProfile, Profile
 from nasclustergui.subsystems.monitoring import parse
@@ -154,3 +157,14 @@ def test_clear_threshold_applies_only_once_firing(values: list[int], fires: bool
     assert_prometheus_alerts(
         tmp_path, "1m", {'ssd_wear{node="alpha"}': " ".join(map(str, values))}, [("5m", "wear", expected)]
     )
+
+
+@pytest.mark.parametrize("is_server_down", [False, True])
+def test_only_a_successful_query_resolves_an_alert(is_server_down: bool, monkeypatch: pytest.MonkeyPatch) -> None:
+    manager = manager_answering([(exporter_labels("nvme0"), 93.0)], monkeypatch)
+    manager._state = MonitoringState(read_at=wall_time())
+    (alert,) = manager._evaluate_rules([WEAR], "alpha", requery=True, job=JOB)
+    monkeypatch.setattr(manager, "_get", Mock(side_effect=ServiceDown("no answer")))
+    assert manager._evaluate_rules([WEAR], "alpha", requery=True, job=JOB, is_server_down=is_server_down) == (alert,)
+    monkeypatch.setattr(manager, "_get", Mock(return_value=()))
+    assert manager._evaluate_rules([WEAR], "alpha", requery=True, job=JOB) == ()
