@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
-from nasclustergui.cluster.verdict import Verdict, severity_label
+from nasclustergui.cluster.verdict import Verdict, problem_label
 from nasclustergui.core.events import Event, Problem, Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.units import DASH, day_time
@@ -45,13 +45,12 @@ def compare_snapshots(old: ClusterSnapshot, new: ClusterSnapshot) -> tuple[Snaps
     before, after = ({problem.key: problem for problem in item.problems} for item in (old, new))
     added = (after[key] for key in after.keys() - before.keys())
     result += [
-        SnapshotDifference(problem.severity, problem.title, DASH, problem.text or severity_label(problem.severity))
+        SnapshotDifference(problem.severity, problem.title, DASH, problem.text or problem_label(problem))
         for problem in added
     ]
     resolved = (before[key] for key in before.keys() - after.keys())
     result += [
-        SnapshotDifference(Severity.OK, problem.title, severity_label(problem.severity), _("resolved"))
-        for problem in resolved
+        SnapshotDifference(Severity.OK, problem.title, problem_label(problem), _("resolved")) for problem in resolved
     ]
     result.sort(key=lambda item: (-item.severity, item.title))
     return (*result, *_changed_settings(_collect_settings(old.state), _collect_settings(new.state)))

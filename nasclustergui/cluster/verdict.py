@@ -197,7 +197,7 @@ def compute_verdict(state: ClusterState, problems: tuple[Problem, ...]) -> Verdi
     worst_alert = next(alert for alert in alerts if worst in alert.problems)
     return Verdict(
         severity=worst.severity,
-        label=problem_label(worst),
+        label=_cluster_label(worst),
         title=worst.title,
         text=worst.text,
         problem=worst,
@@ -220,9 +220,14 @@ def severity_label(severity: Severity) -> str:
         Severity.WARN: _("Warning"),
         Severity.UNKNOWN: _("Unknown"),
         Severity.BUSY: _("In progress"),
-        Severity.INFO: _("Healthy"),
+        Severity.INFO: _("Information"),
         Severity.OK: _("Healthy"),
     }[severity]
+
+
+def _cluster_label(worst: Problem) -> str:
+    is_only_information = worst.severity is Severity.INFO and not worst.quiet and not worst.planned
+    return _("Healthy") if is_only_information else problem_label(worst)
 
 
 def problem_label(problem: Problem) -> str:

@@ -317,7 +317,7 @@ def _contains_text(event: Event, search: str) -> bool:
 
 
 def _event_label(event: Event) -> str:
-    return {Severity.OK: _("OK"), Severity.INFO: _("Information")}.get(event.severity) or severity_label(event.severity)
+    return _("OK") if event.severity is Severity.OK else severity_label(event.severity)
 
 
 def _event_row(key: str, event: Event, summary: str = "") -> Row:
