@@ -283,12 +283,19 @@ class LifecycleSteps(NamedTuple):
     """A subsystem's contribution to the plan for a lifecycle event. Any blocker prevents the whole plan.
 
     A joining node must be able to connect to each (address, TCP port) of `required_ports`, or the join is refused.
+
+    `existing_settings` names what a drain would set but finds already set. The drain's record keeps these names, and
+    the undrain omits each step whose `args["clears"]` is one of them.
     """
 
     steps: tuple[Step, ...] = ()
     consequences: tuple[Consequence, ...] = ()
     blockers: tuple[Problem, ...] = ()
     required_ports: tuple[tuple[str, int], ...] = ()
+    existing_settings: tuple[str, ...] = ()
+
+    def steps_preserving(self, settings: Collection[str]) -> tuple[Step, ...]:
+        return tuple(step for step in self.steps if step.args.get("clears") not in settings)
 
 
 class OverviewTile(NamedTuple):

@@ -21,6 +21,7 @@ from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 from nasclustergui.core.command import Secret
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
+from nasclustergui.core.ip_addresses import is_ip_address
 from nasclustergui.core.stored import stored_as
 
 E = TypeVar("E", bound=x509.ExtensionType)
@@ -105,7 +106,7 @@ def covers_host(certificate: Certificate, host: str) -> bool:
     """Return whether the certificate is valid for the address or DNS name. "*.example.org" matches one label."""
     host_name = host.lower().rstrip(".")
     names = [name.lower() for name in certificate.names]
-    wildcard = f"*.{host_name.partition('.')[2]}" if "." in host_name and not _is_address(host_name) else ""
+    wildcard = f"*.{host_name.partition('.')[2]}" if "." in host_name and not is_ip_address(host_name) else ""
     return _normalize(host_name) in map(_normalize, names) or (bool(wildcard) and wildcard in names)
 
 
@@ -369,17 +370,9 @@ def _common_name(name: x509.Name) -> str:
 
 
 def _general_name(host: str) -> x509.GeneralName:
-    return x509.IPAddress(ipaddress.ip_address(host)) if _is_address(host) else x509.DNSName(host)
-
-
-def _is_address(text: str) -> bool:
-    try:
-        ipaddress.ip_address(text)
-    except ValueError:
-        return False
-    return True
+    return x509.IPAddress(ipaddress.ip_address(host)) if is_ip_address(host) else x509.DNSName(host)
 
 
 def _normalize(name: str) -> str:
     """Normalize an IP address; return other names unchanged."""
-    return str(ipaddress.ip_address(name)) if _is_address(name) else name
+    return str(ipaddress.ip_address(name)) if is_ip_address(name) else name

@@ -9,9 +9,9 @@ from typing import Any
 
 from PySide6.QtCore import QAbstractTableModel, QModelIndex, QObject, QPersistentModelIndex, Qt, Signal
 
-from nasclustergui.cluster.membership.join.network_checks import is_address
 from nasclustergui.cluster.nodes.rows import role_title
 from nasclustergui.core.i18n import _
+from nasclustergui.core.ip_addresses import is_ip_address
 from nasclustergui.core.profile import NodeProfile
 from nasclustergui.core.profile_validation import ROLES
 
@@ -187,7 +187,7 @@ def parse_hosts(text: str, taken_names: Collection[str] = ()) -> tuple[NodeProfi
 
 def with_default_name(node: NodeProfile, taken_names: Collection[str]) -> NodeProfile:
     """Return the node named after the first label of its host, or else the first free of node1, node2 …"""
-    label = "" if is_address(node.host) else node.host.partition(".")[0]
+    label = "" if is_ip_address(node.host) else node.host.partition(".")[0]
     if not label or label in taken_names:
         numbers = range(1, len(taken_names) + 2)
         label = next(name for name in (f"node{n}" for n in numbers) if name not in taken_names)
@@ -196,7 +196,7 @@ def with_default_name(node: NodeProfile, taken_names: Collection[str]) -> NodePr
 
 def _is_table_row(line: str) -> bool:
     """Return whether the line is a table row. /etc/hosts also uses tabs, but starts with an address."""
-    return "\t" in line.rstrip() and not is_address(line.partition("\t")[0].strip())
+    return "\t" in line.rstrip() and not is_ip_address(line.partition("\t")[0].strip())
 
 
 def _parse_table_row(line: str) -> list[NodeProfile]:
@@ -213,15 +213,15 @@ def _parse_table_row(line: str) -> list[NodeProfile]:
 
 def _parse_words(line: str) -> list[NodeProfile]:
     words = re.split(r"[\s,;]+", line.strip(" \t,;"))
-    if len(words) >= 2 and is_address(words[0]) and not is_address(words[1]) and "@" not in words[1]:
+    if len(words) >= 2 and is_ip_address(words[0]) and not is_ip_address(words[1]) and "@" not in words[1]:
         return [NodeProfile(words[1].partition(".")[0], words[0])]
-    if len(words) == 2 and is_address(words[1]) and not is_address(words[0]) and "@" not in words[0]:
+    if len(words) == 2 and is_ip_address(words[1]) and not is_ip_address(words[0]) and "@" not in words[0]:
         return [NodeProfile(words[0], words[1])]
     return [_parse_login(word) for word in words]
 
 
 def _parse_login(word: str) -> NodeProfile:
-    match = None if is_address(word) else _LOGIN_PATTERN.fullmatch(word)  # an IPv6 address contains colons itself
+    match = None if is_ip_address(word) else _LOGIN_PATTERN.fullmatch(word)  # an IPv6 address contains colons itself
     if match is None:
         return NodeProfile(name="", host=word)
     host = match["ip6"] or match["host"]

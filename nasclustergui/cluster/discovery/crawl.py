@@ -6,10 +6,10 @@ import re
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from functools import partial
-from ipaddress import ip_address
 
 from nasclustergui.core.errors import Cancelled, HostKeyUnknown, NasError, Unreachable
 from nasclustergui.core.i18n import _
+from nasclustergui.core.ip_addresses import is_ip_address
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather
 from nasclustergui.core.profile import NodeProfile, Profile
@@ -124,7 +124,7 @@ def visit(node: Node, job: Job) -> DiscoveredMachine:
         for neighbour in detection.neighbours:
             hosts = tuple(host for host in neighbour.hosts if is_host(host) and not is_local(host))
             candidates.append(NodeCandidate(hosts, subsystem.name, neighbour.confirmed))
-    names = sorted({host for candidate in candidates for host in candidate.hosts if not _is_address(host)})
+    names = sorted({host for candidate in candidates for host in candidate.hosts if not is_ip_address(host)})
     result = node.run(replace(shell(_IDENTIFY_SCRIPT, *names), root=False, recorded=False), job)
     tags = parse_tagged_lines(result)
     if not tags.get("hostname") or not tags.get("boot"):
@@ -143,7 +143,7 @@ def visit(node: Node, job: Job) -> DiscoveredMachine:
 
 def unused_node_name(host: str, used_names: Iterable[str]) -> str:
     """Return an unused node name for a host name or an address."""
-    short = host if _is_address(host) else host.partition(".")[0]
+    short = host if is_ip_address(host) else host.partition(".")[0]
     stem = re.sub(r"[^\w.-]+", "-", short).strip(".-")[:56] or "node"
     used = {name.casefold() for name in used_names}
     names = (stem if number == 1 else f"{stem}-{number}" for number in range(1, len(used) + 2))
@@ -156,7 +156,7 @@ class _LoginTemplate:
     def __init__(self, first: NodeProfile, nodes: SshNodes) -> None:
         self._by_name = replace(first, rack="", role="")
         self._by_address = self._by_name
-        self._prefers_addresses = _is_address(first.host)
+        self._prefers_addresses = is_ip_address(first.host)
         route = nodes.route(first.name)
         if route.target.host != first.host:  # an ssh_config alias, whose settings do not apply to other addresses
             target = route.target
@@ -167,9 +167,9 @@ class _LoginTemplate:
 
     def attempts(self, candidate: NodeCandidate, name: str) -> list[NodeProfile]:
         """Return the login settings to try, starting with the address style of the first node."""
-        hosts = sorted(candidate.hosts, key=lambda host: _is_address(host) != self._prefers_addresses)
+        hosts = sorted(candidate.hosts, key=lambda host: is_ip_address(host) != self._prefers_addresses)
         return [
-            replace(self._by_address if _is_address(host) else self._by_name, name=name, host=host) for host in hosts
+            replace(self._by_address if is_ip_address(host) else self._by_name, name=name, host=host) for host in hosts
         ]
 
 
@@ -252,16 +252,8 @@ def _add_machine(machines: list[DiscoveredMachine], new: DiscoveredMachine) -> N
 
 def _with_addresses(candidate: NodeCandidate, resolved: Mapping[str, str]) -> NodeCandidate:
     addresses = (resolved.get(host, "") for host in candidate.hosts)
-    usable = (address for address in addresses if _is_address(address) and not is_local(address))
+    usable = (address for address in addresses if is_ip_address(address) and not is_local(address))
     return replace(candidate, hosts=tuple(dict.fromkeys((*candidate.hosts, *usable))))
-
-
-def _is_address(host: str) -> bool:
-    try:
-        ip_address(host)
-    except ValueError:
-        return False
-    return True
 
 
 def _bracketed(host: str) -> str:

@@ -298,7 +298,8 @@ def _leftover_drain_steps(facts: MaintenanceFacts, node: str) -> Iterator[Step]:
     record = (facts.records or {}).get(node)
     if key is not None and key.drain is not None and record is not None and (key.drain.created_at or 0.0) >= record.at:
         yield drains.undrain_step(node, key, facts.store)
-        yield from merge_lifecycle_steps(facts.state.subsystem_states, node, LifecycleEvent.UNDRAIN).steps
+        lifecycle = merge_lifecycle_steps(facts.state.subsystem_states, node, LifecycleEvent.UNDRAIN)
+        yield from lifecycle.steps_preserving(key.drain.existing_settings)
 
 
 def _silence_steps(facts: MaintenanceFacts, node: str, work: MaintenanceWork) -> tuple[Step, ...]:

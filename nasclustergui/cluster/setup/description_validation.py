@@ -6,11 +6,11 @@ import re
 from collections.abc import Iterator
 from ipaddress import ip_interface, ip_network
 
-from nasclustergui.cluster.membership.join.network_checks import is_address, is_loopback
 from nasclustergui.cluster.setup.description import ClusterDescription, MachineDescription
 from nasclustergui.cluster.setup.description_syntax import shorten
 from nasclustergui.core.errors import InvalidInput
 from nasclustergui.core.i18n import _
+from nasclustergui.core.ip_addresses import is_ip_address, is_loopback
 from nasclustergui.core.profile import NodeRole
 from nasclustergui.core.profile_validation import is_host, profile_errors
 from nasclustergui.subsystems.gluster.names import check_volume_name
@@ -64,7 +64,7 @@ def _check_machine(machine: MachineDescription, field: str) -> Iterator[InvalidI
     elif not is_host_name(machine.name):
         hint = _("Use up to 63 letters from a to z, digits and hyphens, without a domain.")
         yield _error(f"{field}.name", _("“{value}” cannot be used as a host name."), machine.name, hint)
-    if machine.address and (not is_address(machine.address) or is_loopback(machine.address)):
+    if machine.address and (not is_ip_address(machine.address) or is_loopback(machine.address)):
         yield _error(
             f"{field}.address", _("“{value}” is not an IP address that other machines can reach."), machine.address
         )

@@ -35,13 +35,16 @@ def drain_key(node: str) -> str:
 
 
 def serialize_drain(drain: Drain) -> str:
-    """Serialize a drain as JSON with the fields who, when (UTC) and why."""
+    """Serialize a drain as JSON with the fields who, when (UTC), why and, if it has existing settings, keep."""
     timestamp = (
         datetime.fromtimestamp(drain.created_at, UTC).strftime("%Y-%m-%dT%H:%M:%SZ")
         if drain.created_at is not None
         else ""
     )
-    return json.dumps({"who": drain.created_by, "when": timestamp, "why": drain.reason}, ensure_ascii=False)
+    fields: dict[str, object] = {"who": drain.created_by, "when": timestamp, "why": drain.reason}
+    if drain.existing_settings:
+        fields["keep"] = drain.existing_settings
+    return json.dumps(fields, ensure_ascii=False)
 
 
 def parse_drain(node: str, text: str) -> Drain:
@@ -56,7 +59,9 @@ def parse_drain(node: str, text: str) -> Drain:
     if not isinstance(fields, Mapping):
         return Drain(node, reason=sanitize_line(text))
     user, timestamp, reason = (str(fields.get(name) or "") for name in ("who", "when", "why"))
-    return Drain(node, sanitize_line(user), _parse_time(timestamp), sanitize_line(reason))
+    keep = fields.get("keep")
+    settings = tuple(sanitize_line(str(setting)) for setting in keep) if isinstance(keep, list) else ()
+    return Drain(node, sanitize_line(user), _parse_time(timestamp), sanitize_line(reason), existing_settings=settings)
 
 
 def sanitize_line(text: str) -> str:

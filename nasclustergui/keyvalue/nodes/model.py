@@ -31,6 +31,7 @@ class Drain:
     created_by: str = ""  # "user@host", "" if unknown
     created_at: float | None = None  # Unix time, None if unknown
     reason: str = ""  # free text, may be empty
+    existing_settings: tuple[str, ...] = ()  # what was set before the drain, and so stays set after it
 
 
 @dataclass(frozen=True)

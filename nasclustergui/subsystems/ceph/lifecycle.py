@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
+from dataclasses import replace
 from typing import TYPE_CHECKING
 
 from nasclustergui.core.events import Problem, Severity
@@ -12,7 +13,7 @@ from nasclustergui.core.plan import Consequence, Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.subsystem import LifecycleEvent, LifecycleSteps
 from nasclustergui.subsystems.ceph import commands
-from nasclustergui.subsystems.ceph.model import DRIVER, CephState
+from nasclustergui.subsystems.ceph.model import DRIVER, CephState, Osd
 
 if TYPE_CHECKING:
     from nasclustergui.subsystems.ceph.manager import CephManager
@@ -21,17 +22,35 @@ if TYPE_CHECKING:
 def lifecycle_steps(state: CephState, node: str, event: LifecycleEvent) -> LifecycleSteps:
     """Keep `noout` on the OSDs of a drained node. The other nodes' OSDs are still replaced if they fail."""
     osds = [osd for osd in state.osds if osd.node == node]
-    if event == LifecycleEvent.DRAIN and (names := [osd.name for osd in osds if "noout" not in osd.flags]):
-        title = _("Ceph does not rebuild the data of {node} elsewhere while it is down").format(node=node)
-        return LifecycleSteps((_noout_step(state, node, names, enable=True),), (Consequence(Severity.INFO, title),))
-    if event == LifecycleEvent.UNDRAIN and (names := [osd.name for osd in osds if "noout" in osd.flags]):
-        return LifecycleSteps((_noout_step(state, node, names, enable=False),))
+    if event == LifecycleEvent.DRAIN:
+        return _drain(state, node, osds)
+    if event == LifecycleEvent.UNDRAIN:
+        return LifecycleSteps(tuple(_undrain_step(state, osd) for osd in osds if "noout" in osd.flags))
     daemons = [osd.name for osd in osds] + [f"mon.{monitor.name}" for monitor in state.monitors if monitor.node == node]
     if event == LifecycleEvent.LEAVE and daemons:
         title = _("{node} still has Ceph daemons: {daemons}").format(node=node, daemons=summarize_names(daemons))
         blocker = Problem("ceph/leave", Severity.CRITICAL, title, _("Remove them from Ceph first."))
         return LifecycleSteps(blockers=(blocker,))
     return LifecycleSteps()
+
+
+def _drain(state: CephState, node: str, osds: Sequence[Osd]) -> LifecycleSteps:
+    existing = tuple(_noout_setting(osd) for osd in osds if "noout" in osd.flags)
+    unflagged = [osd.name for osd in osds if "noout" not in osd.flags]
+    if not unflagged:
+        return LifecycleSteps(existing_settings=existing)
+    title = _("Ceph does not rebuild the data of {node} elsewhere while it is down").format(node=node)
+    step = _noout_step(state, node, unflagged, enable=True)
+    return LifecycleSteps((step,), (Consequence(Severity.INFO, title),), existing_settings=existing)
+
+
+def _undrain_step(state: CephState, osd: Osd) -> Step:
+    """Each OSD has its own step, so that the plan can omit those that had the flag before the drain."""
+    return replace(_noout_step(state, osd.node, [osd.name], enable=False), args={"clears": _noout_setting(osd)})
+
+
+def _noout_setting(osd: Osd) -> str:
+    return f"ceph/{osd.name}/noout"
 
 
 def _noout_step(state: CephState, node: str, osds: Sequence[str], *, enable: bool) -> Step:

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
-from ipaddress import ip_address
 
 from nasclustergui.cluster.membership.join.model import JoinCheck, JoinFacts, JoinFinding
 from nasclustergui.core.events import Severity
@@ -15,18 +14,6 @@ GLUSTERD_PORT = 24007
 FIRST_BRICK_PORT = 49152
 ETCD_CLIENT_PORT = 2379
 ETCD_PEER_PORT = 2380
-
-
-def is_address(text: str) -> bool:
-    try:
-        ip_address(text.partition("%")[0])
-    except ValueError:
-        return False
-    return True
-
-
-def is_loopback(text: str) -> bool:
-    return is_address(text) and ip_address(text.partition("%")[0]).is_loopback
 
 
 def names_missing_on_machine(facts: JoinFacts) -> dict[str, str]:

@@ -26,8 +26,6 @@ from nasclustergui.cluster.membership.join.client_certificate import (
 )
 from nasclustergui.cluster.membership.join.model import JoinCheck, JoinFacts, JoinFinding, JoinReport
 from nasclustergui.cluster.membership.join.network_checks import (
-    is_address,
-    is_loopback,
     required_inbound_ports,
     required_outbound_ports,
 )
@@ -36,6 +34,7 @@ from nasclustergui.core.command import Command, Secret
 from nasclustergui.core.errors import HostKeyUnknown, InvalidInput, NasError, NodeError, NotFound, SudoRefused
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
+from nasclustergui.core.ip_addresses import is_ip_address, is_loopback
 from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather, gather_or_raise
 from nasclustergui.core.plan import Plan
@@ -486,14 +485,14 @@ def _cluster_name(facts: JoinFacts, member: str) -> str:
     """Return the name that the pool uses for a node, or else its name in the profile."""
     for peer in facts.gluster.peers if facts.gluster else ():
         if peer.node == member:
-            return next((name for name in peer.hostnames if not is_address(name)), member)
+            return next((name for name in peer.hostnames if not is_ip_address(name)), member)
     return member
 
 
 def _unlisted_peers(facts: JoinFacts) -> list[str]:
     """Return the peers that are not in the profile. The machine must resolve them too."""
     peers = facts.gluster.peers if facts.gluster else ()
-    return [name for peer in peers if not peer.node for name in peer.hostnames[:1] if not is_address(name)]
+    return [name for peer in peers if not peer.node for name in peer.hostnames[:1] if not is_ip_address(name)]
 
 
 def _node_address(
@@ -514,7 +513,7 @@ def _node_address(
     node = next((item for item in session.profile.nodes if _cluster_name(facts, item.name) == name), None)
     if node is None:
         return ""
-    if is_address(node.host):
+    if is_ip_address(node.host):
         return node.host
     own_addresses = facts.other_machines[node.name].addresses if node.name in facts.other_machines else ()
     return own_addresses[0] if own_addresses else ""
@@ -522,7 +521,7 @@ def _node_address(
 
 def _machine_address(facts: JoinFacts) -> str:
     """Return the address at which the other nodes should reach the machine."""
-    if is_address(facts.node.host):
+    if is_ip_address(facts.node.host):
         return facts.node.host
     own_addresses = [address for address in (facts.machine.addresses if facts.machine else ()) if ":" not in address]
     address_counts = Counter(
@@ -601,4 +600,5 @@ def _concatenate(parts: list[LifecycleSteps]) -> LifecycleSteps:
         tuple(line for part in parts for line in part.consequences),
         tuple(problem for part in parts for problem in part.blockers),
         tuple(pair for part in parts for pair in part.required_ports),
+        tuple(setting for part in parts for setting in part.existing_settings),
     )

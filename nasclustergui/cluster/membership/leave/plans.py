@@ -300,10 +300,11 @@ def plan_undrain(facts: DrainFacts, cluster: str) -> Plan:
         raise AlreadyInEffect(_("{node} is not being drained.").format(node=facts.node), field="node")
     title = _("{node} accepts new bricks again").format(node=facts.node)
     text = _("Anything that was moved away is not moved back automatically.")
+    lifecycle_steps = facts.lifecycle_steps.steps_preserving(facts.key.drain.existing_settings)
     return Plan(
         _("Undrain {node}").format(node=facts.node),
         cluster,
-        (drain_steps.undrain_step(facts.node, facts.key, facts.store), *facts.lifecycle_steps.steps),
+        (drain_steps.undrain_step(facts.node, facts.key, facts.store), *lifecycle_steps),
         (
             Consequence(Severity.OK, title, text),
             *facts.lifecycle_steps.consequences,
@@ -320,7 +321,7 @@ def plan_undrain(facts: DrainFacts, cluster: str) -> Plan:
 
 def drain_node_steps(facts: DrainFacts, drain: Drain) -> Iterator[Step]:
     """Yield the steps of a drain. Also used as part of other plans."""
-    yield drain_steps.drain_step(drain, facts.store)
+    yield drain_steps.drain_step(replace(drain, existing_settings=facts.lifecycle_steps.existing_settings), facts.store)
     yield from facts.lifecycle_steps.steps
     if facts.etcd is None:
         return

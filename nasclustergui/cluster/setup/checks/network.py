@@ -9,12 +9,12 @@ from nasclustergui.cluster.membership.join.network_checks import (
     ETCD_CLIENT_PORT,
     ETCD_PEER_PORT,
     GLUSTERD_PORT,
-    is_loopback,
 )
 from nasclustergui.cluster.setup.checks.model import CheckResult, InterfaceAddress, MachineSurvey, PathStatus
 from nasclustergui.cluster.setup.description import ClusterDescription
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _, join_sentences
+from nasclustergui.core.ip_addresses import is_loopback
 from nasclustergui.core.profile import NodeRole
 from nasclustergui.machines.firewall.model import FirewallKind
 from nasclustergui.machines.joining.model import PortStatus

@@ -13,6 +13,7 @@ from dataclasses import dataclass, field, replace
 from nasclustergui.core.command import Result
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.impact import Effect, Harm
+from nasclustergui.core.ip_addresses import is_ip_address
 from nasclustergui.core.job import Job
 from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.certificates import find_certificate_problem

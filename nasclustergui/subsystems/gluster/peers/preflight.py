@@ -4,10 +4,10 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
-from ipaddress import ip_address
 
 from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
+from nasclustergui.core.ip_addresses import is_ip_address, is_loopback
 from nasclustergui.subsystems.gluster.model import GlusterState, Peer
 from nasclustergui.subsystems.gluster.names import is_ip_address
 from nasclustergui.subsystems.gluster.peers.model import NodeConfig, PeerPreflight, PreflightFinding
@@ -77,7 +77,7 @@ def _reachability_findings(observed: HostObservations) -> Iterator[PreflightFind
     loopback = [
         node
         for node, (resolved, _port) in observed.reachability.items()
-        if node != observed.node and any(map(_is_loopback, resolved))
+        if node != observed.node and any(map(is_loopback, resolved))
     ]
     closed = [
         node
@@ -188,7 +188,7 @@ def _version_findings(
 
 def _name_resolution_findings(observed: HostObservations) -> Iterator[PreflightFinding]:
     unresolved = [name for name, address in observed.member_addresses.items() if not address]
-    loopback = [name for name, address in observed.member_addresses.items() if address and _is_loopback(address)]
+    loopback = [name for name, address in observed.member_addresses.items() if address and is_loopback(address)]
     if unresolved:
         text = _("{host} cannot resolve these members: {names}").format(host=observed.host, names=", ".join(unresolved))
         yield PreflightFinding(Severity.CRITICAL, text, _("Add them to DNS or to /etc/hosts there."))
@@ -199,8 +199,3 @@ def _name_resolution_findings(observed: HostObservations) -> Iterator[PreflightF
         yield PreflightFinding(Severity.CRITICAL, text, _("Correct /etc/hosts there."))
     if observed.member_addresses and not unresolved and not loopback:
         yield PreflightFinding(Severity.OK, _("{host} can resolve the names of all members").format(host=observed.host))
-
-
-def _is_loopback(text: str) -> bool:
-    address, _percent, _zone = text.partition("%")
-    return is_ip_address(address) and ip_address(address).is_loopback

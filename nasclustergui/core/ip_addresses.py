@@ -1,0 +1,20 @@
+"""Tell IP addresses from host names."""
+
+from __future__ import annotations
+
+from ipaddress import ip_address
+
+
+def is_ip_address(text: str) -> bool:
+    """Return whether the text is an IPv4 or IPv6 address. The latter may have a zone, as in "fe80::1%eth0"."""
+    try:
+        ip_address(text)
+    except ValueError:
+        return False
+    return True
+
+
+def is_loopback(text: str) -> bool:
+    """Return whether the text is a loopback address. A suffix such as "%lo" is ignored."""
+    address = text.partition("%")[0]
+    return is_ip_address(address) and ip_address(address).is_loopback
