@@ -46,7 +46,7 @@ def pool_availability(
         is_affected = not groups.acting.isdisjoint(stopping)
         if is_affected and len(groups.acting & remaining) < pool.min_size:
             availability.blocked += groups.count
-        elif (is_affected and not has_complete_copies(groups)) or (stopping and _may_use_any_osd(groups)):
+        elif (is_affected and not has_complete_copies(groups)) or (stopping and _may_depend_on_any_osd(groups)):
             availability.uncertain += groups.count
         elif is_affected:
             availability.reduced += groups.count
@@ -59,7 +59,7 @@ def has_complete_copies(groups: PlacementGroups) -> bool:
     return groups.is_active and not lacks_objects and groups.states.isdisjoint(_INCOMPLETE_STATES)
 
 
-def _may_use_any_osd(groups: PlacementGroups) -> bool:
+def _may_depend_on_any_osd(groups: PlacementGroups) -> bool:
     """Return whether the acting set is unknown, or data may still have to come from OSDs outside it."""
     return not groups.states.isdisjoint({"unknown", "peering", "activating", "recovering", "recovery_wait"})
 

@@ -42,7 +42,7 @@ def osd_badge(osd: Osd) -> StatusBadge:
     return StatusBadge(DisplayState.OK if osd.is_in else DisplayState.DRAINING, label, flags)
 
 
-def fill_state(flags: frozenset[str]) -> str:
+def usage_bar_state(flags: frozenset[str]) -> str:
     """Return the colour of the usage bar of an OSD or a pool, by the cluster's own thresholds."""
     if "full" in flags:
         return DisplayState.CRITICAL
@@ -64,6 +64,8 @@ def pool_badge(state: CephState, pool: Pool) -> StatusBadge:
         return StatusBadge(DisplayState.WARNING, _("Degraded"))
     if pool.flags & _NEARLY_FULL_FLAGS:
         return StatusBadge(DisplayState.WARNING, _("Nearly full"))
+    if any(groups.is_stuck for groups in placement):
+        return StatusBadge(DisplayState.WARNING, _("Recovery stuck"))
     if all(is_clean(state, groups) for groups in placement):
         return StatusBadge(DisplayState.OK, _("Healthy"))
     return StatusBadge(DisplayState.BUSY, _("Recovering"))

@@ -32,7 +32,7 @@ class CephTimeout(ServiceDown):
 
 
 class CephClient:
-    """Thread-safe; requests take turns.
+    """Sends queries to a `ceph` process on an admin node. Thread-safe: one request runs at a time.
 
     Attributes:
         node: The admin node that answered last.
@@ -43,7 +43,7 @@ class CephClient:
         self.node = next(iter(profile.nodes), "")
         self._nodes = nodes
         self._processes: dict[str, InteractiveProcess] = {}
-        self._turn = AdaptiveSemaphore(1)
+        self._request_lock = AdaptiveSemaphore(1)
         self._changed = WakeupEvent()
 
     def query(self, queries: Sequence[str], job: Job, timeout: float = QUERY_TIMEOUT) -> dict[str, Any]:
@@ -53,11 +53,11 @@ class CephClient:
         if not all(query.isprintable() for query in queries):
             raise InvalidInput(_("Names in Ceph must not contain control characters."))
         request = "".join(f"{query}\n" for query in (*queries, _END_QUERY)).encode()
-        with self._turn.held(job), wake_on_cancel(job, self._changed.set):
+        with self._request_lock.held(job), wake_on_cancel(job, self._changed.set):
             try:
                 output = self._exchange(request, job, timeout)
             except BaseException:
-                self.close()  # A late answer would be mistaken for that to the next request
+                self.close()  # A late answer would be mistaken for the answer to the next request
                 raise
         answers = parse_documents(output.decode("utf-8", "replace"))[:-1]
         if len(answers) != len(queries):

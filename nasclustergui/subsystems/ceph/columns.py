@@ -57,7 +57,7 @@ def osd_columns() -> list[Column[Osd]]:
 
 
 def _fill_level(item: Osd | Pool) -> tuple[float, str] | None:
-    return None if item.used_fraction is None else (item.used_fraction, badges.fill_state(item.flags))
+    return None if item.used_fraction is None else (item.used_fraction, badges.usage_bar_state(item.flags))
 
 
 def _latency_text(osd: Osd) -> str | None:
@@ -101,7 +101,7 @@ def image_columns(state: CephState, used_bytes: Mapping[str, int] | None = None)
 
 
 def _image_badge(state: CephState, image: RbdImage) -> StatusBadge:
-    if state.image_staleness(image):
+    if state.image_stale_reason(image):
         return StatusBadge(DisplayState.STALE, _("Stale"))
     if image.error:
         return StatusBadge(DisplayState.WARNING, _("Unreadable"))
@@ -113,7 +113,7 @@ def _image_badge(state: CephState, image: RbdImage) -> StatusBadge:
 
 
 def _image_remark(state: CephState, image: RbdImage) -> str:
-    if error := state.image_staleness(image) or image.error:
+    if error := state.image_stale_reason(image) or image.error:
         return error
     if image.is_locked and not state.mappings_of(image.spec):
         return _("Another client, such as a virtual machine, holds its lock.")

@@ -22,13 +22,17 @@ def events(before: CephState, state: CephState) -> tuple[Event, ...]:
 def _changes(before: CephState, state: CephState) -> Iterator[tuple[Severity, str, set[str]]]:
     """Yield each kind of change with the names of the objects that it applies to."""
     earlier = {osd.id: osd for osd in before.osds}
-    kept = [osd for osd in state.osds if osd.id in earlier]
-    started_or_stopped = [osd for osd in kept if osd.is_up != earlier[osd.id].is_up]
-    marked = [osd for osd in kept if osd.is_in != earlier[osd.id].is_in]
-    yield Severity.WARN, _("Ceph marked {names} down"), {osd.name for osd in started_or_stopped if not osd.is_up}
+    existing = [osd for osd in state.osds if osd.id in earlier]
+    started_or_stopped = [osd for osd in existing if osd.is_up != earlier[osd.id].is_up]
+    marked_in_or_out = [osd for osd in existing if osd.is_in != earlier[osd.id].is_in]
+    yield (
+        Severity.WARN,
+        _("Ceph marked {names} down"),
+        {osd.name for osd in started_or_stopped if not osd.is_up},
+    )
     yield Severity.OK, _("Ceph marked {names} up"), {osd.name for osd in started_or_stopped if osd.is_up}
-    yield Severity.INFO, _("Ceph marked {names} out"), {osd.name for osd in marked if not osd.is_in}
-    yield Severity.INFO, _("Ceph marked {names} in"), {osd.name for osd in marked if osd.is_in}
+    yield Severity.INFO, _("Ceph marked {names} out"), {osd.name for osd in marked_in_or_out if not osd.is_in}
+    yield Severity.INFO, _("Ceph marked {names} in"), {osd.name for osd in marked_in_or_out if osd.is_in}
     yield Severity.INFO, _("Added to Ceph: {names}"), _object_names(state) - _object_names(before)
     yield Severity.INFO, _("Removed from Ceph: {names}"), _object_names(before) - _object_names(state)
     yield Severity.INFO, _("{names} became Ceph's active manager"), _active_managers(state) - _active_managers(before)

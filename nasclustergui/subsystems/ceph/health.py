@@ -21,6 +21,7 @@ _CAUSE_OF_CHECK = dict.fromkeys(_CHECKS_AFTER_OSD_DOWN, "OSD_DOWN") | {
 
 
 def problems(state: CephState, unreachable: Collection[str] = ()) -> tuple[Problem, ...]:
+    # `_availability_problems` reports a missing manager.
     found = [_check_problem(state, check) for check in state.checks if check.code != "MGR_DOWN"]
     found += _availability_problems(state)
     found += _unreported_osd_problems(state)
@@ -34,21 +35,22 @@ def check_severity(check: HealthCheck) -> Severity:
     return Severity.CRITICAL if check.status is HealthStatus.ERROR or check.code in _OUTAGE_CHECKS else Severity.WARN
 
 
-def _show(tab: str, key: str = "") -> Action:
+def _details_action(tab: str, key: str = "") -> Action:
     return Action(f"ceph.{tab}", subject=key, label=_("Show details"))
 
 
 def _check_problem(state: CephState, check: HealthCheck) -> Problem:
     advice = advice_for(check.code)
     nodes = _responsible_nodes(state, check.code)
+    details = check.details[:2] or (check.summary,)
     cause = _CAUSE_OF_CHECK.get(check.code)
     return Problem(
         key=f"ceph/check/{check.code}",
         severity=check_severity(check),
         title=f"Ceph: {check.summary}",
-        text=advice.meaning or join_sentences(*check.details[:2] or (check.summary,)),
+        text=advice.meaning or join_sentences(*details),
         todo=(advice.next_step,),
-        action=_show(advice.tab, check.code if advice.tab == "health" else ""),
+        action=_details_action(advice.tab, check.code if advice.tab == "health" else ""),
         subject="Ceph",
         urgency=Urgency.CAUSES_OTHER_PROBLEMS if check.code in _CAUSE_OF_CHECK.values() else Urgency.NORMAL,
         nodes=nodes,
@@ -81,7 +83,7 @@ def _availability_problems(state: CephState) -> Iterator[Problem]:
             title=_("Ceph's usage and placement groups are unknown"),
             text=state.statistics_error,
             todo=(advice.next_step,),
-            action=_show(advice.tab),
+            action=_details_action(advice.tab),
             subject="Ceph",
         )
     # Ceph raises PG_AVAILABILITY only after a minute.
@@ -93,7 +95,7 @@ def _availability_problems(state: CephState) -> Iterator[Problem]:
             title=_("Ceph blocks I/O to {pools}").format(pools=summarize_names(blocked)),
             text=advice.meaning,
             todo=(_("Clear the flag “pause”.") if state.is_paused else advice.next_step,),
-            action=_show(advice.tab),
+            action=_details_action(advice.tab),
             subject="Ceph",
             urgency=Urgency.SERVICE_OUTAGE,
         )
@@ -111,7 +113,7 @@ def _unreported_osd_problems(state: CephState) -> Iterator[Problem]:
         title=_("Ceph runs without {osds}").format(osds=summarize_names(osd.name for osd in osds)),
         text=_("Ceph's health status ignores OSDs that are down and out, or have never started."),
         todo=(_("Start, replace or remove these OSDs."),),
-        action=_show("osds"),
+        action=_details_action("osds"),
         subject="Ceph",
         caused_by_nodes=tuple(sorted({osd.node for osd in osds})) if all(osd.node for osd in osds) else (),
     )
@@ -125,7 +127,7 @@ def _image_problems(state: CephState) -> Iterator[Problem]:
             title=_("The images of pool {pool} cannot be listed").format(pool=pool),
             text=error,
             todo=(_("Check Ceph's health."),),
-            action=_show("images"),
+            action=_details_action("images"),
             subject=pool,
             caused_by_problems=("ceph/blocked",),
         )
@@ -136,6 +138,6 @@ def _image_problems(state: CephState) -> Iterator[Problem]:
             title=_("RBD cannot open {images}").format(images=summarize_names(image.spec for image in unreadable)),
             text=join_sentences(unreadable[0].error),
             todo=(_("Check whether the image's creation or deletion was interrupted."),),
-            action=_show("images", unreadable[0].spec),
+            action=_details_action("images", unreadable[0].spec),
             subject="Ceph",
         )

@@ -110,7 +110,7 @@ def parse_images(pool: str, names: Sequence[str], long_listing: Result) -> list[
                 parent="{pool}/{image}@{snapshot}".format_map(entry["parent"]) if "parent" in entry else "",
                 is_locked="lock_type" in entry,
             )
-        # Without a complaint, a missing image was merely deleted between the two listings.
+        # If rbd printed no error, a missing image was merely deleted between the two listings.
         if long_listing.status or long_listing.stderr:
             for name in set(names) - set(images):
                 messages = (line for line in long_listing.stderr.splitlines() if f" {name}: " in line)

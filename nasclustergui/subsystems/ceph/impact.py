@@ -53,7 +53,7 @@ def _uses_disk(osd: Osd, node: str, device: str) -> bool:
 
 
 def _unlocated_daemon_effects(state: CephState, scenario: FailureScenario) -> Iterator[Effect]:
-    """A daemon without a node is outside the profile, unless a node has never reported its addresses."""
+    """Report daemons that match no node, if they could be on an offline node whose addresses are unknown."""
     identified = {host.node for host in state.hosts if host.hostname}
     names = [osd.name for osd in state.osds if osd.is_up and not osd.node]
     names += [f"mon.{monitor.name}" for monitor in state.monitors if monitor.in_quorum and not monitor.node]
@@ -159,10 +159,8 @@ def _file_system_effects(state: CephState, scenario: FailureScenario) -> Iterato
 def _gateway_effects(state: CephState, scenario: FailureScenario) -> Iterator[Effect]:
     gateways = state.daemons_of(DaemonKind.GATEWAY)
     for zone in sorted({gateway.serves for gateway in gateways if gateway.node in scenario.nodes}):
-        if (
-            remaining := frozenset(gateway.node for gateway in gateways if gateway.serves == zone)
-            - scenario.offline_nodes
-        ):
+        zone_nodes = frozenset(gateway.node for gateway in gateways if gateway.serves == zone)
+        if remaining := zone_nodes - scenario.offline_nodes:
             title = _("Zone {zone} would have fewer object gateways").format(zone=zone)
             yield Effect(Harm.DEGRADED, title, related_nodes=remaining - {""})
         else:

@@ -20,7 +20,7 @@ PAUSE_FACTOR = 5  # A slow listing is followed by a pause this many times as lon
 
 
 class ImageInventory:
-    """Thread-safe. `on_change` is called when a refresh in the background has found a difference."""
+    """A thread-safe cache of the images and mappings. `on_change` is called when a background refresh changes it."""
 
     def __init__(self, nodes: Nodes, on_change: Callable[[], None]) -> None:
         self._nodes = nodes
@@ -62,7 +62,8 @@ class ImageInventory:
                 return False
             now = time.monotonic()
             self._listed_at = started_at
-            self._due_at = now + max(REFRESH_SECONDS, 0 if listing.errors else PAUSE_FACTOR * (now - started_at))
+            pause = 0 if listing.errors else PAUSE_FACTOR * (now - started_at)
+            self._due_at = now + max(REFRESH_SECONDS, pause)
             if hosts == self._hosts and listing == self._listing:
                 return False
             self._hosts = hosts

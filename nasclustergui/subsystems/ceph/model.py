@@ -400,7 +400,7 @@ class CephState:
     def mappings_of(self, spec: str) -> tuple[ImageMapping, ...]:
         return self._mappings_by_spec.get(spec, ())
 
-    def image_staleness(self, image: RbdImage) -> str:
+    def image_stale_reason(self, image: RbdImage) -> str:
         """Return why the image or one of its mappings is from an earlier listing, or "" if both are current."""
         mappings = self.mappings_of(image.spec)
         host_errors = [host.error for mapping in mappings for host in self.hosts if host.node == mapping.node]

@@ -37,8 +37,8 @@ def check_reboot(
     voting = [monitor for monitor in state.monitors if monitor.in_quorum]
     if any(monitor.node in nodes for monitor in voting):
         targets += [f"mon.{monitor.name}" for monitor in voting if monitor.node not in nodes]
-    if silent := _silent_targets(state, cluster, targets, job):
-        title = _("Not all Ceph daemons respond: {daemons}").format(daemons=summarize_names(silent))
+    if unresponsive := _unresponsive_targets(state, cluster, targets, job):
+        title = _("Not all Ceph daemons respond: {daemons}").format(daemons=summarize_names(unresponsive))
         yield Effect(Harm.UNKNOWN, title, _("Ceph has not marked them down yet."), temporary=True)
 
 
@@ -71,14 +71,14 @@ def _has_flag(state: CephState, nodes: frozenset[str], flag: str) -> bool:
     return any(flag in state.flags_of(osd) for osd in state.osds if osd.node in nodes)
 
 
-def _silent_targets(state: CephState, cluster: Cluster, targets: list[str], job: Job) -> list[str]:
+def _unresponsive_targets(state: CephState, cluster: Cluster, targets: list[str], job: Job) -> list[str]:
     run = cluster.nodes[state.admin_node].run
     tell = partial(commands.ceph, state.profile, "tell", timeout=LIVENESS_TIMEOUT)
-    silent = []
+    unresponsive = []
     for target, result in gather({target: partial(run, tell(target, "version")) for target in targets}, job).items():
         if isinstance(result, Result) and target == "osd.*" and len(state.osds) > 1:
             answering = set(_ANSWERING_OSD.findall(result.stdout))
-            silent += [osd.name for osd in state.osds if osd.is_up and osd.name not in answering]
+            unresponsive += [osd.name for osd in state.osds if osd.is_up and osd.name not in answering]
         elif not isinstance(result, Result) or result.status:
-            silent.append(target)
-    return silent
+            unresponsive.append(target)
+    return unresponsive

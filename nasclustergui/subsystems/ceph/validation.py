@@ -31,7 +31,8 @@ def parse_bytes(text: str, field: str = "size") -> int:
         raise error from None
     if size < MEBIBYTE:
         raise error
-    return size + -size % MEBIBYTE
+    mebibytes = (size + MEBIBYTE - 1) // MEBIBYTE
+    return mebibytes * MEBIBYTE
 
 
 def parse_quota(text: str) -> int:

@@ -32,12 +32,12 @@ def drbdadm(resource: Resource, *arguments: str, volume: int | None = None, peer
     return Command(("drbdadm", *arguments, target), timeout=TIMEOUT)
 
 
-def up_or_nothing(resource: Resource) -> Command:
+def up_with_rollback(resource: Resource) -> Command:
     """Return the command that brings up a new resource. If `drbdadm up` alone fails, it leaves a part of it running."""
     return shell('drbdadm up "$1" || { drbdadm down "$1"; exit 1; }', resource.drbd_name, timeout=TIMEOUT)
 
 
-def change_all_roles_or_none(resource: Resource, role: ResourceRole, *options: str) -> Command:
+def change_role_with_rollback(resource: Resource, role: ResourceRole, *options: str) -> Command:
     """Return a role change for several volumes. DRBD 8.4 changes one at a time, and stops at the first failure."""
     script = 'drbdadm "$@" || { drbdadm secondary "$2"; exit 1; }'
     if role is ResourceRole.SECONDARY:

@@ -27,7 +27,7 @@ def find_gaps(state: DrbdState | None, inventory: DaemonInventory) -> Iterator[G
         yield unchecked_service_gap(DRBD, node, reason, todo, profile_can_fix=True)
     if state is None or any(not node.hostname for node in state.nodes):  # A peer may be a node that was never read.
         return
-    outsiders = {
+    unlisted_peers = {
         replica.node
         for resource in state.resources
         for replica in resource.replicas
@@ -35,7 +35,7 @@ def find_gaps(state: DrbdState | None, inventory: DaemonInventory) -> Iterator[G
         and inventory.profile.node(replica.node) is None
         and not inventory.find_node_by_address([replica.host.address])
     }
-    for name in sorted(outsiders):
+    for name in sorted(unlisted_peers):
         yield missing_node_gap(DRBD, name, _("Its view of the DRBD resources cannot be checked."))
 
 

@@ -50,7 +50,7 @@ def _is_standalone(replica: Replica) -> bool:
 
 
 def _is_paused(replica: Replica) -> bool:
-    return any("user" in volume.paused_by for volume in replica.peer_volumes)
+    return any(volume.is_paused_by_user for volume in replica.peer_volumes)
 
 
 def _has_disk_path(config: ResourceConfig, args: Arguments) -> bool:

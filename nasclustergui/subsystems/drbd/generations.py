@@ -38,7 +38,7 @@ def parse_generation_ids(text: str) -> GenerationIds | None:
 
 
 def compare_generations(own: GenerationIds, peer: GenerationIds) -> DataRelation:
-    if _number(own.current) == _number(peer.current):
+    if _uuid_value(own.current) == _uuid_value(peer.current):
         return DataRelation.SAME
     if _is_ancestor(own, of=peer):
         return DataRelation.BEHIND
@@ -49,16 +49,16 @@ def compare_generations(own: GenerationIds, peer: GenerationIds) -> DataRelation
 
 def share_bitmap_base(own: GenerationIds, peer: GenerationIds) -> bool:
     """Return whether both nodes have tracked their changes since the same generation."""
-    return _number(own.bitmap) == _number(peer.bitmap) != 0
+    return _uuid_value(own.bitmap) == _uuid_value(peer.bitmap) != 0
 
 
 def _is_ancestor(ids: GenerationIds, *, of: GenerationIds) -> bool:
-    return _number(ids.current) in {0, _JUST_CREATED, *_ancestors(of)}
+    return _uuid_value(ids.current) in {0, _JUST_CREATED, *_ancestors(of)}
 
 
 def _ancestors(ids: GenerationIds) -> set[int]:
-    return {_number(uuid) for uuid in (ids.bitmap, *ids.history)} - {0, _JUST_CREATED}
+    return {_uuid_value(uuid) for uuid in (ids.bitmap, *ids.history)} - {0, _JUST_CREATED}
 
 
-def _number(uuid: str) -> int:
+def _uuid_value(uuid: str) -> int:
     return int(uuid, 16) & ~_PRIMARY_BIT

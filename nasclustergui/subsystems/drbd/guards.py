@@ -1,4 +1,4 @@
-"""The refusals that several operations share. Each function raises InvalidInput."""
+"""The preconditions that several operations share. Each function raises InvalidInput."""
 
 from __future__ import annotations
 

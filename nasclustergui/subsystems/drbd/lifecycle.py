@@ -1,4 +1,4 @@
-"""What DRBD has to say when a node is drained or removed."""
+"""DRBD's warnings for draining a node, and its reasons to refuse removing one."""
 
 from __future__ import annotations
 

@@ -165,6 +165,10 @@ class PeerVolume:
     progress: SyncProgress | None = None
     own_generations: GenerationIds | None = None
 
+    @property
+    def is_paused_by_user(self) -> bool:
+        return "user" in self.paused_by
+
 
 def slowest_progress(volumes: Iterable[PeerVolume]) -> SyncProgress | None:
     running = (volume.progress for volume in volumes if volume.progress)
@@ -252,7 +256,7 @@ class Replica:
 
     @property
     def claims_up_to_date(self) -> bool:
-        """The node's own opinion. A node that is cut off and behind says so too; see `Resource.is_current`."""
+        """Whether its disks report UpToDate. So does a disconnected node that is behind; see `Resource.is_current`."""
         return bool(self.volumes) and all(volume.disk is DiskState.UP_TO_DATE for volume in self.volumes)
 
     @property

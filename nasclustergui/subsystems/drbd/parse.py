@@ -58,7 +58,7 @@ class NodeSnapshot:
 
 
 def parse_snapshot(node: str, result: Result) -> NodeSnapshot:
-    """Raises UnexpectedOutput if the snapshot is incomplete."""
+    """Parse the output of snapshot.pl. Raises UnexpectedOutput if it is incomplete."""
     tags = defaultdict(list, parse_tagged_lines(result))
     if not tags or (any(tags["version"]) and LAST_LINE not in tags["event"]):
         raise _unreadable_error(node, result, tags)
@@ -69,7 +69,7 @@ def parse_snapshot(node: str, result: Result) -> NodeSnapshot:
 
 
 def _unreadable_error(node: str, result: Result, tags: Tags) -> UnexpectedOutput:
-    without_files = replace(result, stdout="\n".join(tags["event"]))  # They contain the shared secrets.
+    without_files = replace(result, stdout="\n".join(tags["event"]))  # The files contain shared secrets.
     return unexpected_output_error(node, without_files, hint=_("Check that Perl and drbd-utils are installed there."))
 
 

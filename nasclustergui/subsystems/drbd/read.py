@@ -55,11 +55,11 @@ class NodeWatcher:
         self._is_following = False
         self._is_expired = False
         self._started_at = -math.inf
-        self._heard_at = -math.inf
+        self._last_output_at = -math.inf
 
     def read_watched(self, job: Job) -> NodeSnapshot:
         """Return the snapshot that the node last sent. If it has fallen silent, ask it, and follow it from then on."""
-        if not self._is_expired and time.monotonic() - self._heard_at < MAX_SILENCE:
+        if not self._is_expired and time.monotonic() - self._last_output_at < MAX_SILENCE:
             return self._snapshot
         self._start_following()
         snapshot = self.read_fresh(job, POLL_TIMEOUT)
@@ -97,7 +97,7 @@ class NodeWatcher:
                 self._node.stream(watch_command(), self, self._job)
         finally:
             self._buffer = b""
-            self._heard_at = -math.inf
+            self._last_output_at = -math.inf
             self._is_following = False
         if not self._job.cancelled:
             self._on_change()
@@ -112,7 +112,7 @@ class NodeWatcher:
             with self._lock:
                 self._snapshot = snapshot
         if data:
-            self._heard_at = time.monotonic()
+            self._last_output_at = time.monotonic()
         if self._snapshot != previous:
             self._on_change()
 

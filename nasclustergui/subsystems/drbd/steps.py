@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, replace
+from typing import NamedTuple
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.events import Severity
@@ -47,14 +48,14 @@ class ReplicaSteps:
 
     def up(self) -> Step:
         step = self._drbdadm(_("Bring up {resource} on {node}"), "up", expected=self.expect.is_up())
-        return self._checking_external_metadata(step)
+        return self._with_external_metadata_check(step)
 
     def attach(self, volume: int) -> Step:
         title = _("Attach the disk of {resource}/{volume}").format(resource=self.resource.name, volume=volume)
         step = self.build(title, drbdadm(self.resource, "attach", volume=volume))
-        return self._checking_external_metadata(step, only_volume=volume)
+        return self._with_external_metadata_check(step, only_volume=volume)
 
-    def _checking_external_metadata(self, step: Step, only_volume: int | None = None) -> Step:
+    def _with_external_metadata_check(self, step: Step, only_volume: int | None = None) -> Step:
         numbers = [
             str(volume.number)
             for replica in self.resource.replicas
@@ -88,7 +89,7 @@ class ReplicaSteps:
     def _change_role(self, template: str, role: ResourceRole, *options: str, risk: Risk = Risk.SAFE) -> Step:
         step = self._drbdadm(template, role.lower(), *options, expected=self.expect.has_role(role), risk=risk)
         if any(len(replica.volumes) > 1 for replica in self.resource.replicas):
-            return replace(step, command=commands.change_all_roles_or_none(self.resource, role, *options))
+            return replace(step, command=commands.change_role_with_rollback(self.resource, role, *options))
         return step
 
     def pause_sync(self) -> Step:
@@ -98,13 +99,13 @@ class ReplicaSteps:
         """Resume only what this node has paused, because drbdadm stops at the first volume that is not paused."""
         replica = self.resource.replica(self.node)
         template = _("Resume the resync of {resource}")
-        if all("user" in volume.paused_by for volume in replica.peer_volumes):
+        if all(volume.is_paused_by_user for volume in replica.peer_volumes):
             return [self._drbdadm(template, "resume-sync", expected=self.expect.is_resumed())]
         steps = []
         for peer in replica.peers:
             connection = peer.connection_name if len(replica.peers) > 1 else ""
             for volume in peer.volumes:
-                if "user" in volume.paused_by:
+                if volume.is_paused_by_user:
                     command = drbdadm(self.resource, "resume-sync", volume=volume.number, peer=connection)
                     steps.append(self.build(template.format(resource=command.argv[-1]), command))
         return [*steps[:-1], steps[-1].verified_by(self.expect.is_resumed())]
@@ -125,30 +126,35 @@ class ReplicaSteps:
         steps = []
         for volume, mount in reversed(ordered_mounts(self.resource.replica(self.node))):
             unmount = self.unmount(volume, mount)
-            steps.append(unmount if is_bind_mount(mount) else undone_by(unmount, self.mount(volume, mount)))
-        return [*steps, undone_by(self.demote(), self.promote())]
+            steps.append(unmount if is_bind_mount(mount) else with_undo(unmount, self.mount(volume, mount)))
+        return [*steps, with_undo(self.demote(), self.promote())]
 
     def _device(self, number: int) -> str:
         return next(volume.device for volume in self.resource.replica(self.node).volumes if volume.number == number)
 
 
-def ordered_mounts(replica: Replica) -> list[tuple[int, Mount]]:
+class VolumeMount(NamedTuple):
+    volume: int
+    mount: Mount
+
+
+def ordered_mounts(replica: Replica) -> list[VolumeMount]:
     """Return the node's mounts with their volume numbers, parent directories first."""
-    mounts = [(volume.number, mount) for volume in replica.volumes for mount in volume.mounts]
-    return sorted(mounts, key=lambda entry: entry[1].path)
+    mounts = [VolumeMount(volume.number, mount) for volume in replica.volumes for mount in volume.mounts]
+    return sorted(mounts, key=lambda entry: entry.mount.path)
 
 
 def is_bind_mount(mount: Mount) -> bool:
     return mount.root != "/" and f"subvol={mount.root}" not in mount.options.split(",")
 
 
-def undone_by(step: Step, opposite: Step) -> Step:
+def with_undo(step: Step, opposite: Step) -> Step:
     """Return the step with the command and postconditions of its opposite for a rollback."""
     return replace(step, undo=opposite.command, undo_postconditions=opposite.postconditions)
 
 
-def checking_configuration(steps: Sequence[Step]) -> list[Step]:
-    """Return the steps so that none of them runs unless drbdadm works on all their nodes."""
+def with_configuration_check(steps: Sequence[Step]) -> list[Step]:
+    """Make the first step check that drbdadm accepts the configuration on the nodes of all steps."""
     first, *rest = steps
     nodes = "\n".join(dict.fromkeys(step.node for step in steps))
     return [replace(first, check=CHECK_CONFIGURATION, args={**first.args, "nodes": nodes}), *rest]
@@ -161,8 +167,8 @@ def external_metadata_warnings(steps: Iterable[Step]) -> list[Consequence]:
     return [Consequence(Severity.WARN, title, _("Continue only if the disks still hold the resource's data."))]
 
 
-def waiting_for_resync(step: Step) -> Step:
-    """Return the step so that it ends only when its node is in sync with its peers."""
+def with_resync_wait(step: Step) -> Step:
+    """Make the step wait until its node is in sync with its peers."""
     in_sync = observed_by_follow(
         _("{resource} is in sync on {node}").format(resource=step.args["name"], node=step.node)
     )

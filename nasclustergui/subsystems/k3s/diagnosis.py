@@ -1,4 +1,4 @@
-"""Say in a word how an object is doing, and in a sentence why."""
+"""Derive the status of a Kubernetes object, with an explanation of its cause."""
 
 from __future__ import annotations
 
@@ -30,7 +30,7 @@ _STARTING_REASONS = ("", "ContainerCreating", "PodInitializing")
 
 
 class Diagnosis(NamedTuple):
-    """How an object is doing. `code` is the stable name of `status`, for JSON output."""
+    """An object's status. `code` is the stable name of `status`, for JSON output."""
 
     severity: Severity
     code: str
@@ -145,18 +145,18 @@ def diagnose_workload(workload: Workload, pods: Sequence[Pod], children: Sequenc
         return Diagnosis(Severity.INFO, "stopped", _("No replicas"))
     serving = sum(pod.is_serving for pod in pods)
     # A terminating pod explains a missing replica, but is no fault once it has been replaced.
-    is_short = serving < workload.desired
-    worst = _worst_diagnosis([pod for pod in pods if not pod.is_finished and (is_short or not pod.terminating)])
+    lacks_replicas = serving < workload.desired
+    worst = _worst_diagnosis([pod for pod in pods if not pod.is_finished and (lacks_replicas or not pod.terminating)])
     cause = worst.explanation if worst.is_fault else workload.failure or worst.explanation
     has_fault = worst.is_fault or bool(workload.failure)
     if not serving and has_fault:
         return Diagnosis(Severity.CRITICAL, "unavailable", _("Unavailable"), cause)
-    if has_fault and is_short:
+    if has_fault and lacks_replicas:
         return Diagnosis(Severity.WARN, "degraded", _("Degraded"), cause)
     # A daemon set no longer counts a dead node, but its pod remains.
     if workload.failure or worst.severity >= Severity.WARN:
         return Diagnosis(Severity.WARN, "rollout-stuck", _("Rollout stuck"), cause)
-    if is_short:
+    if lacks_replicas:
         return Diagnosis(Severity.BUSY, "not-ready", _("Not ready"), cause)
     if workload.paused:
         return Diagnosis(Severity.INFO, "paused", _("Paused"))

@@ -63,7 +63,7 @@ def find_gaps(state: K3sState | None, inventory: DaemonInventory) -> Iterator[Ga
 
 
 def detect(node: Node, scan: NodeDaemons, job: Job) -> Detection:
-    """A server knows all nodes, and an agent the server that it joined."""
+    """Return the node's role and the nodes that it knows: all for a server, and only its server for an agent."""
     from nasclustergui.remote.kubernetes.client import KubernetesClient
     from nasclustergui.remote.kubernetes.kubeconfig import KUBECONFIG
     from nasclustergui.subsystems.k3s.model import Kind
@@ -78,7 +78,7 @@ def detect(node: Node, scan: NodeDaemons, job: Job) -> Detection:
         members = COLLECTIONS[Kind.NODE].read(client, job)
         # Kubernetes has no cluster ID, but this namespace lasts as long as the cluster.
         namespaces = COLLECTIONS[Kind.NAMESPACE].read(client, job)
-    except (ServiceDown, CommandFailed, CommandTimeout):  # It belongs in the profile all the more.
+    except (ServiceDown, CommandFailed, CommandTimeout):  # A server that is down is still a server.
         return Detection(settings={"role": "server"})
     cluster_id = next((namespace.uid for namespace in namespaces if namespace.name == "kube-system"), "")
     neighbours = tuple(Neighbour(member.addresses, confirmed=member.is_ready) for member in members)
@@ -100,7 +100,8 @@ def extend_profile(inventory: DaemonInventory, detections: Mapping[str, Detectio
         for node, detection in detections.items()
         if detection.settings.get("role") == "server"
     }
-    chosen = next(filter(None, map(cluster_ids.get, known or cluster_ids)), "")
+    servers = known or tuple(cluster_ids)
+    chosen = next((cluster_ids[node] for node in servers if cluster_ids.get(node)), "")
     new = [node for node, cluster_id in cluster_ids.items() if cluster_id == chosen and node not in known]
     notes = []
     if others := [node for node in cluster_ids if node not in (*known, *new)]:

@@ -64,7 +64,8 @@ class UnchangedTimer:
         self._observation: object = None
         self._since = time.monotonic()
 
-    def seconds(self, observation: object) -> float:
+    def seconds_unchanged(self, observation: object) -> float:
+        """Note the observation, and return for how long it has had this value."""
         if observation != self._observation:
             self._observation = observation
             self._since = time.monotonic()

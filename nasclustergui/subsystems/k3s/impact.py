@@ -23,20 +23,20 @@ def impact(state: K3sState, scenario: FailureScenario) -> Iterator[Effect]:
     if not (failing := kubernetes_names(state, scenario.nodes)):
         return
     failure = _NodeFailure(state, scenario.offline_nodes)
-    covered = 0
+    replicated_pod_count = 0
     for owner, pods in _serving_pods_by_owner(state).items():
         if affected := sum(pod.node_name in failing for pod in pods):
             if effect := failure.effect_on(owner, pods):
                 yield effect
             else:
-                covered += affected
-    if covered:
+                replicated_pod_count += affected
+    if replicated_pod_count:
         title = ngettext(
             "{n} pod would stop, but has replicas on other nodes",
             "{n} pods would stop, but have replicas on other nodes",
-            covered,
+            replicated_pod_count,
         )
-        yield Effect(Harm.REDUCED_REDUNDANCY, title.format(n=count(covered)))
+        yield Effect(Harm.REDUCED_REDUNDANCY, title.format(n=count(replicated_pod_count)))
     yield from _daemon_set_effects(state, failing, failure.offline)
 
 
@@ -121,8 +121,8 @@ class _NodeFailure:
         if len(obstacles) < len(pods):
             title = _("{workload} would run with fewer replicas").format(workload=name)
             return Effect(Harm.DEGRADED, title, obstacle) if obstacle else None
-        is_understood = owner.kind in _PREDICTABLE_KINDS
-        if is_understood and all(obstacles):
+        is_predictable = owner.kind in _PREDICTABLE_KINDS
+        if is_predictable and all(obstacles):
             advice = _("Run a replica on another node, or drain the node first and accept the downtime.")
             if node_name_obstacle(self._state, pods[0]):
                 advice = _("Scale it to 0 first and accept the downtime.")
@@ -132,9 +132,9 @@ class _NodeFailure:
             advice = _("Scale it to 0 first, or use a volume whose node affinity names the nodes that have the data.")
             return Effect(Harm.UNKNOWN, title, risk, advice)
         advice = _("Drain the node first, or run a replica on another node.")
-        if doubt := self._doubt(pods) if is_understood else _("Its own controller decides about that."):
+        if uncertainty := self._uncertainty(pods) if is_predictable else _("Its own controller decides about that."):
             title = _("It is unknown whether {workload} would start on another node").format(workload=name)
-            return Effect(Harm.UNKNOWN, title, doubt, advice)
+            return Effect(Harm.UNKNOWN, title, uncertainty, advice)
         title = _("{workload} would be down until its pod is replaced").format(workload=name)
         text = _("It has no ready pod on another node. Without a drain, Kubernetes waits about 5 minutes by default.")
         return Effect(Harm.DEGRADED, title, text, advice)
@@ -150,7 +150,7 @@ class _NodeFailure:
             return _("It tolerates an unreachable node, so it is not replaced.")
         return "" if self._has_api else _("Without the API, no pod is rescheduled.")
 
-    def _doubt(self, pods: Sequence[Pod]) -> str:
+    def _uncertainty(self, pods: Sequence[Pod]) -> str:
         if any(pod.placement.has_other_rules for pod in pods):
             return _("Its rules for pod affinity are not evaluated.")
         return "" if self._scheduler.has_room_for_all else _("The other nodes do not have room for all displaced pods.")

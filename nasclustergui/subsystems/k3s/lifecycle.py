@@ -39,7 +39,7 @@ def _drain(state: K3sState, node: KubeNode) -> LifecycleSteps:
 
 
 def _leave(state: K3sState, node: KubeNode) -> LifecycleSteps:
-    if reason := _why_it_cannot_leave(state, node):
+    if reason := _removal_obstacle(state, node):
         title = _("K3s still needs {node}").format(node=node.display_name)
         return LifecycleSteps(blockers=(Problem("k3s/leave", Severity.CRITICAL, title, reason),))
     drain = _drain(state, node)
@@ -56,7 +56,7 @@ def _leave(state: K3sState, node: KubeNode) -> LifecycleSteps:
     return LifecycleSteps((*steps, delete_step(state, node)), drain.consequences)
 
 
-def _why_it_cannot_leave(state: K3sState, node: KubeNode) -> str:
+def _removal_obstacle(state: K3sState, node: KubeNode) -> str:
     if node.is_server or node.is_etcd_member:
         return _("It is a server. Drain it, stop K3s on it and delete it on the K3s page first.")
     local = [

@@ -71,7 +71,7 @@ class K3sManager(Manager[K3sState]):
         return sorted(self.cluster.profile.k3s.nodes, key=lambda name: name != self._current_server)
 
     def _check_ready(self, profile_node: str, job: Job) -> None:
-        """A watch stays open and silent when its server loses the datastore, so every reading asks this first."""
+        """Raise NasError unless the server is ready. A watch just stays silent when its server loses the datastore."""
         try:
             self.client(profile_node).request("GET", "/readyz", job, seconds=READY_TIMEOUT)
         except ApiError as error:

@@ -165,7 +165,7 @@ def _parse_containers(spec: ApiObject, status: ApiObject) -> tuple[Container, ..
 
 
 def _parse_container(spec: ApiObject, status: ApiObject, *, is_init: bool) -> Container:
-    """The termination message is left out: it can be the end of the container's log."""
+    """Parse a container without its termination message, which can be the end of the container's log."""
     states = status.get("state", {})
     waiting = states.get("waiting", {})
     last_exit = states.get("terminated") or status.get("lastState", {}).get("terminated", {})

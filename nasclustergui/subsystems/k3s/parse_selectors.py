@@ -72,7 +72,7 @@ def _parse_toleration(raw: Mapping[str, Any]) -> Toleration:
 
 
 def _stays_on_failed_node(tolerations: Iterable[Mapping[str, Any]]) -> bool:
-    """The first toleration that matches decides."""
+    """Return whether the pod tolerates an unreachable node indefinitely. The first matching toleration decides."""
     first = next((item for item in tolerations if _parse_toleration(item).tolerates(_UNREACHABLE)), None)
     return first is not None and "tolerationSeconds" not in first
 

@@ -25,7 +25,7 @@ COLLECTIONS: Mapping[str, ApiCollection[Any]] = {
 def build_state(objects: ObjectsByKind, now: float) -> K3sState:
     """Build a state without its servers, marking the pods that are stalled or on a lost node."""
 
-    def merged(kinds: Iterable[Kind]) -> tuple[Any, ...]:
+    def merge_kinds(kinds: Iterable[Kind]) -> tuple[Any, ...]:
         items = (item for kind in kinds for item in objects[kind])
         return tuple(sorted(items, key=lambda item: (item.namespace, item.name)))
 
@@ -33,7 +33,7 @@ def build_state(objects: ObjectsByKind, now: float) -> K3sState:
     events = sorted(objects[Kind.EVENT], key=lambda event: event.last_seen_at, reverse=True)
     latest_warnings = {event.subject: event.message for event in reversed(events) if event.is_warning}
 
-    def marked(pod: Pod) -> Pod:
+    def mark_lost_or_stalled(pod: Pod) -> Pod:
         if pod.node_name and pod.node_name not in ready_nodes:
             return replace(pod, node_lost=True)
         if pod.ready or pod.is_finished or now - (pod.ready_changed_at or pod.created_at) < STALL_SECONDS:
@@ -44,13 +44,13 @@ def build_state(objects: ObjectsByKind, now: float) -> K3sState:
         read_at=now,
         nodes=objects[Kind.NODE],
         namespaces=objects[Kind.NAMESPACE],
-        workloads=merged(WORKLOAD_KINDS),
-        pods=tuple(map(marked, objects[Kind.POD])),
+        workloads=merge_kinds(WORKLOAD_KINDS),
+        pods=tuple(map(mark_lost_or_stalled, objects[Kind.POD])),
         services=objects[Kind.SERVICE],
         ingresses=objects[Kind.INGRESS],
         claims=objects[Kind.VOLUME_CLAIM],
         volumes=objects[Kind.VOLUME],
-        configs=merged(CONFIG_KINDS),
+        configs=merge_kinds(CONFIG_KINDS),
         budgets=objects[Kind.BUDGET],
         events=tuple(events[:MAX_EVENTS]),
     )

@@ -1,4 +1,4 @@
-"""What speaks against a planned reboot beyond its impact, and what rolling maintenance must still wait for."""
+"""K3s's additional checks before a planned reboot, and what rolling maintenance waits for afterwards."""
 
 from __future__ import annotations
 

@@ -88,7 +88,7 @@ class Scheduler:
         """Like `obstacle`, but also take the room that the pod needs from the pods that follow."""
         nodes, obstacle = self.candidates(pod)
         if nodes:
-            name = max((node.name for node in nodes), key=self._free.__getitem__)
+            name = max((node.name for node in nodes), key=lambda name: self._free[name])
             free = self._free[name]
             self._free[name] = Resources(free.cpu - pod.cpu_request, free.memory - pod.memory_request, free.pods - 1)
             self._reserved[name].append(pod)
@@ -142,7 +142,7 @@ class Scheduler:
         return needed <= node.extended_resources.get(resource, 0)
 
     def _nodes_within_skew(self, pod: Pod, constraint: SpreadConstraint) -> set[str]:
-        """An emptied node still counts, which limits how many pods the other nodes may have."""
+        """Return the nodes that can take the pod within maxSkew. A drained node still counts, with zero pods."""
         domains = {
             node.name: node.labels[constraint.topology_label]
             for node in self._state.nodes
@@ -164,10 +164,12 @@ class Scheduler:
 
     def _nodes_with_conflicts(self, pod: Pod) -> set[str]:
         state = self._state
-        rivals = [other for term in pod.placement.anti_affinity for other in state.pods_matching(pod.namespace, term)]
+        conflicting_pods = [
+            other for term in pod.placement.anti_affinity for other in state.pods_matching(pod.namespace, term)
+        ]
         if ports := set(pod.placement.host_ports):
-            rivals += (other for other in state.pods if ports.intersection(other.placement.host_ports))
-        return {other.node_name for other in rivals if not other.is_finished}
+            conflicting_pods += (other for other in state.pods if ports.intersection(other.placement.host_ports))
+        return {other.node_name for other in conflicting_pods if not other.is_finished}
 
     def _free_resources(self, node: KubeNode) -> Resources:
         used = Resources.requested_by(self._state.pods_on(node.name))

@@ -116,7 +116,8 @@ def ready_count(entry: TableEntry) -> tuple[int, int]:
     if isinstance(item, Pod):
         containers = [container for container in item.containers if not container.is_init]
         return sum(container.ready and not item.node_lost for container in containers), len(containers)
-    return item.ready if item.is_batch else sum(pod.is_serving for pod in entry.pods), item.desired
+    ready = item.ready if item.is_batch else sum(pod.is_serving for pod in entry.pods)
+    return ready, item.desired
 
 
 def columns_of(listing: Listing) -> list[Column[TableEntry]]:

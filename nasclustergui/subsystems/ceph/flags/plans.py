@@ -96,7 +96,7 @@ def plan_mute_check(state: CephState, code: str, cluster: str, *, seconds: float
         raise AlreadyInEffect(_("{code} is already muted.").format(code=code))
     arguments = ["health", "mute", code]
     if seconds is not None:
-        check_range(seconds, 1, _MAX_MUTE_SECONDS, label=_("Duration in seconds"), field="duration")
+        check_range(seconds, low=1, high=_MAX_MUTE_SECONDS, label=_("Duration in seconds"), field="duration")
         arguments.append(f"{round(seconds)}s")
     step = ceph_step(state, _("Mute {code}").format(code=code), arguments, undo=("health", "unmute", code))
     text = _("This applies to all administrators. The mute ends early if the check clears or gets worse.")

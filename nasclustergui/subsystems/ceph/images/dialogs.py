@@ -107,7 +107,8 @@ class CloneImageDialog(CephForm):
         self._spec = spec
         self.name = QLineEdit()
         self.pool = combo(_image_pools(context.state))
-        self.pool.setCurrentText(spec.partition("/")[0])
+        parent_pool = spec.partition("/")[0]
+        self.pool.setCurrentText(parent_pool)
         self.build_form(
             side_by_side(self.field("name", _("Name"), self.name), self.field("pool", _("Pool"), self.pool))
         )

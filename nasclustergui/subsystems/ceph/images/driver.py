@@ -1,4 +1,7 @@
-"""The preconditions and postconditions of plans for images, snapshots and mappings."""
+"""The preconditions and postconditions of plans for images, snapshots and mappings.
+
+A check raises PlanOutdated. A verifier returns what differs from its postcondition, or "" if it holds.
+"""
 
 from __future__ import annotations
 
@@ -11,7 +14,7 @@ from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.machines.scripts import shell
-from nasclustergui.subsystems.ceph.images.validation import has_clones_error
+from nasclustergui.subsystems.ceph.images.validation import dependent_clones_error
 from nasclustergui.subsystems.ceph.manager import CephManager
 from nasclustergui.subsystems.ceph.model import ImageMapping
 from nasclustergui.subsystems.ceph.verification import describe_differences, does_not_exist, still_exists
@@ -51,7 +54,7 @@ def _check_no_clones(manager: CephManager, step: Step, job: Job) -> None:
     """Refuse if there are clones. Unlike the state, this covers those in the trash and in namespaces."""
     spec = step.args["spec"]
     if children := query_if_exists(manager, "children", "--all", spec, job=job):
-        error = has_clones_error(spec, (f"{child['pool']}/{child['image']}" for child in children))
+        error = dependent_clones_error(spec, (f"{child['pool']}/{child['image']}" for child in children))
         raise PlanOutdated(str(error), hint=error.hint)
 
 

@@ -1,6 +1,6 @@
 """Plans that map images to block devices and unmap them.
 
-They use the node's own `rbd`, whatever the profile names: one in a container or a snap cannot map images.
+They use the node's own `rbd`, not the profile's command, because an `rbd` in a container or a snap cannot map images.
 """
 
 from __future__ import annotations

@@ -138,7 +138,7 @@ def plan_delete_image(state: CephState, spec: str, cluster: str) -> Plan:
         steps.append(_purge_snapshots_step(state, spec))
     steps.append(_deletion_step(state, spec, ("remove", spec)).verified_by(image_is_absent(spec)))
     steps[0] = replace(steps[0], check="image.deletable", args={"spec": spec})
-    return single_image_plan(spec, steps, cluster, icon="trash-2", consequences=[_image_is_lost()])
+    return single_image_plan(spec, steps, cluster, icon="trash-2", consequences=[_data_loss_warning()])
 
 
 @replannable
@@ -176,7 +176,7 @@ def plan_delete_trashed_image(state: CephState, spec: str, cluster: str) -> Plan
     delete = _deletion_step(state, former_spec, ("trash", "remove", f"{image.pool}/{image.id}"))
     is_gone = Postcondition(_("{image} is no longer in the trash").format(image=former_spec), "trash.lacks", args)
     steps = [replace(purge, check="trash.deletable", args=args), delete.verified_by(is_gone)]
-    return single_image_plan(former_spec, steps, cluster, icon="trash-2", consequences=[_image_is_lost()])
+    return single_image_plan(former_spec, steps, cluster, icon="trash-2", consequences=[_data_loss_warning()])
 
 
 def _purge_snapshots_step(state: CephState, *image_arguments: str) -> Step:
@@ -189,5 +189,5 @@ def _deletion_step(state: CephState, spec: str, arguments: Sequence[str]) -> Ste
     return rbd_step(state, title, (*arguments, "--no-progress"), risk=Risk.DESTRUCTIVE, timeout=DATA_TIMEOUT)
 
 
-def _image_is_lost() -> Consequence:
+def _data_loss_warning() -> Consequence:
     return Consequence(Severity.CRITICAL, _("The image's data and all its snapshots are lost"))

@@ -23,11 +23,11 @@ from nasclustergui.subsystems.ceph.images.steps import (
 from nasclustergui.subsystems.ceph.images.validation import (
     check_no_clones,
     check_not_mapped,
-    is_mapped_error,
     require_image,
     require_snapshot,
     split_image_spec,
     split_snapshot_spec,
+    still_mapped_error,
 )
 from nasclustergui.subsystems.ceph.model import CephState
 from nasclustergui.subsystems.ceph.steps import rbd_step
@@ -79,7 +79,7 @@ def plan_roll_back(state: CephState, spec: str, cluster: str) -> Plan:
 def plan_delete_snapshot(state: CephState, spec: str, cluster: str) -> Plan:
     image, snapshot = require_snapshot(state, spec)
     if mappings := [mapping for mapping in state.mappings_of(image.spec) if mapping.snapshot == snapshot.name]:
-        raise is_mapped_error(spec, mappings)
+        raise still_mapped_error(spec, mappings)
     check_no_clones(state, spec)
     steps = [unprotect_step(state, spec)] if snapshot.protected else []
     title = _("Delete snapshot {name}").format(name=spec)

@@ -26,13 +26,14 @@ def single_image_plan(
 ) -> Plan:
     """Return a plan for one image or snapshot, titled like its last step. Without `undo`, data is lost for good."""
     image_spec = spec.partition("@")[0]
+    _pool, _slash, name = spec.partition("/")
     return Plan(
         title=steps[-1].title,
         cluster=cluster,
         steps=tuple(steps),
         consequences=tuple(consequences),
         undo=undo or _("The data can only be restored from a backup."),
-        confirmation_name=spec.partition("/")[2],
+        confirmation_name=name,
         touches=(f"ceph/pools/{image_spec}",),
         icon=icon,
     )

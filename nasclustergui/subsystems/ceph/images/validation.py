@@ -67,13 +67,13 @@ def require_trashed_image(state: CephState, spec: str) -> TrashedImage:
 def check_not_mapped(state: CephState, spec: str, *, except_node: str = "") -> None:
     """Refuse if a node has the image mapped, or will map it when it boots."""
     if mappings := [mapping for mapping in state.mappings_of(spec) if mapping.node != except_node]:
-        raise is_mapped_error(spec, mappings)
+        raise still_mapped_error(spec, mappings)
     if nodes := [host.node for host in state.hosts if spec in host.boot_images and host.node != except_node]:
         text = _("{image} is mapped at boot on {nodes}.").format(image=spec, nodes=summarize_names(nodes))
         raise InvalidInput(text, hint=_("Unmap it there first."))
 
 
-def is_mapped_error(spec: str, mappings: Iterable[ImageMapping]) -> InvalidInput:
+def still_mapped_error(spec: str, mappings: Iterable[ImageMapping]) -> InvalidInput:
     nodes = summarize_names(f"{mapping.node} ({mapping.device})" for mapping in mappings)
     return InvalidInput(
         _("{image} is mapped on {nodes}.").format(image=spec, nodes=nodes), hint=_("Unmap it there first.")
@@ -83,9 +83,9 @@ def is_mapped_error(spec: str, mappings: Iterable[ImageMapping]) -> InvalidInput
 def check_no_clones(state: CephState, spec: str) -> None:
     """Refuse if the image or snapshot is the parent of another image."""
     if clones := [image.spec for image in state.images if image.parent == spec or image.parent.startswith(f"{spec}@")]:
-        raise has_clones_error(spec, clones)
+        raise dependent_clones_error(spec, clones)
 
 
-def has_clones_error(parent: str, clones: Iterable[str]) -> InvalidInput:
+def dependent_clones_error(parent: str, clones: Iterable[str]) -> InvalidInput:
     text = _("These clones depend on {parent}: {clones}.").format(parent=parent, clones=summarize_names(clones))
     return InvalidInput(text, hint=_("Flatten them or delete them permanently first."))

@@ -20,7 +20,12 @@ from nasclustergui.machines.block_devices.steps import check_preparable
 from nasclustergui.machines.block_devices.text import describe_device
 from nasclustergui.machines.scripts import shell
 from nasclustergui.subsystems.ceph.model import DRIVER, CephState, Osd
-from nasclustergui.subsystems.ceph.osds.plans import OSD_START_TIMEOUT, data_movement, mark_out_step, osd_has
+from nasclustergui.subsystems.ceph.osds.plans import (
+    OSD_START_TIMEOUT,
+    data_movement_notice,
+    mark_out_step,
+    osd_map_condition,
+)
 from nasclustergui.subsystems.ceph.osds.safety import (
     check_not_orchestrated,
     reason_against_emptying,
@@ -55,7 +60,7 @@ def plan_add_osds(
     if not steps:
         raise AlreadyInEffect(_("These disks already have OSDs."))
     if state.pools:
-        consequences.append(data_movement(state))
+        consequences.append(data_movement_notice(state))
     title = ngettext("Add {count} OSD", "Add {count} OSDs", len(steps)).format(count=len(steps))
     return Plan(
         title=title,
@@ -127,14 +132,14 @@ def plan_remove_osd(state: CephState, name: str, cluster: str) -> Plan:
     purge = replace(purge, check="osd.safe_to_destroy", args=args)
     purge = purge.verified_by(Postcondition(_("{name} no longer exists").format(name=osd.name), "osd.absent", args))
     consequences = [
-        data_movement(state),
+        data_movement_notice(state),
         Consequence(Severity.INFO, _("The disk is not erased"), _("To reuse it, wipe it on the node's Disks tab.")),
     ]
     if osd.is_up or any(host.node == osd.node and not host.error for host in state.hosts):
         steps = [drain, _stop_step(osd), purge, _release_step(osd)]
     else:
         steps = [drain, purge]
-        consequences.insert(0, _leftovers_warning(osd))
+        consequences.insert(0, _remaining_files_warning(osd))
     return Plan(
         title=_("Remove {osd}").format(osd=osd.name),
         cluster=cluster,
@@ -148,7 +153,7 @@ def plan_remove_osd(state: CephState, name: str, cluster: str) -> Plan:
     )
 
 
-def _leftovers_warning(osd: Osd) -> Consequence:
+def _remaining_files_warning(osd: Osd) -> Consequence:
     if osd.node or osd.host:
         return Consequence(Severity.WARN, _("The OSD's host is not reachable, so its unit and files remain there"))
     # An OSD tells Ceph its host when it first starts.
@@ -166,7 +171,7 @@ def _stop_step(osd: Osd) -> Step:
         command=Command(("systemctl", "disable", "--now", f"ceph-osd@{osd.id}"), timeout=STEP_TIMEOUT),
         driver=DRIVER,
         risk=Risk.CAUTION,
-        postconditions=(osd_has(osd, _("{osd} is down"), {"up": "0"}, timeout=STEP_TIMEOUT),),
+        postconditions=(osd_map_condition(osd, _("{osd} is down"), {"up": "0"}, timeout=STEP_TIMEOUT),),
     )
 
 

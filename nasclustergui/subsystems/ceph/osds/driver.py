@@ -1,4 +1,7 @@
-"""The preconditions, waits and postconditions of OSD plans."""
+"""The preconditions, waits and postconditions of OSD plans.
+
+A check raises PlanOutdated. A verifier returns what differs from its postcondition, or "" if it holds.
+"""
 
 from __future__ import annotations
 
@@ -26,7 +29,7 @@ def _read_osd(manager: CephManager, osd_id: str, job: Job) -> dict[str, Any] | N
 
 
 def _check_on_node(manager: CephManager, step: Step, job: Job) -> None:
-    """Refuse unless the node's unit ceph-osd@N would run this OSD. That is not so in a container."""
+    """Refuse unless the node's unit ceph-osd@N would run this OSD, which it does not for an OSD in a container."""
     directory = f"{_OSD_ROOT}/ceph-{step.args['osd']}"
     node = step.args["node"]
     if manager.nodes[node].run(Command(("cat", f"{directory}/fsid")), job).stdout.strip() != step.args["uuid"]:

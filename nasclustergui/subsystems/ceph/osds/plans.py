@@ -44,13 +44,13 @@ def _osd_plan(osd: Osd, step: Step, cluster: str, *, icon: str, undo: str, conse
     )
 
 
-def osd_has(osd: Osd, description: str, expected: Mapping[str, str], timeout: float = 60.0) -> Postcondition:
+def osd_map_condition(osd: Osd, description: str, expected: Mapping[str, str], timeout: float = 60.0) -> Postcondition:
     """Require values in the OSD's entry of the OSD map. `description` has the placeholder {osd}."""
     return Postcondition(description.format(osd=osd.name), "osd.has", {"osd": str(osd.id), **expected}, timeout=timeout)
 
 
-def _is_in(osd: Osd) -> Postcondition:
-    return osd_has(osd, _("{osd} is in"), {"in": "1"})
+def _marked_in_condition(osd: Osd) -> Postcondition:
+    return osd_map_condition(osd, _("{osd} is in"), {"in": "1"})
 
 
 def mark_out_step(state: CephState, osd: Osd) -> Step:
@@ -62,10 +62,10 @@ def mark_out_step(state: CephState, osd: Osd) -> Step:
         risk=Risk.CAUTION,
         undo=("osd", "in", str(osd.id)) if osd.is_in else (),
     )
-    return step.verified_by(osd_has(osd, _("{osd} is out"), {"in": "0"}), undo=[_is_in(osd)])
+    return step.verified_by(osd_map_condition(osd, _("{osd} is out"), {"in": "0"}), undo=[_marked_in_condition(osd)])
 
 
-def data_movement(state: CephState) -> Consequence:
+def data_movement_notice(state: CephState) -> Consequence:
     if flags := sorted(state.flags & {"norebalance", "nobackfill", "norecover"}):
         return Consequence(Severity.WARN, _("Cluster flags keep the data from moving"), ", ".join(flags))
     return Consequence(
@@ -78,7 +78,7 @@ def plan_mark_out(state: CephState, name: str, cluster: str) -> Plan:
     osd = require_osd(state, name)
     if not osd.is_in:
         raise AlreadyInEffect(_("{osd} is already out.").format(osd=osd.name))
-    consequences = [data_movement(state)]
+    consequences = [data_movement_notice(state)]
     if reason := reason_against_emptying(state, osd):
         consequences.insert(0, Consequence(Severity.WARN, _("Ceph may be unable to move all of its data"), reason))
     return _osd_plan(
@@ -91,13 +91,13 @@ def plan_mark_in(state: CephState, name: str, cluster: str) -> Plan:
     osd = require_osd(state, name)
     if osd.is_in:
         raise AlreadyInEffect(_("{osd} is already in.").format(osd=osd.name))
-    consequences = [data_movement(state)]
+    consequences = [data_movement_notice(state)]
     if not osd.is_up:
         consequences.insert(
             0, Consequence(Severity.WARN, _("The OSD is down, so the data assigned to it will be degraded"))
         )
     step = ceph_step(state, _("Mark {osd} in").format(osd=osd.name), ("osd", "in", str(osd.id))).verified_by(
-        _is_in(osd)
+        _marked_in_condition(osd)
     )
     return _osd_plan(osd, step, cluster, icon="log-in", undo=_("Mark the OSD out."), consequences=consequences)
 
@@ -106,7 +106,7 @@ def plan_mark_in(state: CephState, name: str, cluster: str) -> Plan:
 def plan_reweight(state: CephState, name: str, weight: float, cluster: str) -> Plan:
     """Plan to set the override weight, rounded to two decimals."""
     osd = require_osd(state, name)
-    check_range(weight, 0.01, 1, label=_("Weight"), field="weight")
+    check_range(weight, low=0.01, high=1, label=_("Weight"), field="weight")
     if not osd.is_in:
         raise InvalidInput(_("{osd} is out.").format(osd=osd.name), hint=_("Mark the OSD in."))
     new = f"{weight:.2f}"
@@ -118,10 +118,16 @@ def plan_reweight(state: CephState, name: str, weight: float, cluster: str) -> P
     step = ceph_step(state, title, (*reweight, new), risk=Risk.CAUTION, undo=(*reweight, str(osd.reweight)))
     description = _("{osd} has the requested weight")
     step = step.verified_by(
-        osd_has(osd, description, {"weight": new}), undo=[osd_has(osd, description, {"weight": old})]
+        osd_map_condition(osd, description, {"weight": new}),
+        undo=[osd_map_condition(osd, description, {"weight": old})],
     )
     return _osd_plan(
-        osd, step, cluster, icon="scale", undo=_("Set the previous values again."), consequences=[data_movement(state)]
+        osd,
+        step,
+        cluster,
+        icon="scale",
+        undo=_("Set the previous values again."),
+        consequences=[data_movement_notice(state)],
     )
 
 
@@ -164,7 +170,12 @@ def plan_restart_osd(state: CephState, name: str, cluster: str, *, force: bool =
         risk=Risk.CAUTION,
         check="osd.on_node",
         args={"osd": str(osd.id), "uuid": osd.uuid, "node": osd.node},
-        postconditions=(unit_is_active(unit), has_started, responds, osd_has(osd, _("{osd} is up"), {"up": "1"})),
+        postconditions=(
+            unit_is_active(unit),
+            has_started,
+            responds,
+            osd_map_condition(osd, _("{osd} is up"), {"up": "1"}),
+        ),
     )
     return _osd_plan(
         osd, step, cluster, icon="rotate-cw", undo=_("Nothing needs to be undone."), consequences=consequences

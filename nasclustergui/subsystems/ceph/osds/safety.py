@@ -63,17 +63,17 @@ def reason_against_emptying(state: CephState, osd: Osd) -> str:
         return _("The state of the placement groups is unknown.")
     if not state.pools:
         return ""
-    widest = max(state.pools, key=lambda pool: pool.size)
+    pool_with_most_copies = max(state.pools, key=lambda pool: pool.size)
     targets = [
         other for other in state.osds if other.id != osd.id and other.is_up and other.is_in and other.crush_weight
     ]
-    too_few = len(targets) < widest.size
-    if osd.host and len({osd.host, *(other.host for other in targets)}) == widest.size:
+    too_few = len(targets) < pool_with_most_copies.size
+    if osd.host and len({osd.host, *(other.host for other in targets)}) == pool_with_most_copies.size:
         targets = [other for other in targets if other.host == osd.host]  # Every other host already has a copy.
     if too_few or not targets:
         text = _("Without {osd}, too few hosts or OSDs remain for pool {pool} (size {size}).")
-        return text.format(osd=osd.name, pool=widest.name, size=widest.size)
-    room = sum(max(0.0, NEARFULL_RATIO * (other.size or 0) - (other.used or 0)) for other in targets)
-    if (osd.used or 0) > room:
+        return text.format(osd=osd.name, pool=pool_with_most_copies.name, size=pool_with_most_copies.size)
+    free_bytes = sum(max(0.0, NEARFULL_RATIO * (other.size or 0) - (other.used or 0)) for other in targets)
+    if (osd.used or 0) > free_bytes:
         return _("The data of {osd} would make the remaining OSDs nearly full.").format(osd=osd.name)
     return ""

@@ -118,7 +118,7 @@ class ImageRowBuilder:
         rows: dict[object, Row] = {}
         for image in state.images:
             spec = image.spec
-            error = state.image_staleness(image)
+            error = state.image_stale_reason(image)
             inputs = (image, state.mappings_of(spec), self.used_bytes.get(spec), error, stale)
             if (row := self._previous.get(inputs)) is None:
                 is_stale = stale or bool(error)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
+from typing import NamedTuple
 
 from nasclustergui.core import units
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken
@@ -13,8 +14,7 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import replannable
 from nasclustergui.core.undo import cleanup_steps
-from nasclustergui.subsystem import LifecycleSteps
-from nasclustergui.subsystems.ceph.images.validation import check_not_mapped, has_clones_error
+from nasclustergui.subsystems.ceph.images.validation import check_not_mapped, dependent_clones_error
 from nasclustergui.subsystems.ceph.model import CephState, Pool
 from nasclustergui.subsystems.ceph.pools.model import (
     MAX_CHUNKS,
@@ -34,12 +34,17 @@ _PEERING_TIMEOUT = 180.0
 _ALLOW_DELETE = "mon_allow_pool_delete"
 
 
+class _PlanPart(NamedTuple):
+    steps: tuple[Step, ...] = ()
+    consequences: tuple[Consequence, ...] = ()
+
+
 @replannable
 def plan_create_pool(state: CephState, spec: PoolSpec, cluster: str) -> Plan:
     """Plan a new pool, or the remaining steps if its creation was interrupted."""
     _check_spec(spec)
     existing = state.pool(spec.name)
-    if existing is not None and not _matches(existing, spec):
+    if existing is not None and not _matches_spec(existing, spec):
         raise NameTaken(_("Pool {pool} already exists with other settings.").format(pool=spec.name), field="name")
     if existing is not None and existing.applications:
         raise AlreadyInEffect(_("Pool {pool} already exists.").format(pool=spec.name), field="name")
@@ -49,10 +54,11 @@ def plan_create_pool(state: CephState, spec: PoolSpec, cluster: str) -> Plan:
     else:
         _check_failure_domains(state, spec.size, FailureDomain.OSD)
         consequences = tuple(_replication_consequences(state, spec.size, default_min_size(spec.size)))
+    creation_steps = () if existing else tuple(_creation_steps(state, spec))
     plan = Plan(
         title=_("Create pool {pool}").format(pool=spec.name),
         cluster=cluster,
-        steps=(*(() if existing else _creation_steps(state, spec)), *_application_steps(state, spec)),
+        steps=(*creation_steps, *_application_steps(state, spec)),
         consequences=(*_autoscaler_warning(state, spec), *consequences),
         undo=_("Delete the pool."),
         cancel_effect=_("Create the pool again to finish the remaining steps."),
@@ -69,10 +75,10 @@ def _check_spec(spec: PoolSpec) -> None:
     check_new_name(spec.name)
     check_new_name(spec.application, field="application")
     if coding := spec.erasure_coding:
-        check_range(coding.data_chunks, 2, MAX_CHUNKS, label=_("Data chunks (k)"), field="data_chunks")
-        check_range(coding.coding_chunks, 1, MAX_CHUNKS, label=_("Coding chunks (m)"), field="coding_chunks")
+        check_range(coding.data_chunks, low=2, high=MAX_CHUNKS, label=_("Data chunks (k)"), field="data_chunks")
+        check_range(coding.coding_chunks, low=1, high=MAX_CHUNKS, label=_("Coding chunks (m)"), field="coding_chunks")
     else:
-        check_range(spec.replicas, MIN_REPLICAS, MAX_REPLICAS, label=_("Replicas"), field="size")
+        check_range(spec.replicas, low=MIN_REPLICAS, high=MAX_REPLICAS, label=_("Replicas"), field="size")
     if spec.pg_count is not None and not (0 < spec.pg_count <= MAX_PG_COUNT and spec.pg_count.bit_count() == 1):
         text = _("The number of placement groups must be a power of two, up to {limit}.")
         raise InvalidInput(text.format(limit=MAX_PG_COUNT), field="pg_count")
@@ -85,7 +91,7 @@ def _autoscaler_warning(state: CephState, spec: PoolSpec) -> Iterator[Consequenc
         yield Consequence(Severity.WARN, _("The autoscaler is not running"), text)
 
 
-def _matches(pool: Pool, spec: PoolSpec) -> bool:
+def _matches_spec(pool: Pool, spec: PoolSpec) -> bool:
     erasure_code_profile = pool.erasure_code_profile if pool.is_erasure_coded else ""
     is_unfinished = not pool.applications and not pool.objects
     return (
@@ -169,7 +175,7 @@ def _creation_steps(state: CephState, spec: PoolSpec) -> Iterator[Step]:
     step = ceph_step(
         state, _("Create pool {pool}").format(pool=spec.name), ("osd", "pool", "create", spec.name, *options)
     )
-    yield step.verified_by(_pool_has(spec.name, expected))
+    yield step.verified_by(_settings_condition(spec.name, expected))
 
 
 def _application_steps(state: CephState, spec: PoolSpec) -> Iterator[Step]:
@@ -177,10 +183,10 @@ def _application_steps(state: CephState, spec: PoolSpec) -> Iterator[Step]:
         yield _set_step(state, spec.name, "allow_ec_overwrites", "true")
     title = _("Enable the application {application}").format(application=spec.application)
     step = ceph_step(state, title, ("osd", "pool", "application", "enable", spec.name, spec.application))
-    yield step.verified_by(_pool_has(spec.name, {"application": spec.application}))
+    yield step.verified_by(_settings_condition(spec.name, {"application": spec.application}))
 
 
-def _pool_has(pool: str, settings: Mapping[str, object]) -> Postcondition:
+def _settings_condition(pool: str, settings: Mapping[str, object]) -> Postcondition:
     expected = {key: str(value) for key, value in settings.items()}
     description = _("Pool {pool} has {settings}").format(pool=pool, settings=", ".join(map("=".join, expected.items())))
     return Postcondition(description, "pool.has", {"pool_name": pool, **expected})
@@ -189,7 +195,7 @@ def _pool_has(pool: str, settings: Mapping[str, object]) -> Postcondition:
 def _set_step(state: CephState, pool: str, key: str, value: object, risk: Risk = Risk.SAFE) -> Step:
     title = _("Set {key} to {value}").format(key=key, value=value)
     step = ceph_step(state, title, ("osd", "pool", "set", pool, key, str(value)), risk=risk)
-    return step.verified_by(_pool_has(pool, {key: value}))
+    return step.verified_by(_settings_condition(pool, {key: value}))
 
 
 @replannable
@@ -216,13 +222,13 @@ def plan_change_pool(state: CephState, name: str, changes: PoolChanges, cluster:
     )
 
 
-def _change_size(state: CephState, pool: Pool, changes: PoolChanges) -> LifecycleSteps:
+def _change_size(state: CephState, pool: Pool, changes: PoolChanges) -> _PlanPart:
     size = pool.size if changes.size is None else changes.size
     min_size = changes.min_size
     if min_size is None:
         min_size = pool.min_size if size == pool.size else default_min_size(size)
     if (size, min_size) == (pool.size, pool.min_size):
-        return LifecycleSteps()
+        return _PlanPart()
     steps = []
     consequences = []
     if size != pool.size:
@@ -239,19 +245,19 @@ def _change_size(state: CephState, pool: Pool, changes: PoolChanges) -> Lifecycl
         consequences += _replication_consequences(state, size, min_size)
     else:
         consequences += _min_size_warnings(size=size, min_size=min_size, data_chunks=pool.data_chunks)
-    check_range(min_size, pool.data_chunks, size, label="min_size", field="min_size")
+    check_range(min_size, low=pool.data_chunks, high=size, label="min_size", field="min_size")
     if any(len(groups.acting) < min_size for groups in state.placement_groups_of(pool)):
         consequences.append(
             Consequence(Severity.CRITICAL, _("I/O stops until the pool has min_size copies of its data"))
         )
     steps.append(_set_step(state, pool.name, "min_size", min_size, Risk.CAUTION))  # Setting the size resets it.
-    return LifecycleSteps(tuple(steps), tuple(consequences))
+    return _PlanPart(tuple(steps), tuple(consequences))
 
 
 def _check_resizable(state: CephState, pool: Pool, size: int) -> None:
     if pool.is_erasure_coded:
         raise InvalidInput(_("The size of an erasure-coded pool cannot be changed."), field="size")
-    check_range(size, MIN_REPLICAS, MAX_REPLICAS, label=_("Replicas"), field="size")
+    check_range(size, low=MIN_REPLICAS, high=MAX_REPLICAS, label=_("Replicas"), field="size")
     if size < pool.size:
         return
     _check_failure_domains(state, size, FailureDomain.OSD)
@@ -261,11 +267,9 @@ def _check_resizable(state: CephState, pool: Pool, size: int) -> None:
         raise InvalidInput(_("The OSDs have too little free space for the additional replicas."), field="size")
 
 
-def _change_quota(
-    state: CephState, pool: str, key: str, *, old: int, new: int | None, used: int | None
-) -> LifecycleSteps:
+def _change_quota(state: CephState, pool: str, key: str, *, old: int, new: int | None, used: int | None) -> _PlanPart:
     if new is None or new == old:
-        return LifecycleSteps()
+        return _PlanPart()
     warnings = []
     if new and used is None:
         warnings.append(Consequence(Severity.WARN, _("The usage is unknown; writes stop if it exceeds the quota")))
@@ -282,8 +286,10 @@ def _change_quota(
         risk=Risk.CAUTION if warnings else Risk.SAFE,
         undo=(*set_quota, str(old)),
     )
-    step = step.verified_by(_pool_has(pool, {f"quota_{key}": new}), undo=[_pool_has(pool, {f"quota_{key}": old})])
-    return LifecycleSteps((step,), tuple(warnings))
+    step = step.verified_by(
+        _settings_condition(pool, {f"quota_{key}": new}), undo=[_settings_condition(pool, {f"quota_{key}": old})]
+    )
+    return _PlanPart((step,), tuple(warnings))
 
 
 @replannable
@@ -340,7 +346,7 @@ def _check_deletable(state: CephState, pool: Pool) -> None:
             if spec.startswith(prefix):
                 check_not_mapped(state, spec)
     if clones := [image.spec for image in state.images if image.parent.startswith(prefix) and image.pool != pool.name]:
-        raise has_clones_error(pool.name, clones)
+        raise dependent_clones_error(pool.name, clones)
 
 
 def _allow_deletion_step(state: CephState) -> Step:

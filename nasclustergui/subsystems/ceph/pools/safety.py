@@ -13,7 +13,7 @@ from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.subsystems.ceph.images.driver import check_no_watchers, query_if_exists
-from nasclustergui.subsystems.ceph.images.validation import has_clones_error
+from nasclustergui.subsystems.ceph.images.validation import dependent_clones_error
 from nasclustergui.subsystems.ceph.manager import CephManager
 from nasclustergui.subsystems.ceph.validation import require_pool
 
@@ -46,7 +46,7 @@ def _check_independent(label: str, image: Any, pool: str) -> None:
     if image.get("data_pool") == pool:
         raise PlanOutdated(_("{image} stores its data in pool {pool}.").format(image=label, pool=pool))
     if image.get("parent", {}).get("pool") == pool:
-        error = has_clones_error(pool, [label])
+        error = dependent_clones_error(pool, [label])
         raise PlanOutdated(str(error), hint=error.hint)
 
 

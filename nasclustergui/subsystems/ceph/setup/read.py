@@ -84,5 +84,6 @@ def _generate_key(entity: str, boot_ids: frozenset[str]) -> Secret:
 
     It is cached for the entity and the machines, so that a rebuilt plan equals the confirmed one.
     """
+    # The key's type, its creation time in seconds and nanoseconds, and its length
     header = struct.pack("<HIIH", _AES, int(time.time()), 0, _KEY_BYTES)
     return Secret(base64.b64encode(header + secrets.token_bytes(_KEY_BYTES)).decode())

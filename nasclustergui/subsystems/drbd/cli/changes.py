@@ -28,20 +28,22 @@ from nasclustergui.subsystems.drbd.subsystem import DRBD
 from nasclustergui.subsystems.drbd.sync import plans as sync
 
 
-def _run_for_resource(make: Callable[[DrbdState, str, str], Plan], session: Session, options: Namespace) -> Exit:
-    return run_plan_command(session, make(read_state(session), options.resource, session.profile.name), options)
+def _run_for_resource(make_plan: Callable[[DrbdState, str, str], Plan], session: Session, options: Namespace) -> Exit:
+    return run_plan_command(session, make_plan(read_state(session), options.resource, session.profile.name), options)
 
 
-def _run_for_node(make: Callable[[DrbdState, str, str, str], Plan], session: Session, options: Namespace) -> Exit:
-    plan = make(read_state(session), options.resource, options.node, session.profile.name)
+def _run_for_node(make_plan: Callable[[DrbdState, str, str, str], Plan], session: Session, options: Namespace) -> Exit:
+    plan = make_plan(read_state(session), options.resource, options.node, session.profile.name)
     return run_plan_command(session, plan, options)
 
 
-def _run_after_inspection(make: Callable[[InspectedResource, str], Plan], session: Session, options: Namespace) -> Exit:
+def _run_after_inspection(
+    make_plan: Callable[[InspectedResource, str], Plan], session: Session, options: Namespace
+) -> Exit:
     inspected = run_query(
         session, _("Examining the disks…"), partial(session.require_manager(DRBD).inspect, options.resource)
     )
-    return run_plan_command(session, make(inspected, session.profile.name), options)
+    return run_plan_command(session, make_plan(inspected, session.profile.name), options)
 
 
 delete = partial(_run_for_resource, resources.plan_delete)
@@ -62,8 +64,8 @@ resize = partial(_run_after_inspection, disks.plan_resize)
 
 
 def promote(session: Session, options: Namespace) -> Exit:
-    make = partial(roles.plan_promote, force=options.force, mount_point=options.mount_point)
-    return _run_for_node(make, session, options)
+    make_plan = partial(roles.plan_promote, force=options.force, mount_point=options.mount_point)
+    return _run_for_node(make_plan, session, options)
 
 
 def limit_sync(session: Session, options: Namespace) -> Exit:

@@ -1,4 +1,4 @@
-"""The command that waits for a resync or verification. It is no plan, so it does not hold the cluster lock."""
+"""The command that waits for a resync or verification. It changes nothing and takes no cluster lock."""
 
 from __future__ import annotations
 

@@ -34,7 +34,7 @@ def check_file(options: Namespace) -> Exit:
 
 
 def read_local_configuration(path: Path) -> Configuration:
-    """Raises InvalidInput if there is no such file."""
+    """Parse the file and those that it includes. Raises InvalidInput if there is no such file."""
     if not os.path.isfile(path):
         raise InvalidInput(_("{file} is not a file.").format(file=path), field="file")
     return parse_configuration(_absolute(path), _read_text(path), _find_files)

@@ -9,7 +9,7 @@ from nasclustergui.subsystems.drbd.config.model import HostConfig, ResourceConfi
 
 
 def unique_settings(resource: ResourceConfig) -> Iterator[tuple[str, str]]:
-    """Yield each such setting after the host or resource in which it must be unique."""
+    """Yield (scope, setting) pairs. The scope is the host or resource within which the setting must be unique."""
     scope = f"resource {resource.name}"
     for host in resource.hosts:
         if host.node_id is not None:

@@ -52,7 +52,8 @@ def _parse_host(section: Statement, resource: Statement, known: Mapping[str, Res
 
 def _endpoints(host: Statement, resource: Statement) -> Iterator[tuple[str, int]]:
     """Yield the host's addresses: its own, then those in the `connection` sections of DRBD 9."""
-    if own := host if host.keyword == "floating" else host.setting("address"):
+    own = host if host.keyword == "floating" else host.setting("address")
+    if own:
         yield _parse_endpoint(own, own.arguments)
     names = (host.first_argument(), host.first_argument().partition(".")[0])
     for connection in resource.sections("connection"):

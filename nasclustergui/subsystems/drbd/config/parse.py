@@ -1,4 +1,4 @@
-"""Read a configuration file and those that it includes. A mistake costs only the resource or file that has it."""
+"""Read a configuration file and those that it includes. An error skips only the resource or file that has it."""
 
 from __future__ import annotations
 

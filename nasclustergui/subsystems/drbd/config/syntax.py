@@ -13,6 +13,7 @@ from nasclustergui.subsystems.drbd.config.model import ConfigError
 
 _MAX_DEPTH = 20
 _BYTE_ORDER_MARK = "\ufeff"
+# A comment, newline, delimiter, quoted string, unmatched quote, word, or special space
 _TOKEN = re.compile(r'\#[^\n]*|\n|[{};]|"(?:[^"\\\n]|\\\r?\n|\\.)*+"|"|[^\s\ufeff{};"\#]+|[^ \t\r]')
 
 
@@ -120,5 +121,8 @@ def _tokenize(text: str) -> Iterator[tuple[int, str]]:
             yield line, token
             if token == "{" and keyword == "skip":
                 skip_depth = 1
-            keyword = "" if token in ("{", "}", ";") else keyword or token.strip(_BYTE_ORDER_MARK).strip()
+            if token in ("{", "}", ";"):
+                keyword = ""
+            elif not keyword:
+                keyword = token.strip(_BYTE_ORDER_MARK).strip()
         line += token.count("\n")

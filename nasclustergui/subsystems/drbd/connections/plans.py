@@ -25,9 +25,9 @@ def plan_up(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
     if not nodes:
         raise AlreadyInEffect(_("{resource} is already up.").format(resource=name))
     guards.refuse_managed(resource)
-    for each in nodes:
-        guards.require_file(resource, resource.replica(each))
-    steps = [ReplicaSteps(resource, each).up() for each in nodes]
+    for node_name in nodes:
+        guards.require_file(resource, resource.replica(node_name))
+    steps = [ReplicaSteps(resource, node_name).up() for node_name in nodes]
     plan = resource_plan(
         resource,
         cluster,
@@ -37,7 +37,7 @@ def plan_up(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
         undo=_("Take the resource down."),
         icon="play",
     )
-    return _expecting_connections(plan, resource)
+    return _with_connection_postcondition(plan, resource)
 
 
 @replannable
@@ -58,7 +58,7 @@ def plan_down(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
         resource,
         cluster,
         title=_("Take down {resource} on {node}").format(resource=name, node=", ".join(nodes)),
-        steps=[ReplicaSteps(resource, each).down() for each in nodes],
+        steps=[ReplicaSteps(resource, node_name).down() for node_name in nodes],
         consequences=[_replication_warning(nodes)],
         undo=_("Bring the resource up."),
         icon="circle-stop",
@@ -92,7 +92,7 @@ def plan_connect(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
         undo=_("Disconnect the resource."),
         icon="plug",
     )
-    return _expecting_connections(plan, resource)
+    return _with_connection_postcondition(plan, resource)
 
 
 @replannable
@@ -118,7 +118,7 @@ def plan_disconnect(state: DrbdState, name: str, node: str, cluster: str) -> Pla
         resource,
         cluster,
         title=_("Disconnect {resource} on {node}").format(resource=name, node=", ".join(nodes)),
-        steps=[ReplicaSteps(resource, each).disconnect() for each in nodes],
+        steps=[ReplicaSteps(resource, node_name).disconnect() for node_name in nodes],
         consequences=consequences,
         undo=_("Connect the resource."),
         icon="unplug",
@@ -141,7 +141,7 @@ def _require_data_access(resource: Resource, primary: Replica, lost_nodes: Colle
         raise InvalidInput(text, hint=_("Switch over to a node that is up to date first."))
 
 
-def _expecting_connections(plan: Plan, resource: Resource) -> Plan:
+def _with_connection_postcondition(plan: Plan, resource: Resource) -> Plan:
     """Require that the plan's last node connects to every peer that accepts connections by then."""
     node = plan.nodes[-1]
     peer_count = sum(

@@ -87,13 +87,15 @@ class NewDisk:
         read_metadata = drbdadm(resource, "get-gi", volume=volume)
         step = ReplicaSteps(resource, self.node).build(
             _("Create DRBD's metadata for {disk}").format(**names),
-            self._guarded("create_metadata.sh", f"{resource.drbd_name}/{volume}"),
+            self._guarded_command("create_metadata.sh", f"{resource.drbd_name}/{volume}"),
             command_succeeds(_("DRBD finds its metadata for {disk} on {node}").format(**names), read_metadata),
             risk=Risk.CAUTION,
         )
-        return replace(step, undo=self._guarded("remove_new_metadata.sh"), undo_text=_("Checks the disk again first"))
+        return replace(
+            step, undo=self._guarded_command("remove_new_metadata.sh"), undo_text=_("Checks the disk again first")
+        )
 
-    def _guarded(self, script: str, *arguments: str) -> Command:
+    def _guarded_command(self, script: str, *arguments: str) -> Command:
         return guarded_disk_command(compact_script("drbd", script), self.device, arguments, same_attachment=True)
 
 

@@ -19,7 +19,7 @@ if TYPE_CHECKING:
 
 
 def inspect_resource(nodes: SshNodes, state: DrbdState, name: str, job: Job) -> InspectedResource:
-    """Raises NasError unless every attached disk was read."""
+    """Read the sizes and signatures of all attached disks. Raises NasError if one cannot be read."""
     readers = {
         f"{replica.node}/{volume.number}": partial(_inspect_volume, nodes[replica.node], volume)
         for replica in state.resource(name).up_replicas

@@ -17,10 +17,10 @@ from nasclustergui.subsystems.drbd.option_steps import DrbdOption, set_option_st
 from nasclustergui.subsystems.drbd.roles.plans import demotion_warning
 from nasclustergui.subsystems.drbd.steps import ReplicaSteps, resource_plan
 
-_TWO_PRIMARIES = DrbdOption("net", "allow-two-primaries")
+_ALLOW_TWO_PRIMARIES = DrbdOption("net", "allow-two-primaries")
 # Signatures that say nothing about what is inside, as on shared LVM or the disk of a virtual machine.
-_CONTAINERS = frozenset({"LVM2_member", "crypto_LUKS", "dos", "gpt", "PMBR"})
-_SHAREABLE = frozenset({*CLUSTER_FILE_SYSTEMS, "VMFS", "VMFS_volume_member"})
+_CONTAINER_SIGNATURES = frozenset({"LVM2_member", "crypto_LUKS", "dos", "gpt", "PMBR"})
+_SHAREABLE_SIGNATURES = frozenset({*CLUSTER_FILE_SYSTEMS, "VMFS", "VMFS_volume_member"})
 
 
 def dual_primary_warning() -> Consequence:
@@ -39,7 +39,7 @@ def plan_enable_dual_primary(inspected: InspectedResource, cluster: str) -> Plan
     resource = inspected.resource
     replicas = guards.require_idle_mirror(resource)
     _refuse_ordinary_file_system(inspected)
-    if all(replica.is_primary and _TWO_PRIMARIES.value_on(replica) == "yes" for replica in replicas):
+    if all(replica.is_primary and _ALLOW_TWO_PRIMARIES.value_on(replica) == "yes" for replica in replicas):
         raise AlreadyInEffect(_("Both nodes of {resource} are already primary.").format(resource=resource.name))
     guards.refuse_managed(resource)
     if len(resource.replicas) != 2 or any(replica.config and replica.config.protocol != "C" for replica in replicas):
@@ -47,7 +47,7 @@ def plan_enable_dual_primary(inspected: InspectedResource, cluster: str) -> Plan
     if resource.out_of_sync:
         text = _("The copies of {resource} differ.").format(resource=resource.name)
         raise InvalidInput(text, hint=_("Repair the resource first."))
-    steps = list(set_option_steps(inspected.state, resource, _TWO_PRIMARIES, "yes"))
+    steps = list(set_option_steps(inspected.state, resource, _ALLOW_TWO_PRIMARIES, "yes"))
     promotions = (ReplicaSteps(resource, replica.node).promote() for replica in replicas if not replica.is_primary)
     return resource_plan(
         resource,
@@ -66,7 +66,7 @@ def _signatures(inspected: InspectedResource) -> set[str]:
 
 
 def _refuse_ordinary_file_system(inspected: InspectedResource) -> None:
-    if ordinary := sorted(_signatures(inspected) - _CONTAINERS - _SHAREABLE):
+    if ordinary := sorted(_signatures(inspected) - _CONTAINER_SIGNATURES - _SHAREABLE_SIGNATURES):
         text = _("{resource} holds {type}, which is destroyed if two nodes use it at once.")
         hint = _("Use a cluster file system such as GFS2 or OCFS2, or switch over instead.")
         raise InvalidInput(text.format(resource=inspected.name, type=", ".join(ordinary)), hint=hint)
@@ -77,13 +77,15 @@ def _warnings(inspected: InspectedResource) -> Iterator[Consequence]:
     config = inspected.resource.config
     if config is None or "resource-and-stonith" not in config.options.values():
         yield Consequence(Severity.WARN, _("Without fencing, every loss of the connection causes a split-brain"))
-    if containers := sorted(_signatures(inspected) & _CONTAINERS):
+    if containers := sorted(_signatures(inspected) & _CONTAINER_SIGNATURES):
         title = _("What is inside {type} cannot be checked completely").format(type=", ".join(containers))
         yield Consequence(Severity.WARN, title)
 
 
 def is_dual_primary_enabled(resource: Resource) -> bool:
-    return len(resource.primaries) > 1 or any(_TWO_PRIMARIES.value_on(each) == "yes" for each in resource.replicas)
+    return len(resource.primaries) > 1 or any(
+        _ALLOW_TWO_PRIMARIES.value_on(replica) == "yes" for replica in resource.replicas
+    )
 
 
 @replannable
@@ -109,7 +111,7 @@ def plan_disable_dual_primary(state: DrbdState, name: str, node: str, cluster: s
         resource,
         cluster,
         title=_("Disable dual-primary mode for {resource}").format(resource=name),
-        steps=[*steps, *set_option_steps(state, resource, _TWO_PRIMARIES, "no")],
+        steps=[*steps, *set_option_steps(state, resource, _ALLOW_TWO_PRIMARIES, "no")],
         consequences=consequences,
         undo=_("Enable dual-primary mode."),
         icon="user",

@@ -20,32 +20,32 @@ from nasclustergui.subsystems.drbd.status import ResourceStatus
 
 def availability_findings(resource: Resource) -> Iterator[ResourceFinding]:
     if down := tuple(replica.node for replica in resource.replicas if replica.presence is Presence.DOWN):
-        yield _down(resource, down)
+        yield _down_finding(resource, down)
     for replica in resource.replicas:
         if not replica.was_read:
-            yield _not_read(resource, replica)
+            yield _unread_node_finding(resource, replica)
         elif replica.is_up:
-            yield from _blocked_io(resource, replica)
+            yield from _blocked_io_findings(resource, replica)
     if resource.up_replicas and not resource.has_valid_data:
-        yield _no_valid_data(resource)
-    yield from _unsafe_mounts(resource)
+        yield _no_valid_data_finding(resource)
+    yield from _unsafe_mount_findings(resource)
 
 
-def _down(resource: Resource, nodes: tuple[str, ...]) -> ResourceFinding:
+def _down_finding(resource: Resource, nodes: tuple[str, ...]) -> ResourceFinding:
     finding = ResourceFinding(
         ResourceStatus.DEGRADED if resource.up_replicas else ResourceStatus.DOWN,
         Severity.WARN,
         _("DRBD resource {resource} is down on {nodes}").format(resource=resource.name, nodes=summarize_names(nodes)),
         text=_("Changes are not mirrored there.") if resource.up_replicas else _("Its data is not available."),
         nodes=nodes,
-        is_outage_of_nodes=True,
+        is_caused_by_node_outage=True,
     )
     if resource.managers:
         return finding._replace(todo=_("Start it with {manager}.").format(manager=resource.managers[0]))
     return finding._replace(todo=_("Bring the resource up."), action=resource_action("up", _("Bring up…"), resource))
 
 
-def _not_read(resource: Resource, missing: Replica) -> ResourceFinding:
+def _unread_node_finding(resource: Resource, missing: Replica) -> ResourceFinding:
     names = {"resource": resource.name, "node": missing.node}
     finding = ResourceFinding(
         ResourceStatus.UNKNOWN,
@@ -53,7 +53,7 @@ def _not_read(resource: Resource, missing: Replica) -> ResourceFinding:
         _("The state of DRBD resource {resource} on {node} is unknown").format(**names),
         todo=_("Bring {node} back online.").format(**names),
         nodes=(missing.node,),
-        is_outage_of_nodes=True,
+        is_caused_by_node_outage=True,
     )
     if missing.presence is Presence.UNLISTED:
         finding = finding._replace(todo=_("Add {node} to the DRBD nodes in the cluster settings.").format(**names))
@@ -65,7 +65,7 @@ def _not_read(resource: Resource, missing: Replica) -> ResourceFinding:
             status=ResourceStatus.SPLIT_BRAIN,
             title=_("DRBD resource {resource} is in split-brain").format(**names),
             text=_("The kernel log reports it. To resolve it, both nodes must be readable."),
-            is_outage_of_nodes=False,
+            is_caused_by_node_outage=False,
         )
     if resource.primaries:
         return finding._replace(
@@ -89,7 +89,7 @@ def _not_read(resource: Resource, missing: Replica) -> ResourceFinding:
     return finding._replace(todo=todo.format(survivor=survivor, **names), action=action)
 
 
-def _blocked_io(resource: Resource, replica: Replica) -> Iterator[ResourceFinding]:
+def _blocked_io_findings(resource: Resource, replica: Replica) -> Iterator[ResourceFinding]:
     names = {"resource": resource.name, "node": replica.node}
     if not replica.has_quorum:
         works_elsewhere = not replica.is_primary and any(other.has_quorum for other in resource.up_replicas)
@@ -121,7 +121,7 @@ def _blocked_io(resource: Resource, replica: Replica) -> Iterator[ResourceFindin
         )
 
 
-def _no_valid_data(resource: Resource) -> ResourceFinding:
+def _no_valid_data_finding(resource: Resource) -> ResourceFinding:
     disks = {volume.disk for replica in resource.replicas for volume in replica.volumes if not volume.is_client}
     if disks == {DiskState.INCONSISTENT} and resource.up_replicas == resource.replicas and not resource.primaries:
         return ResourceFinding(
@@ -144,7 +144,7 @@ def _no_valid_data(resource: Resource) -> ResourceFinding:
     )
 
 
-def _unsafe_mounts(resource: Resource) -> Iterator[ResourceFinding]:
+def _unsafe_mount_findings(resource: Resource) -> Iterator[ResourceFinding]:
     mounted = [
         volume.number
         for replica in resource.replicas

@@ -15,7 +15,7 @@ class ResourceFinding(NamedTuple):
 
     Attributes:
         nodes: The nodes that it is about.
-        is_outage_of_nodes: Whether an outage or maintenance of these nodes explains it.
+        is_caused_by_node_outage: Whether an outage or maintenance of these nodes explains it.
     """
 
     status: ResourceStatus
@@ -25,11 +25,11 @@ class ResourceFinding(NamedTuple):
     todo: str = ""
     action: Action | None = None
     nodes: tuple[str, ...] = ()
-    is_outage_of_nodes: bool = False
+    is_caused_by_node_outage: bool = False
 
     def as_problem(self, resource: Resource) -> Problem:
         is_critical = self.severity is Severity.CRITICAL
-        causes = self.nodes if self.is_outage_of_nodes else ()
+        causes = self.nodes if self.is_caused_by_node_outage else ()
         return Problem(
             key="/".join(("drbd", resource.name, self.status, *self.nodes)),
             severity=self.severity,

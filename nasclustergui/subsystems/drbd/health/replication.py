@@ -74,7 +74,7 @@ def _resync(resource: Resource, target: Replica, resyncs: tuple[PeerVolume, ...]
         text=_("The copy on {node} is unusable until the resync has finished.").format(**names),
         nodes=(target.node,),
     )
-    if any("user" in volume.paused_by for volume in resyncs):
+    if any(volume.is_paused_by_user for volume in resyncs):
         return finding._replace(
             status=ResourceStatus.SYNC_PAUSED,
             severity=Severity.WARN,
@@ -91,4 +91,4 @@ def _resync(resource: Resource, target: Replica, resyncs: tuple[PeerVolume, ...]
         )
     if all(volume.replication.is_paused for volume in resyncs):  # It waits for another resync.
         finding = finding._replace(status=ResourceStatus.SYNC_PAUSED)
-    return finding._replace(is_outage_of_nodes=True)
+    return finding._replace(is_caused_by_node_outage=True)

@@ -31,26 +31,47 @@ def resource_actions() -> list[RowAction]:
     sync = partial(RowAction, group="sync")
     disk = partial(RowAction, group="disks")
     return [
-        role("switch-over", _("Switch over…"), "arrow-left-right", SwitchOverDialog, _has_one_primary, button=True),
+        role(
+            "switch-over",
+            _("Switch over…"),
+            "arrow-left-right",
+            SwitchOverDialog,
+            applies_to=_has_one_primary,
+            button=True,
+        ),
         role("promote", _("Promote…"), "circle-arrow-up", PromoteDialog, button=True),
         role("demote", _("Demote…"), "circle-arrow-down", plan_demote),
-        role("enable-dual-primary", _("Enable dual-primary…"), "users", EnableDualPrimaryDialog, _has_secondary),
-        role("disable-dual-primary", _("Disable dual-primary…"), "user", DisableDualPrimaryDialog, _is_dual_primary),
+        role(
+            "enable-dual-primary",
+            _("Enable dual-primary…"),
+            "users",
+            EnableDualPrimaryDialog,
+            applies_to=_has_secondary,
+        ),
+        role(
+            "disable-dual-primary",
+            _("Disable dual-primary…"),
+            "user",
+            DisableDualPrimaryDialog,
+            applies_to=_is_dual_primary,
+        ),
         connection("up", _("Bring up…"), "play", plan_up),
         connection("down", _("Take down…"), "circle-stop", plan_down),
         connection("connect", _("Connect…"), "plug", plan_connect),
         connection("disconnect", _("Disconnect…"), "unplug", plan_disconnect),
-        connection("resolve", _("Resolve split-brain…"), "merge", ResolveSplitBrainDialog, _has_split_brain),
+        connection("resolve", _("Resolve split-brain…"), "merge", ResolveSplitBrainDialog, applies_to=_has_split_brain),
         sync("verify", _("Verify…"), "scan-search", plan_verify, button=True),
-        sync("repair", _("Repair…"), "wrench", RepairDialog, lambda row: row.resource.out_of_sync),
-        sync("pause-sync", _("Pause resync…"), "pause", plan_pause_sync, _is_syncing),
-        sync("resume-sync", _("Resume resync…"), "play", _ignoring_node(plan_resume_sync), _is_paused),
+        sync("repair", _("Repair…"), "wrench", RepairDialog, applies_to=lambda row: row.resource.out_of_sync),
+        sync("pause-sync", _("Pause resync…"), "pause", plan_pause_sync, applies_to=_is_syncing),
+        sync("resume-sync", _("Resume resync…"), "play", _ignoring_node(plan_resume_sync), applies_to=_is_paused),
         sync("limit-sync", _("Limit resync…"), "gauge", LimitSyncDialog),
         disk("resize", _("Resize…"), "maximize", ResizeDialog),
-        disk("attach", _("Attach disk…"), "hard-drive", plan_attach, _has_lost_disk),
+        disk("attach", _("Attach disk…"), "hard-drive", plan_attach, applies_to=_has_lost_disk),
         disk("replace-disk", _("Replace disk…"), "replace", ReplaceDiskDialog),
         RowAction("create", _("Create resource…"), "plus", CreateResourceDialog, table_wide=True),
-        RowAction("remove", _("Delete…"), "trash-2", _ignoring_node(plan_delete), _is_resource_row, kind="danger"),
+        RowAction(
+            "remove", _("Delete…"), "trash-2", _ignoring_node(plan_delete), applies_to=_is_resource_row, kind="danger"
+        ),
     ]
 
 
@@ -83,7 +104,9 @@ def _is_syncing(row: ResourceRow) -> bool:
 
 
 def _is_paused(row: ResourceRow) -> bool:
-    return bool(pausing_nodes(row.resource)) or any(each.replication.is_paused for each in row.resource.peer_volumes)
+    return bool(pausing_nodes(row.resource)) or any(
+        volume.replication.is_paused for volume in row.resource.peer_volumes
+    )
 
 
 def _has_lost_disk(row: ResourceRow) -> bool:

@@ -14,6 +14,7 @@ from nasclustergui.machines.block_devices.text import describe_contents, describ
 from nasclustergui.subsystems.drbd.disks.new_disk import NewDisk, candidate_disks
 from nasclustergui.subsystems.drbd.model import DrbdState
 from nasclustergui.ui.tables.cell import Cell, CellKind, Row
+from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.tables.drop_tree import DropTree
 from nasclustergui.ui.theme.states import DisplayState
 from nasclustergui.ui.widgets.drag_and_drop import drag_data, start_drag
@@ -27,7 +28,7 @@ class DiskPairTree(DropTree):
     pair_changed = Signal()
 
     def __init__(self, state: DrbdState) -> None:
-        headers = [(_("Disk"), -1), (_("Size"), 92)]
+        headers = [(_("Disk"), STRETCH), (_("Size"), 92)]
         super().__init__(headers, right_aligned=(1,), name=_("Disks by node"), severity_first=False)
         self.pair: list[NewDisk] = []
         self._state = state

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
-from itertools import permutations
 
 from nasclustergui.core.command import Command
 from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NameTaken, PartiallyCreated
@@ -27,7 +26,7 @@ from nasclustergui.subsystems.drbd.model import DrbdNode, DrbdState, Replica, Re
 from nasclustergui.subsystems.drbd.resources.configuration import check_name, choose_hosts, configuration_text
 from nasclustergui.subsystems.drbd.resources.model import ReplicationProtocol, ResourceSpec
 from nasclustergui.subsystems.drbd.resources.read import CandidateNode
-from nasclustergui.subsystems.drbd.steps import ReplicaSteps, resource_plan, undone_by
+from nasclustergui.subsystems.drbd.steps import ReplicaSteps, resource_plan, with_undo
 
 # A resource may be started by drbd.service instead, and a failed disk may be gone.
 _DISABLE_UNIT = '! systemctl is-enabled --quiet -- "$1" || systemctl disable -- "$1"'
@@ -48,7 +47,7 @@ def plan_create(
     consequences = [*_creation_notices(spec, disks, hosts[0]), *(item for wipe in wipes for item in wipe.consequences)]
     preparation: list[Step] = []
     start: list[Step] = []
-    for disk, (host, peer) in zip(disks, permutations(hosts), strict=True):
+    for disk, host, peer in zip(disks, hosts, reversed(hosts), strict=True):
         on_node = ReplicaSteps(resource, disk.node)
         firewall = candidates[disk.node].firewall
         rules = [PortRule(host.port or 0, sources=(peer.address,))]
@@ -57,10 +56,10 @@ def plan_create(
             *_installation_steps(on_node, state.node(disk.node)),
             *firewall_steps(disk.node, firewall, rules),
             _write_configuration_step(on_node, spec, hosts),
-            undone_by(_enable_step(on_node), _disable_step(on_node)),
+            with_undo(_enable_step(on_node), _disable_step(on_node)),
         ]
-        up = replace(on_node.up(), command=commands.up_or_nothing(resource))
-        start += [disk.metadata_step(resource, volume=0), undone_by(up, on_node.down())]
+        up = replace(on_node.up(), command=commands.up_with_rollback(resource))
+        start += [disk.metadata_step(resource, volume=0), with_undo(up, on_node.down())]
     source, target = (ReplicaSteps(resource, disk.node) for disk in disks)
     start[-1] = start[-1].verified_by(target.expect.is_connected())
     first_sync = replace(
@@ -105,14 +104,14 @@ def _check_spec(state: DrbdState, candidates: Mapping[str, CandidateNode], spec:
 
 
 def _check_name_is_free(state: DrbdState, spec: ResourceSpec, disks: Sequence[NewDisk]) -> None:
-    namesakes = [resource for resource in state.resources if resource.drbd_name == spec.name]
-    for resource in namesakes:
+    same_named = [resource for resource in state.resources if resource.drbd_name == spec.name]
+    for resource in same_named:
         if _matches_spec(resource, spec, disks):
             if len(resource.up_replicas) == len(disks) and resource.current_replicas:
                 raise AlreadyInEffect(_("Resource {resource} already exists.").format(resource=spec.name), field="name")
             text = _("Resource {resource} exists, but is down or has no valid data.").format(resource=spec.name)
             raise PartiallyCreated(text, hint=_("Bring it up and promote a node, or delete it."), field="name")
-    if namesakes or any(state.node(disk.node).config(spec.name) for disk in disks):
+    if same_named or any(state.node(disk.node).config(spec.name) for disk in disks):
         raise NameTaken(_("A different resource is already named {name}.").format(name=spec.name), field="name")
 
 
@@ -162,7 +161,7 @@ def _write_configuration_step(on_node: ReplicaSteps, spec: ResourceSpec, hosts: 
     command = commands.edit_configuration(file, on_node.resource, "create")
     command = replace(command, stdin=configuration_text(spec, hosts).encode(), secret=spec.shared_secret)
     step = on_node.build(_("Write {file}").format(file=file), command, on_node.expect.is_defined())
-    return undone_by(replace(step, args={**step.args, **SHOW_STDIN}), _remove_configuration_step(on_node, file))
+    return with_undo(replace(step, args={**step.args, **SHOW_STDIN}), _remove_configuration_step(on_node, file))
 
 
 def _remove_configuration_step(on_node: ReplicaSteps, file: str) -> Step:

@@ -13,7 +13,10 @@ from nasclustergui.remote.node import Node
 
 
 class CandidateNode(NamedTuple):
-    """It is not read again for replanning, because the steps check each disk before they write to it."""
+    """The disks and firewall of a node that may get the new resource.
+
+    They are not read again when the plan is rebuilt, because the steps check each disk before they write to it.
+    """
 
     survey: DiskSurvey
     firewall: FirewallFacts

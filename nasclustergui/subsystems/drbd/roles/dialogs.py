@@ -14,7 +14,9 @@ class PromoteDialog(ResourceDialog):
     def __init__(self, context: DrbdDialogContext, name: str, node: str) -> None:
         description = _("Only a primary can read and write the device.")
         super().__init__(context, name, title=_("Promote {resource}"), description=description)
-        self.node_box = self._build_node_box(node, lambda each: each.node == node or self._resource.is_current(each))
+        self.node_box = self._build_node_box(
+            node, lambda replica: replica.node == node or self._resource.is_current(replica)
+        )
         self.mount_point = QLineEdit()
         self.force_box = QCheckBox(_("Force the promotion, even if data is lost"))
         self.watch(self.force_box)

@@ -18,11 +18,11 @@ from nasclustergui.subsystems.drbd.model import DiskState, DrbdState, Mount, Rep
 from nasclustergui.subsystems.drbd.postconditions import CHECK_NO_OTHER_PRIMARY
 from nasclustergui.subsystems.drbd.steps import (
     ReplicaSteps,
-    checking_configuration,
     is_bind_mount,
     ordered_mounts,
     resource_plan,
-    undone_by,
+    with_configuration_check,
+    with_undo,
 )
 
 
@@ -151,7 +151,7 @@ def plan_demote(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
         resource,
         cluster,
         title=steps[-1].title,
-        steps=checking_configuration(steps),
+        steps=with_configuration_check(steps),
         consequences=[demotion_warning(replica)],
         undo=_("Promote the node and mount its file systems again."),
         icon="circle-arrow-down",
@@ -181,18 +181,18 @@ def plan_switch_over(state: DrbdState, name: str, node: str, cluster: str) -> Pl
     guards.refuse_in_use(resource, source, except_mounts=True)
     on_target = ReplicaSteps(resource, node)
     steps = ReplicaSteps(resource, source.node).unmount_and_demote()
-    steps.append(undone_by(_checked_promotion(resource, node), on_target.demote()))
+    steps.append(with_undo(_checked_promotion(resource, node), on_target.demote()))
     for number, mount in ordered_mounts(source):
         if is_bind_mount(mount) or all(volume.number != number for volume in target.volumes):
             text = _("The mount {path} cannot be recreated on {node}.").format(path=mount.path, node=node)
             raise InvalidInput(text, hint=_("Unmount it first."))
-        steps.append(undone_by(on_target.mount(number, mount), on_target.unmount(number, mount)))
+        steps.append(with_undo(on_target.mount(number, mount), on_target.unmount(number, mount)))
     rollback = Consequence(Severity.INFO, _("If a step fails, {node} becomes primary again").format(node=source.node))
     return resource_plan(
         resource,
         cluster,
         title=_("Switch {resource} over to {node}").format(resource=name, node=node),
-        steps=checking_configuration(steps),
+        steps=with_configuration_check(steps),
         consequences=[demotion_warning(source), *_difference_warnings(target), rollback],
         undo=_("Switch back to {node}.").format(node=source.node),
         icon="arrow-left-right",

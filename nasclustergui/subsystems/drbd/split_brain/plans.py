@@ -15,7 +15,7 @@ from nasclustergui.subsystems.drbd.generations import DataRelation
 from nasclustergui.subsystems.drbd.model import ConnectionState, DrbdState, Replica, Resource
 from nasclustergui.subsystems.drbd.roles.plans import demotion_warning
 from nasclustergui.subsystems.drbd.split_brain.model import SplitBrainSide, split_brain_sides
-from nasclustergui.subsystems.drbd.steps import ReplicaSteps, checking_configuration, resource_plan, waiting_for_resync
+from nasclustergui.subsystems.drbd.steps import ReplicaSteps, resource_plan, with_configuration_check, with_resync_wait
 
 
 def require_comparable(resource: Resource) -> None:
@@ -48,7 +48,7 @@ def plan_resolve_split_brain(state: DrbdState, name: str, keep: str, cluster: st
         resource,
         cluster,
         title=_("Resolve the split-brain of {resource}, keeping {node}").format(resource=name, node=keep),
-        steps=checking_configuration(steps),
+        steps=with_configuration_check(steps),
         consequences=_consequences(survivor, victims, sides),
         undo=_("The discarded changes cannot be recovered. Copy what you still need first."),
         icon="merge",
@@ -68,7 +68,7 @@ def _check_connectable(state: DrbdState, resource: Resource) -> None:
 
 
 def _check_survivor(survivor: Replica, victims: list[Replica]) -> None:
-    """Refuse if DRBD could copy in the other direction: --discard-my-data only decides what nothing else does."""
+    """Refuse if DRBD could copy in the other direction: generations and policies override --discard-my-data."""
     if not survivor.claims_up_to_date or any(
         DataRelation.BEHIND in survivor.relations_to(victim) for victim in victims
     ):
@@ -95,7 +95,9 @@ def _check_victims(resource: Resource, survivor: Replica, victims: list[Replica]
 
 def _isolation_steps(resource: Resource, victim: Replica) -> Iterator[Step]:
     steps = ReplicaSteps(resource, victim.node)
-    if any(peer.connection is not ConnectionState.STANDALONE for peer in victim.peers):  # Otherwise it fails.
+    if any(
+        peer.connection is not ConnectionState.STANDALONE for peer in victim.peers
+    ):  # It fails if already StandAlone.
         yield steps.disconnect()
     if victim.is_primary:
         yield from steps.unmount_and_demote()
@@ -119,7 +121,7 @@ def _listening_steps(resource: Resource, victims: list[Replica]) -> Iterator[Ste
 
 def _discard_step(resource: Resource, victim: Replica) -> Step:
     return replace(
-        waiting_for_resync(ReplicaSteps(resource, victim.node).connect("--discard-my-data")),
+        with_resync_wait(ReplicaSteps(resource, victim.node).connect("--discard-my-data")),
         title=_("Discard the changes on {node} and resync").format(node=victim.node),
         risk=Risk.DESTRUCTIVE,
         undo_text=_("Cannot be undone"),

@@ -15,7 +15,7 @@ class RepairDialog(ResourceDialog):
         description = _("The blocks that differ are copied from one node to the others.")
         super().__init__(context, name, title=_("Repair {resource}"), description=description)
         self.node_box = self._build_node_box(node, lambda replica: replica.is_primary)
-        if not self._resource.primaries:  # Nothing speaks for either node, so the user has to choose.
+        if not self._resource.primaries:  # Neither node is the obvious source, so the user has to choose.
             self.node_box.setCurrentIndex(-1)
         self.build_layout(self.field("source", _("Node with the correct data"), self.node_box))
 

@@ -15,7 +15,7 @@ from nasclustergui.core.units import parse_size, size
 from nasclustergui.subsystems.drbd import commands, guards
 from nasclustergui.subsystems.drbd.model import DrbdState, Replica, Resource
 from nasclustergui.subsystems.drbd.option_steps import DrbdOption, set_option_steps
-from nasclustergui.subsystems.drbd.steps import ReplicaSteps, resource_plan, undone_by, waiting_for_resync
+from nasclustergui.subsystems.drbd.steps import ReplicaSteps, resource_plan, with_resync_wait, with_undo
 
 DEFAULT_VERIFY_ALGORITHM = "crc32c"
 _VERIFY_ALGORITHM = DrbdOption("net", "verify-alg")
@@ -110,27 +110,27 @@ def plan_repair(state: DrbdState, name: str, node: str, cluster: str) -> Plan:
 def _reconnect_steps(resource: Resource, source: Replica) -> list[Step]:
     """Make DRBD 8.4 copy the marked blocks. It does so on connecting, if one node has a newer data generation."""
     on_source = ReplicaSteps(resource, source.node)
-    steps = [undone_by(on_source.disconnect(), on_source.connect())]
+    steps = [with_undo(on_source.disconnect(), on_source.connect())]
     if not source.is_primary:  # A primary starts a new generation by itself.
         title = _("Mark the data on {node} as newer").format(node=source.node)
         for volume in source.volumes:
             command = commands.drbdadm(resource, "new-current-uuid", volume=volume.number)
             steps.append(on_source.build(title, command, risk=Risk.DESTRUCTIVE))
-    return [*steps, replace(waiting_for_resync(on_source.connect()), risk=Risk.DESTRUCTIVE)]
+    return [*steps, replace(with_resync_wait(on_source.connect()), risk=Risk.DESTRUCTIVE)]
 
 
 def _invalidate_step(resource: Resource, source: Replica, target: Replica) -> Step:
     title = _("Copy the differing blocks from {node}").format(node=source.node)
     peer = target.peer(source.node).connection_name
     command = commands.drbdadm(resource, "invalidate", "--reset-bitmap=no", peer=peer)
-    return waiting_for_resync(ReplicaSteps(resource, target.node).build(title, command, risk=Risk.DESTRUCTIVE))
+    return with_resync_wait(ReplicaSteps(resource, target.node).build(title, command, risk=Risk.DESTRUCTIVE))
 
 
 def pausing_nodes(resource: Resource) -> list[str]:
     return [
         replica.node
         for replica in resource.replicas
-        if any("user" in volume.paused_by for volume in replica.peer_volumes)
+        if any(volume.is_paused_by_user for volume in replica.peer_volumes)
     ]
 
 

@@ -24,7 +24,7 @@ from nasclustergui.subsystems.k3s.model import (
     VolumeClaim,
     Workload,
 )
-from nasclustergui.subsystems.k3s.workloads.plans import claims_are_deleted, host_path_warning
+from nasclustergui.subsystems.k3s.workloads.plans import claim_deletion_warning, host_path_warning
 
 DELETION_SECONDS = 180.0
 _SYSTEM_NAMESPACES = ("default", "kube-system", "kube-public", "kube-node-lease")
@@ -99,7 +99,7 @@ def _consequences(state: K3sState, item: KubeObject) -> Iterator[Consequence]:
             yield from _pod_consequences(state, item)
         case Workload():
             if item.deletes_claims_when_deleted:
-                yield claims_are_deleted()
+                yield claim_deletion_warning()
             yield from _stopped_pods(sum(not pod.is_finished for pod in state.pods_of(item)))
         case VolumeClaim():
             yield from _claim_consequences(state, item)

@@ -13,6 +13,7 @@ from nasclustergui.subsystems.k3s.manager import K3sManager
 from nasclustergui.subsystems.k3s.model import K3sState
 from nasclustergui.ui.dialogs.form import DialogContext, FormDialog
 from nasclustergui.ui.tables.cell import CellKind
+from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.widgets.parts import Cell, Row, Tree, col
 
 
@@ -28,7 +29,7 @@ class DrainNodeDialog(FormDialog):
         )
         self._state = context.state
         self._node = node
-        columns = [(_("Pod"), 260), (_("What happens"), 200), (_("Reason"), -1)]
+        columns = [(_("Pod"), 260), (_("What happens"), 200), (_("Reason"), STRETCH)]
         self.pods = Tree(columns, name=_("Pods"), severity_first=False)
         self.delete_emptydir_data = QCheckBox(_("Evict pods with emptyDir volumes, and delete that data"))
         self.force = QCheckBox(_("Delete pods that have no owner"))

@@ -23,11 +23,11 @@ from nasclustergui.subsystems.k3s.queries import get_object
 from nasclustergui.subsystems.k3s.scheduling import belongs_to_node
 
 WAIT_SECONDS = 600.0
-FAULT_SECONDS = 45.0
+FAULT_SECONDS = 45.0  # The shorter wait while a pod is not terminating or its replacement has failed
 _EVICT = (*KUBECTL, "create", "--raw")
 
 
-class _Outstanding(NamedTuple):
+class _PendingWork(NamedTuple):
     text: str
     is_fault: bool = False
 
@@ -36,10 +36,11 @@ def evict(manager: K3sManager, node: str, command: Command, job: Job) -> Result:
     """Send the request that kubectl would, and repeat it while a disruption budget waits for a replacement."""
     deadline = time.monotonic() + WAIT_SECONDS
     client = client_for_step(manager, node, job)
+    eviction_path = command.argv[len(_EVICT)]
     while True:
         try:
             with unknown_if_interrupted():
-                client.request("POST", command.argv[len(_EVICT)], job, body=command.stdin)
+                client.request("POST", eviction_path, job, body=command.stdin)
         except ApiError as error:
             if error.status == HTTPStatus.NOT_FOUND or (error.status == HTTPStatus.CONFLICT and "UID" in error.stderr):
                 return Result(0, stdout=_("The pod is already gone."))
@@ -58,11 +59,11 @@ def wait_until_drained(manager: K3sManager, step: Step, job: Job) -> None:
         if outstanding is None:
             return
         job.report(outstanding.text)
-        if timer.seconds(outstanding.is_fault) > (FAULT_SECONDS if outstanding.is_fault else WAIT_SECONDS):
+        if timer.seconds_unchanged(outstanding.is_fault) > (FAULT_SECONDS if outstanding.is_fault else WAIT_SECONDS):
             raise NotInEffect(step.title, step.postconditions[0].description, [outstanding.text])
 
 
-def _remaining_pods(state: K3sState, step: Step) -> _Outstanding | None:
+def _remaining_pods(state: K3sState, step: Step) -> _PendingWork | None:
     pods = [
         pod
         for pod in state.pods_on(step.args["node"])
@@ -73,17 +74,17 @@ def _remaining_pods(state: K3sState, step: Step) -> _Outstanding | None:
     if not pods:
         return None
     text = _("Still on the node: {pods}.").format(pods=summarize_names(pod.ref.full_name for pod in pods))
-    return _Outstanding(text, is_fault=not any(pod.terminating for pod in pods))
+    return _PendingWork(text, is_fault=not any(pod.terminating for pod in pods))
 
 
-def _missing_replacements(state: K3sState, step: Step) -> _Outstanding | None:
+def _missing_replacements(state: K3sState, step: Step) -> _PendingWork | None:
     for key, expected in json.loads(step.args["ready"]):
         workload = state.objects.get(ObjectRef.from_key(key))
         if isinstance(workload, Workload) and state.serving_count(workload) < min(expected, workload.desired):
             diagnoses = [diagnose(state, pod) for pod in state.pods_of(workload) if not pod.terminating]
             faults = [diagnosis.explanation for diagnosis in diagnoses if diagnosis.is_fault]
             text = _("{object} has too few ready pods.").format(object=workload.ref.title)
-            return _Outstanding(join_sentences(text, *faults[:1]), is_fault=len(diagnoses) - len(faults) < expected)
+            return _PendingWork(join_sentences(text, *faults[:1]), is_fault=len(diagnoses) - len(faults) < expected)
     return None
 
 

@@ -49,7 +49,7 @@ class Fate(StrEnum):
 
 
 class PodFate(NamedTuple):
-    """`has_outage` says that its work is interrupted although it moves."""
+    """What a drain does to one pod. `has_outage` means that its work is interrupted although it moves."""
 
     pod: Pod
     fate: Fate
@@ -96,11 +96,8 @@ class _DrainForecast:
             return PodFate(pod, Fate.IGNORED, _("Static pods and those of daemon sets belong to their node."))
         if pod.terminating:
             return PodFate(pod, Fate.IGNORED, _("It is already terminating."))
-        if (
-            obstacle := node_name_obstacle(self._state, pod)
-            or self._budget_obstacle(pod)
-            or self._unconfirmed_loss(pod)
-        ):
+        obstacle = node_name_obstacle(self._state, pod) or self._budget_obstacle(pod) or self._unconfirmed_loss(pod)
+        if obstacle:
             return PodFate(pod, Fate.LEFT if self._options.only_movable else Fate.BLOCKS, obstacle)
         risk = eviction_risk(self._state, pod)
         if risk and self._options.only_movable and pod.owner is not None:

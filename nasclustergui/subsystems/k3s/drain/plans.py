@@ -27,7 +27,9 @@ def plan_cordon(state: K3sState, key: str, cluster: str) -> Plan:
         raise AlreadyInEffect(_("{node} is already cordoned.").format(node=node.display_name))
     effect = Consequence(Severity.INFO, _("No new pods are scheduled on it"), _("Its pods keep running."))
     step = cordon_step(state, node, cordoned=True)
-    return Plan(step.title, cluster, (step,), (effect,), touches=(touched_path(node.ref),), icon="ban")
+    return Plan(
+        step.title, cluster, steps=(step,), consequences=(effect,), touches=(touched_path(node.ref),), icon="ban"
+    )
 
 
 @replannable
@@ -37,7 +39,9 @@ def plan_uncordon(state: K3sState, key: str, cluster: str) -> Plan:
         raise AlreadyInEffect(_("{node} is not cordoned.").format(node=node.display_name))
     effect = Consequence(Severity.INFO, _("It accepts new pods again"), _("Pods that have moved do not move back."))
     step = cordon_step(state, node, cordoned=False)
-    return Plan(step.title, cluster, (step,), (effect,), touches=(touched_path(node.ref),), icon="play")
+    return Plan(
+        step.title, cluster, steps=(step,), consequences=(effect,), touches=(touched_path(node.ref),), icon="play"
+    )
 
 
 @replannable
@@ -116,8 +120,8 @@ def _eviction_step(state: K3sState, entry: PodFate) -> Step:
     )
 
 
-def _wait_step(state: K3sState, node: KubeNode, fates: Sequence[PodFate], options: DrainOptions) -> Step:
-    """Return the step that waits. Its "ready" lists how many ready pods each workload must have again."""
+def _expected_ready_pods(state: K3sState, node: KubeNode, fates: Sequence[PodFate]) -> dict[str, int]:
+    """Return, by workload key, how many pods must be ready when the drain is complete."""
     ready: dict[str, int] = {}
     for entry in fates:
         workload = state.workload_of(entry.pod)
@@ -125,9 +129,15 @@ def _wait_step(state: K3sState, node: KubeNode, fates: Sequence[PodFate], option
             if workload.ref.key not in ready:
                 pods = state.pods_of(workload)
                 ready[workload.ref.key] = sum(pod.is_serving or is_starting_elsewhere(pod, node.name) for pod in pods)
-            ready[workload.ref.key] -= entry.pod.is_serving
+            if entry.pod.is_serving:
+                ready[workload.ref.key] -= 1
             if entry.fate is Fate.MOVES and (entry.pod.is_serving or entry.pod.node_lost):
                 ready[workload.ref.key] += 1
+    return ready
+
+
+def _wait_step(state: K3sState, node: KubeNode, fates: Sequence[PodFate], options: DrainOptions) -> Step:
+    ready = _expected_ready_pods(state, node, fates)
     args = {
         "node": node.name,
         "evicted": " ".join(entry.pod.uid for entry in fates if entry.is_evicted),

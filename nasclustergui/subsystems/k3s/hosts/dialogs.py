@@ -20,6 +20,7 @@ from nasclustergui.subsystems.k3s.manager import K3sManager
 from nasclustergui.ui.dialogs.form import DialogContext
 from nasclustergui.ui.plans.form import PlanForm
 from nasclustergui.ui.tables.cell import CellKind
+from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.widgets.parts import Cell, Row, Tree, combo
 
 _Context = DialogContext[Any, K3sManager]
@@ -50,7 +51,7 @@ class K3sCertificatesDialog(_SurveyForm):
     def __init__(self, context: _Context) -> None:
         description = _("They are valid for a year. A rolling restart of K3s renews those that are due.")
         super().__init__(_("K3s certificates"), description, context.profile, QSize(720, 600), parent=context.parent)
-        columns = [(_("Node"), -1), (_("Role"), 100), (_("Valid until"), 180), (_("CA valid until"), 180)]
+        columns = [(_("Node"), STRETCH), (_("Role"), 100), (_("Valid until"), 180), (_("CA valid until"), 180)]
         self.hosts = Tree(columns, name=_("K3s certificates"), severity_first=False)
         self.build_layout((self.hosts, 1), self.consequences_panel)
         self.start_survey(context)

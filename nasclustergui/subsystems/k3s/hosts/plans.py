@@ -51,15 +51,12 @@ def plan_renew_certificates(survey: HostSurvey, cluster: str) -> Plan:
     expired_servers = [host for host in survey.servers if host.expires_before(now)]
     steps = [_restart_step(host) for host in expired_servers]
     if steps:
-        steps[-1] = steps[-1].verified_by(*(each for host in expired_servers for each in _recovery_conditions(host)))
+        conditions = [condition for host in expired_servers for condition in _recovery_conditions(host)]
+        steps[-1] = steps[-1].verified_by(*conditions)
     for host in due:
         if host not in expired_servers:
-            step = _restart_step(host)
-            steps.append(
-                replace(step, check=OTHER_SERVERS_READY if host.is_server else "").verified_by(
-                    *_recovery_conditions(host)
-                )
-            )
+            step = replace(_restart_step(host), check=OTHER_SERVERS_READY if host.is_server else "")
+            steps.append(step.verified_by(*_recovery_conditions(host)))
     consequences = [untested_notice()]
     if unknown:
         consequences.append(Consequence(Severity.WARN, unknown_text, _("Their certificates are not renewed.")))

@@ -37,7 +37,7 @@ _SHORT_FLAGS = {"c": "config", "d": "data-dir"}
 
 class _Unit(NamedTuple):
     name: str
-    activity: str
+    active_state: str
     start: ServiceStartConfig
 
 
@@ -50,7 +50,7 @@ def survey_hosts(nodes: Nodes, job: Job, names: Iterable[str] | None = None) -> 
 
 
 def read_host(node: Node, job: Job) -> K3sHost:
-    """The unit may name another configuration file, and that another data directory."""
+    """Read one machine, and read it again if it turns out to use another configuration file or data directory."""
     host = _read_files(node, DEFAULT_DATA_DIR, DEFAULT_CONFIG_FILE, job)
     if host.config_file != DEFAULT_CONFIG_FILE:
         host = _read_files(node, DEFAULT_DATA_DIR, host.config_file, job)
@@ -76,22 +76,25 @@ def parse_host(node: str, tags: _Tags) -> K3sHost:
     units = list(_parse_units(tags, hostname))
     if not units:
         return K3sHost(node, node_name=hostname.lower(), has_foreign_config=bool(configs) and not is_own)
-    unit = min(units, key=lambda unit: (unit.activity != "active", unit.activity == "inactive"))
+    # Prefer a running unit, then one that is starting or has failed.
+    unit = min(units, key=lambda unit: (unit.active_state != "active", unit.active_state == "inactive"))
     settings = _merge_settings(unit.start.environment, configs, unit.start.argv)
-    last = {name: values[-1] for name, values in settings.items() if values}
-    has_plain_name = not (_is_enabled(last, "disable-agent") or _is_enabled(last, "with-node-id"))
+    effective_settings = {name: values[-1] for name, values in settings.items() if values}
+    has_plain_name = not (
+        _is_enabled(effective_settings, "disable-agent") or _is_enabled(effective_settings, "with-node-id")
+    )
     return K3sHost(
         node=node,
         unit=unit.name,
         is_server="server" in unit.start.argv,
-        is_running=unit.activity == "active",
-        node_name=last.get("node-name", hostname).lower() if has_plain_name else "",
+        is_running=unit.active_state == "active",
+        node_name=effective_settings.get("node-name", hostname).lower() if has_plain_name else "",
         has_foreign_config=not is_own,
-        data_dir=last.get("data-dir") or DEFAULT_DATA_DIR,
-        config_file=last.get("config-file") or last.get("config") or DEFAULT_CONFIG_FILE,
-        bind_address=last.get("bind-address", ""),
-        api_port=int(last.get("https-listen-port", DEFAULT_API_PORT)),
-        datastore=_datastore(last, has_etcd_data="etcd" in tags),
+        data_dir=effective_settings.get("data-dir") or DEFAULT_DATA_DIR,
+        config_file=effective_settings.get("config-file") or effective_settings.get("config") or DEFAULT_CONFIG_FILE,
+        bind_address=effective_settings.get("bind-address", ""),
+        api_port=int(effective_settings.get("https-listen-port", DEFAULT_API_PORT)),
+        datastore=_datastore(effective_settings, has_etcd_data="etcd" in tags),
         disabled=frozenset(name.strip() for value in settings.get("disable", ()) for name in value.split(",")),
         expires_at=_first_expiry(tags, of_authorities=False),
         authority_expires_at=_first_expiry(tags, of_authorities=True),
@@ -100,14 +103,14 @@ def parse_host(node: str, tags: _Tags) -> K3sHost:
 
 def _parse_units(tags: _Tags, hostname: str) -> Iterator[_Unit]:
     """Yield the units that run K3s, but not others with a similar name, such as a backup job."""
-    for name, activity, text in map(str.split, tags.get("unit", ())):
+    for name, active_state, text in map(str.split, tags.get("unit", ())):
         service = parse_unit([decode_text(b64decode(text))], unit=name, host=hostname)
         environment = unit_environment(service)
         for encoded in tags.get(f"environment:{name}", ()):
             environment |= parse_environment_file(decode_text(b64decode(encoded)))
         start = ServiceStartConfig(service, environment)
         if name in (SERVER_UNIT, AGENT_UNIT) or " ".join(start.argv[:2]).endswith(("k3s server", "k3s agent")):
-            yield _Unit(name, activity, start)
+            yield _Unit(name, active_state, start)
 
 
 def _is_enabled(settings: Mapping[str, str], flag: str) -> bool:

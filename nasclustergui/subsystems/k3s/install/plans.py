@@ -64,7 +64,7 @@ def install_consequences(facts: InstallFacts) -> Iterator[Consequence]:
     if server.ports & _ETCD_PORTS:
         text = _("Its embedded etcd would need ports 2379 and 2380, which are in use on {node}.")
         yield Consequence(Severity.INFO, _("K3s stores its data in SQLite"), text.format(node=server.name))
-    if names := _web_nodes(facts):
+    if names := _nodes_using_web_ports(facts):
         text = _("They would take ports 80 and 443 from HAProxy or another program on {nodes}.")
         yield Consequence(
             Severity.INFO, _("Traefik and ServiceLB are disabled"), text.format(nodes=summarize_names(names))
@@ -73,7 +73,7 @@ def install_consequences(facts: InstallFacts) -> Iterator[Consequence]:
         yield Consequence(Severity.INFO, _("Traefik takes ports 80 and 443 on every K3s node"))
 
 
-def _web_nodes(facts: InstallFacts) -> list[str]:
+def _nodes_using_web_ports(facts: InstallFacts) -> list[str]:
     return sorted({*facts.balancers, *(target.name for target in facts.pending if target.ports & _WEB_PORTS)})
 
 
@@ -98,7 +98,7 @@ def _check_machine(facts: InstallFacts, target: InstallTarget) -> None:
         )
     if not facts.server.host.is_running:
         _check_networks(target)
-    elif target.name in _web_nodes(facts) and facts.server.host.disabled.isdisjoint(_WEB_COMPONENTS):
+    elif target.name in _nodes_using_web_ports(facts) and facts.server.host.disabled.isdisjoint(_WEB_COMPONENTS):
         text = _("Traefik would take ports 80 and 443 from HAProxy or another program on {node}.")
         hint = _("Add “disable: [servicelb]” to the configuration of the K3s servers, and restart them.")
         raise InvalidInput(text.format(node=target.name), hint=hint)
@@ -118,7 +118,7 @@ def _settings(facts: InstallFacts, target: InstallTarget) -> dict[str, object]:
     settings: dict[str, object] = {"node-ip": target.address}
     if target is not server:
         return settings | {"server": f"https://{server.address}:{server.host.api_port}", "token-file": JOIN_FILE}
-    if _web_nodes(facts):
+    if _nodes_using_web_ports(facts):
         settings["disable"] = list(_WEB_COMPONENTS)
     return settings | {"agent-token-file": JOIN_FILE}
 
@@ -147,7 +147,7 @@ def _token_step(node: str, token: Secret) -> Step:
     is_written = command_succeeds(
         _("{file} has the new contents").format(file=JOIN_FILE), replace(command, argv=("cmp", "-s", "-", JOIN_FILE))
     )
-    return Step(_("Write {file}").format(file=JOIN_FILE), node, command, "nodes", postconditions=(is_written,))
+    return Step(_("Write {file}").format(file=JOIN_FILE), node, command, driver="nodes", postconditions=(is_written,))
 
 
 def _start_step(facts: InstallFacts, target: InstallTarget) -> Step:

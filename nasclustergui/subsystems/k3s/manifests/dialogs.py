@@ -32,6 +32,7 @@ from nasclustergui.subsystems.k3s.manifests.read import preview_apply
 from nasclustergui.subsystems.k3s.model import K3sState
 from nasclustergui.ui.dialogs.form import DialogContext, FormDialog
 from nasclustergui.ui.tables.cell import CellKind
+from nasclustergui.ui.tables.columns import STRETCH
 from nasclustergui.ui.timers import single_shot_timer
 from nasclustergui.ui.widgets.list_fields import FilesField
 from nasclustergui.ui.widgets.parts import Cell, Row, TextArea, Tree, button, side_by_side
@@ -69,7 +70,7 @@ class ApplyManifestsDialog(FormDialog):
         self.namespace = QLineEdit()
         self.namespace.setPlaceholderText(DEFAULT_NAMESPACE)
         self.force_conflicts = QCheckBox(_("Force conflicts: overwrite fields that others have set"))
-        self.findings = Tree([(_("Dry run"), -1), (_("Result"), 140)], name=_("Dry run"), severity_first=False)
+        self.findings = Tree([(_("Dry run"), STRETCH), (_("Result"), 140)], name=_("Dry run"), severity_first=False)
         self.findings.clicked.connect(self._go_to_line)
         self.findings.row_activated.connect(lambda _key: self._go_to_line())
         self.watch(self.files.lines, self.force_conflicts)

@@ -90,9 +90,8 @@ class ChangeKind(StrEnum):
 
     @property
     def label(self) -> str:
-        return {ChangeKind.CREATE: _("New"), ChangeKind.UPDATE: _("Changed"), ChangeKind.UNCHANGED: _("Unchanged")}[
-            self
-        ]
+        labels = {ChangeKind.CREATE: _("New"), ChangeKind.UPDATE: _("Changed"), ChangeKind.UNCHANGED: _("Unchanged")}
+        return labels[self]
 
 
 @dataclass(frozen=True)

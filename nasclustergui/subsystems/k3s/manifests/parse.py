@@ -31,7 +31,7 @@ MAX_BYTES = 8 * 2**20  # of all files together
 MAX_OBJECTS = 500
 _API_VERSION = re.compile(r"([a-z0-9][a-z0-9.-]*/)?[a-z0-9][a-z0-9-]*")
 _NAME = re.compile(r"(?!\.\.?\Z)[^/%\x00-\x1f]{1,253}")
-_NOT_BLANK = re.compile(r"\S")
+_NON_WHITESPACE = re.compile(r"\S")
 
 _Documents = tuple[list[Any], Mapping[Path, int]]
 
@@ -89,7 +89,7 @@ def _parse_json(text: str) -> _Documents | None:
     lines: dict[Path, int] = {}
     line = 1
     start = end = 0
-    while following := _NOT_BLANK.search(text, end):
+    while following := _NON_WHITESPACE.search(text, end):
         if following[0] != "{":
             return None
         line += text.count("\n", start, following.start())
@@ -139,7 +139,7 @@ def _normalize(manifest: Manifest) -> Manifest:
     _require_match(manifest, _NAME, metadata["name"], ("metadata", "name"))
     if metadata.get("namespace", "") != "":
         _require_match(manifest, _NAME, metadata["namespace"], ("metadata", "namespace"))
-    _require_texts(manifest, metadata.get("annotations", {}), ("metadata", "annotations"))
+    _require_strings(manifest, metadata.get("annotations", {}), ("metadata", "annotations"))
     try:
         encode_object(body)
     except ValueError:
@@ -150,12 +150,12 @@ def _normalize(manifest: Manifest) -> Manifest:
 
 
 def _require_match(manifest: Manifest, pattern: re.Pattern[str], value: object, path: Path) -> None:
-    _require_texts(manifest, {path[-1]: value}, path[:-1])
+    _require_strings(manifest, {path[-1]: value}, path[:-1])
     if not pattern.fullmatch(str(value)):
         raise manifest.error(_("The value of “{name}” is not valid.").format(name=path[-1]), path)
 
 
-def _require_texts(manifest: Manifest, entries: object, path: Path) -> None:
+def _require_strings(manifest: Manifest, entries: object, path: Path) -> None:
     if not isinstance(entries, dict):
         raise manifest.error(_("The value of “{name}” is not valid.").format(name=path[-1]), path)
     for name, value in entries.items():
@@ -168,7 +168,7 @@ def _with_encoded_data(secret: Manifest) -> JsonObject:
     """Move stringData to data. Server-side apply would neither remove its entries later nor detect conflicts."""
     body = dict(secret.body)
     for section in ("data", "stringData"):
-        _require_texts(secret, body.get(section, {}), (section,))
+        _require_strings(secret, body.get(section, {}), (section,))
     if plain := body.pop("stringData", None):
         body["data"] = body.get("data", {}) | {name: b64encode(text.encode()).decode() for name, text in plain.items()}
     return body

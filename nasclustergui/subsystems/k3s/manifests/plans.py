@@ -22,7 +22,7 @@ from nasclustergui.subsystems.k3s.manifests.model import (
 )
 from nasclustergui.subsystems.k3s.redaction import hide_values
 from nasclustergui.subsystems.k3s.workloads.model import ROLLOUT_KINDS
-from nasclustergui.subsystems.k3s.workloads.plans import claims_are_deleted, with_rollout
+from nasclustergui.subsystems.k3s.workloads.plans import claim_deletion_warning, with_rollout
 
 FORCE_CONFLICTS = "--force-conflicts"
 MAX_SHOWN_BYTES = 2**16
@@ -88,7 +88,7 @@ def _apply_step(change: ObjectChange, server: str) -> Step:
 
 def _warnings(preview: ApplyPreview) -> Iterator[Consequence]:
     if any(change.deletes_claims for change in preview.changes):
-        yield claims_are_deleted()
+        yield claim_deletion_warning()
     for change in preview.changes:
         label = change.ref.title
         if change.conflicts:

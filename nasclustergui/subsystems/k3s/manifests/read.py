@@ -30,6 +30,7 @@ from nasclustergui.subsystems.k3s.redaction import JsonObject
 
 # Other objects are refused while these do not exist, so they are applied first, in this order.
 _PREREQUISITES = (Kind.NAMESPACE, CUSTOM_RESOURCE_DEFINITION, "ServiceAccount", "PriorityClass", "RuntimeClass")
+# Matches `namespaces "shop" not found` and `no PriorityClass with name high was found`.
 _MISSING_OBJECT = re.compile(r'(?:(\w+) "|no (\w+) with name )([^\s"]+)(?:" not| was) found')
 
 
@@ -61,12 +62,12 @@ class _Previewer:
 
     def add(self, manifest: Manifest) -> None:
         try:
-            manifest = self._place(manifest, is_namespaced=self._api.is_namespaced(manifest.body))
+            manifest = self._assign_namespace(manifest, is_namespaced=self._api.is_namespaced(manifest.body))
         except UnknownKind as error:
             scope = self._scope_of_new_kind(manifest.body)
             if not scope:
                 raise manifest.error(str(error), ("apiVersion",)) from None
-            manifest = self._place(manifest, is_namespaced=scope == "Namespaced")
+            manifest = self._assign_namespace(manifest, is_namespaced=scope == "Namespaced")
             self.objects.append(replace(_creation(manifest), needs_new_object=True))
             return
         try:
@@ -77,7 +78,7 @@ class _Previewer:
             self._validate_in_default_namespace(manifest)
             self.objects.append(replace(_creation(manifest), needs_new_object=True))
 
-    def _place(self, manifest: Manifest, *, is_namespaced: bool) -> Manifest:
+    def _assign_namespace(self, manifest: Manifest, *, is_namespaced: bool) -> Manifest:
         """Give the object its namespace, and refuse it if it has appeared before."""
         namespace = manifest.ref.namespace or self._namespace or DEFAULT_NAMESPACE
         if is_namespaced and self._namespace not in ("", namespace):
@@ -137,9 +138,10 @@ class _Previewer:
         missing = _MISSING_OBJECT.search(error.stderr)
         if missing is None:
             return False
-        resource = (missing[1] or missing[2]).lower()
+        resource_name, kind, name = missing.groups()
+        resource = (resource_name or kind).lower()
         created = (change.ref for change in self.objects if change.kind is ChangeKind.CREATE)
-        return any(ref.name == missing[3] and resource.startswith(ref.kind.lower()) for ref in created)
+        return any(ref.name == name and resource.startswith(ref.kind.lower()) for ref in created)
 
     def _validate_in_default_namespace(self, manifest: Manifest) -> None:
         """Find invalid values although the object's own namespace does not exist yet."""

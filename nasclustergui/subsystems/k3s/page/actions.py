@@ -19,10 +19,12 @@ from nasclustergui.ui.tables.action_table import RowAction
 
 def workload_actions() -> list[RowAction]:
     changes = [
-        RowAction("scale", _("Scale…"), "scale", ScaleWorkloadDialog, _is_of(SCALABLE_KINDS), button=True),
-        RowAction("restart", _("Restart…"), "rotate-cw", plan_restart, _is_of(ROLLOUT_KINDS)),
-        RowAction("image", _("Change image…"), "tag", ChangeImageDialog, _is_of(IMAGE_KINDS)),
-        RowAction("rollback", _("Roll back…"), "undo-2", RollbackDialog, _is_of(ROLLOUT_KINDS)),
+        RowAction(
+            "scale", _("Scale…"), "scale", ScaleWorkloadDialog, applies_to=_has_kind(SCALABLE_KINDS), button=True
+        ),
+        RowAction("restart", _("Restart…"), "rotate-cw", plan_restart, applies_to=_has_kind(ROLLOUT_KINDS)),
+        RowAction("image", _("Change image…"), "tag", ChangeImageDialog, applies_to=_has_kind(IMAGE_KINDS)),
+        RowAction("rollback", _("Roll back…"), "undo-2", RollbackDialog, applies_to=_has_kind(ROLLOUT_KINDS)),
     ]
     return [*(action._replace(group="change") for action in changes), *object_actions()]
 
@@ -30,15 +32,25 @@ def workload_actions() -> list[RowAction]:
 def node_actions() -> list[RowAction]:
     changes = [
         RowAction("drain", _("Drain…"), "log-out", DrainNodeDialog, button=True),
-        RowAction("cordon", _("Cordon…"), "ban", plan_cordon, lambda node: not node.cordoned),
-        RowAction("uncordon", _("Uncordon…"), "play", plan_uncordon, lambda node: node.cordoned, button=True),
+        RowAction("cordon", _("Cordon…"), "ban", plan_cordon, applies_to=lambda node: not node.cordoned),
+        RowAction(
+            "uncordon", _("Uncordon…"), "play", plan_uncordon, applies_to=lambda node: node.cordoned, button=True
+        ),
     ]
     return [*(action._replace(group="change") for action in changes), *object_actions()]
 
 
 def object_actions() -> list[RowAction]:
     return [
-        RowAction("remove", _("Delete…"), "trash-2", plan_delete, _is_of(tuple(Kind)), kind="danger", group="delete")
+        RowAction(
+            "remove",
+            _("Delete…"),
+            "trash-2",
+            plan_delete,
+            applies_to=_has_kind(tuple(Kind)),
+            kind="danger",
+            group="delete",
+        )
     ]
 
 
@@ -51,5 +63,5 @@ def cluster_actions() -> list[RowAction]:
     ]
 
 
-def _is_of(kinds: Collection[Kind]) -> Callable[[object], bool]:
+def _has_kind(kinds: Collection[Kind]) -> Callable[[object], bool]:
     return lambda item: isinstance(item, KubeObject) and item.kind in kinds

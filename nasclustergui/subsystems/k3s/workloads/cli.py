@@ -46,8 +46,11 @@ def rollback(session: Session, options: Namespace) -> Exit:
 def history(session: Session, options: Namespace) -> Exit:
     _state, ref = _find_workload(session, options, ROLLOUT_KINDS)
     revisions = _read_history(session, ref).revisions
-    data = [{"revision": each.number, "created_at": each.created_at, "images": each.images} for each in revisions]
-    rows = [(str(each.number), day_time(each.created_at), ", ".join(each.images)) for each in revisions]
+    data = [
+        {"revision": revision.number, "created_at": revision.created_at, "images": revision.images}
+        for revision in revisions
+    ]
+    rows = [(str(revision.number), day_time(revision.created_at), ", ".join(revision.images)) for revision in revisions]
     return print_result(options, data, [(_("Revision"), _("Created"), _("Image")), *rows])
 
 

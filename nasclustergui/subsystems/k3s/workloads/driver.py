@@ -27,16 +27,16 @@ def wait_for_rollout(manager: K3sManager, step: Step, job: Job) -> None:
         raw = get_object(manager.api(job), ref, job)
         return rollout_progress(manager.read_watched(job), _parse_workload(ref, raw), raw)
 
-    stable = UnchangedTimer()
-    obstructed = UnchangedTimer()
+    progress_timer = UnchangedTimer()
+    stall_timer = UnchangedTimer()
     for progress in poll(read_progress, job):
         text = _("{ready} of {desired} pods are updated and ready")
         text = text.format(ready=progress.ready, desired=progress.desired)
         job.report(progress.obstacle or text, progress.ready / progress.desired if progress.desired else None)
-        if stable.seconds(progress) >= STABLE_SECONDS and progress.is_complete:
+        if progress_timer.seconds_unchanged(progress) >= STABLE_SECONDS and progress.is_complete:
             return
         limit = OBSTACLE_SECONDS if progress.obstacle else STALLED_SECONDS
-        if obstructed.seconds((progress.ready, bool(progress.obstacle))) >= limit:
+        if stall_timer.seconds_unchanged((progress.ready, bool(progress.obstacle))) >= limit:
             error = NotInEffect(step.title, step.postconditions[-1].description, [f"{text}.", progress.obstacle])
             error.hint = _("Kubernetes keeps trying. Fix the cause, or roll the change back.")
             raise error

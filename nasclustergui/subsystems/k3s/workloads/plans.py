@@ -65,7 +65,7 @@ def plan_scale(state: K3sState, key: str, replicas: int, cluster: str) -> Plan:
 @replannable
 def plan_restart(state: K3sState, key: str, cluster: str) -> Plan:
     workload = require_workload(state, key, ROLLOUT_KINDS)
-    if reason := _why_pods_stay(workload):
+    if reason := _reason_pods_are_not_replaced(workload):
         raise InvalidInput(reason)
     step = Step(
         title=_("Restart {object}").format(object=workload.ref.title),
@@ -110,7 +110,7 @@ def plan_rollback(state: K3sState, history: RolloutHistory, number: int, cluster
     workload = require_workload(state, history.workload.key, ROLLOUT_KINDS)
     ref = workload.ref
     if workload.paused:
-        raise InvalidInput(_why_pods_stay(workload))
+        raise InvalidInput(_reason_pods_are_not_replaced(workload))
     revision = _find_revision(history, number)
     description = _("The template of revision {n} is the current one").format(n=revision.number)
     step = Step(
@@ -145,7 +145,10 @@ def require_workload(state: K3sState, key: str, kinds: Collection[Kind]) -> Work
 
 
 def _find_container(workload: Workload, name: str) -> Container:
-    matches = [each for each in workload.containers if (each.name == name if name else not each.is_init)]
+    if name:
+        matches = [container for container in workload.containers if container.name == name]
+    else:
+        matches = [container for container in workload.containers if not container.is_init]
     if len(matches) != 1:
         names = ", ".join(container.name for container in workload.containers)
         raise InvalidInput(_("Name one of these containers: {names}.").format(names=names), field="container")
@@ -176,7 +179,7 @@ def _has_image(ref: ObjectRef, container: str, image: str) -> Postcondition:
     return Postcondition(description, "image", {"object": ref.key, "container": container, "image": image})
 
 
-def _why_pods_stay(workload: Workload) -> str:
+def _reason_pods_are_not_replaced(workload: Workload) -> str:
     """Return why a new template does not replace the running pods, or ""."""
     if workload.kind == Kind.CRON_JOB:
         return _("The change applies from the next job on.")
@@ -188,7 +191,7 @@ def _why_pods_stay(workload: Workload) -> str:
 
 
 def _replacement_plan(state: K3sState, workload: Workload, step: Step, *, cluster: str, undo: str, icon: str) -> Plan:
-    if reason := _why_pods_stay(workload):
+    if reason := _reason_pods_are_not_replaced(workload):
         consequences = [Consequence(Severity.INFO, _("Running pods are not replaced"), reason)]
     else:
         step = with_rollout(step, workload.ref)
@@ -228,14 +231,14 @@ def _scaling_consequences(state: K3sState, workload: Workload, replicas: int) ->
     else:
         title = ngettext("{n} pod is stopped", "{n} pods are stopped", difference)
         if workload.deletes_claims_when_scaled:
-            yield claims_are_deleted()
+            yield claim_deletion_warning()
         if not replicas:
             yield Consequence(Severity.WARN, _("It is unavailable until you scale it up again"))
         yield from _empty_dir_warning(state, workload)
     yield Consequence(Severity.INFO, title.format(n=difference))
 
 
-def claims_are_deleted() -> Consequence:
+def claim_deletion_warning() -> Consequence:
     text = _("The retention policy of the stateful set requires it. Their data may be lost.")
     return Consequence(Severity.CRITICAL, _("The volume claims of the stopped pods are deleted"), text)
 

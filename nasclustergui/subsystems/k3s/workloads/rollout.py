@@ -16,7 +16,7 @@ class RolloutProgress(NamedTuple):
 
     Attributes:
         ready: The pods that are ready and need no update.
-        obstacle: Why it cannot finish, if that stays so.
+        obstacle: What currently keeps it from finishing, or "".
         restarts: Of all containers. One without a readiness probe counts as ready between its crashes.
     """
 
@@ -28,7 +28,7 @@ class RolloutProgress(NamedTuple):
 
 
 def rollout_progress(state: K3sState, workload: Workload, raw: ApiObject) -> RolloutProgress:
-    """`workload` is parsed from `raw`, which was read after the change. `state` may be slightly older."""
+    """Return the progress. `workload` is parsed from `raw`, which was read after the change; `state` may be older."""
     if workload.observed_generation < workload.generation:
         return RolloutProgress(ready=0, desired=workload.desired)
     pods = [pod for pod in state.pods_of(workload) if not pod.is_finished]
@@ -69,5 +69,6 @@ def _is_current(state: K3sState, workload: Workload, raw: ApiObject, pod: Pod) -
         all_updated = workload.updated == workload.ready == workload.desired
         return all_updated or pod.labels.get("pod-template-generation") == generation
     partition = raw["spec"].get("updateStrategy", {}).get("rollingUpdate", {}).get("partition", 0)
-    is_held_back = int(pod.name.rpartition("-")[2]) < partition
+    ordinal = int(pod.name.rpartition("-")[2])
+    is_held_back = ordinal < partition
     return bool(is_held_back or pod.labels.get("controller-revision-hash") == raw["status"].get("updateRevision"))

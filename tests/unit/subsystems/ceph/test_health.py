@@ -5,6 +5,7 @@ from dataclasses import replace
 import pytest
 
 from nasclustergui.core.events import Severity
+from nasclustergui.subsystems.ceph.badges import pool_badge
 from nasclustergui.subsystems.ceph.model import CephState, HealthCheck, HealthStatus, Osd
 from nasclustergui.subsystems.ceph.subsystem import CEPH
 from tests.recorded.ceph_states import GIB, degraded, healthy, with_osds_down, without_manager
@@ -57,3 +58,10 @@ def test_events_name_what_changed() -> None:
 def test_stopped_osd_is_reported_despite_health_ok(osd: Osd, expected: Severity) -> None:
     (problem,) = CEPH.problems(replace(healthy(), osds=(*healthy().osds, osd)), ())
     assert (problem.title, problem.severity) == ("Ceph runs without osd.6", expected)
+
+
+def test_pool_whose_backfill_cannot_continue_is_not_shown_as_recovering() -> None:
+    state = healthy()
+    stuck = frozenset({"active", "remapped", "backfill_toofull"})
+    state = replace(state, placement_groups=tuple(replace(entry, states=stuck) for entry in state.placement_groups))
+    assert {pool_badge(state, pool).label for pool in state.pools} == {"Recovery stuck"}
