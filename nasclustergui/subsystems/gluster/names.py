@@ -8,7 +8,6 @@ docs/design/gluster-facts.md.
 
 from __future__ import annotations
 
-import ipaddress
 import re
 
 from nasclustergui.core.errors import InvalidInput
@@ -54,14 +53,6 @@ def check_brick_path(path: str) -> None:
         raise _invalid("path", text.format(path=shown))
     if len(path.encode()) > MAX_VOLFILE_NAME_LENGTH:
         raise _invalid("path", _("The brick path “{path}” is too long.").format(path=shown))
-
-
-def is_ip_address(host: str) -> bool:
-    try:
-        ipaddress.ip_address(host)
-    except ValueError:
-        return False
-    return True
 
 
 def check_host(host: str) -> None:

@@ -19,7 +19,6 @@ from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.certificates import find_certificate_problem
 from nasclustergui.machines.scripts import parse_tagged_lines, unexpected_output_error
 from nasclustergui.subsystems.gluster.model import Brick, GlusterState, Volume, VolumeStatus
-from nasclustergui.subsystems.gluster.names import is_ip_address
 from nasclustergui.subsystems.gluster.options.value_types import is_on
 from nasclustergui.subsystems.gluster.pool import Pool, query_each, shell_command
 

@@ -9,7 +9,6 @@ from nasclustergui.core.events import Severity
 from nasclustergui.core.i18n import _
 from nasclustergui.core.ip_addresses import is_ip_address, is_loopback
 from nasclustergui.subsystems.gluster.model import GlusterState, Peer
-from nasclustergui.subsystems.gluster.names import is_ip_address
 from nasclustergui.subsystems.gluster.peers.model import NodeConfig, PeerPreflight, PreflightFinding
 
 
