@@ -43,7 +43,7 @@ class FollowingScenarios:
     @pytest.fixture
     def lab(self, cluster: Lab) -> Lab:
         """Register and follow the service through the window, once per lab."""
-        if cluster.exec(1, "test", "-e", "/etc/nascluster-follow/web.json", check=False).returncode == 0:
+        if cluster.exec(1, "test", "-d", "/etc/nascluster-follow", check=False).returncode == 0:
             return cluster
         for number in (1, 2):
             cluster.sh(number, "systemctl stop stand-in-nas; " + WEB_SERVER.format(port=8080))
