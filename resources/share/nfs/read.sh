@@ -11,7 +11,6 @@ if [ -f "$1" ]; then
     echo "@config $(base64 -w 0 "$1")"
     [ -x "$3" ] || echo @event_script_disabled
     cat /run/ganesha/exports/faults 2>/dev/null
-    timeout "$seconds" rpcinfo -T tcp 127.0.0.1 mountd 3 >/dev/null 2>&1 || echo @no_mount_service
     grep -EicsH '^performance.(write-behind|quick-read)=(off|disable|false|no|0)$' /var/lib/glusterd/vols/*/info |
         awk -F / '$NF != "info:2" { print "@caching_volume", $(NF - 1) }'
 fi
@@ -22,6 +21,7 @@ if command -v ganesha.nfsd >/dev/null; then
         printf '@served %s\n' "$served"
         ganesha /org/ganesha/nfsd/admin org.ganesha.nfsd.admin get_grace | grep -q '"data":.true' && echo @grace
         timeout "$seconds" rpcinfo -a 127.0.0.1.8.1 -T tcp nfs >/dev/null && echo @responds
+        timeout "$seconds" rpcinfo -T tcp 127.0.0.1 mountd 3 >/dev/null 2>&1 || echo @no_mount_service
     fi
 fi
 ss -Htn state established 'sport = :2049' | awk '{ print "@client", $4 }'
