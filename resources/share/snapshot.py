@@ -2,18 +2,22 @@
 
 Usage: snapshot.py status|config|sessions SECONDS
 
-Samba's tools block while CTDB recovers, so each has a time limit. Nothing here touches a volume, which may hang.
+Samba's tools block while CTDB recovers, so each has a time limit. A volume may hang too, so only child
+processes touch one.
 """
 
 import glob
 import json
 import os
+import re
 import shutil
 import subprocess
 import sys
+import zlib
 from concurrent.futures import ThreadPoolExecutor
 
 TIMEOUT = float(sys.argv[2])
+DIRECTORY_TIMEOUT = 5
 os.environ["PATH"] += ":/usr/sbin:/usr/local/samba/bin:/usr/local/samba/sbin"
 os.environ["LC_ALL"] = "C.UTF-8"
 
@@ -23,7 +27,9 @@ def run(line):
         result = subprocess.run(
             line.split(), capture_output=True, timeout=TIMEOUT, encoding="utf-8", errors="surrogateescape", check=False
         )
-    except (OSError, subprocess.TimeoutExpired) as error:
+    except subprocess.TimeoutExpired:
+        return {"status": -1, "stdout": "", "stderr": f"{line}: timed out after {TIMEOUT:g} s"}
+    except OSError as error:
         return {"status": -1, "stdout": "", "stderr": str(error)}
     return {"status": result.returncode, "stdout": result.stdout, "stderr": result.stderr[-1000:]}
 
@@ -70,6 +76,8 @@ def status():
             addresses="ctdb -X -v ip",
             checks="ctdb event status legacy monitor",
             lock="ctdb getreclock",
+            takeover="ctdb getvar NoIPTakeover",
+            listeners="ss -Hltn sport = :445",
         )
     return data
 
@@ -81,18 +89,64 @@ def without_passwords(path):
 
 def volumes():
     """Read glusterd's files, because its command line would take the pool's lock."""
+    wanted = ("status=", "features.uss=", "performance.nl-cache=")
     return {
-        path.split("/")[-2]: [line for line in read_lines(path) if line.startswith(("status=", "features.uss="))]
+        path.split("/")[-2]: [line for line in read_lines(path) if line.startswith(wanted)]
         for path in sorted(glob.glob("/var/lib/glusterd/vols/*/info"))
     }
+
+
+def vfs_modules(build_options):
+    """Return the built-in and the installed modules, or none if their directory is unknown."""
+    directory = re.search(r"MODULESDIR: (.+)", build_options)
+    if not directory:
+        return []
+    installed = [os.path.basename(path)[: -len(".so")] for path in glob.glob(f"{directory[1]}/vfs/*.so")]
+    return sorted(installed + re.findall(r"\bvfs_(\w+)", build_options))
+
+
+def probe_mount(mount_point, paths):
+    """Return each directory's file system type or error, or None if the mount does not respond.
+
+    A process that waits for a hung mount cannot always be killed. It keeps the lock, so that no others pile up.
+    """
+    lock = f"/run/nascluster-probe-{zlib.crc32(os.fsencode(mount_point))}"
+    argv = ["flock", "--no-fork", lock, "stat", "--file-system", "--format=%T", "--", *paths]
+    process = subprocess.Popen(
+        argv, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, errors="replace"
+    )
+    try:
+        lines = process.communicate(timeout=DIRECTORY_TIMEOUT)[0].split("\n")
+    except subprocess.TimeoutExpired:
+        process.kill()
+        return dict.fromkeys(paths)
+    return dict(zip(paths, lines))  # noqa: B905 (the node may have Python 3.9)
+
+
+def directories(configuration):
+    """Probe the shares' directories, each mount separately. Paths with variables are left out."""
+    mount_points = [line.split()[1].replace("\\040", " ").rstrip("/") for line in read_lines("/proc/mounts") if line]
+    by_mount = {}
+    for path in sorted(set(re.findall(r"^\tpath = (/[^%\n]*)$", configuration, re.MULTILINE))):
+        containing = (mount_point for mount_point in mount_points if f"{path}/".startswith(f"{mount_point}/"))
+        by_mount.setdefault(max(containing, key=len, default=""), []).append(path)
+    with ThreadPoolExecutor(len(by_mount) or 1) as pool:
+        results = pool.map(probe_mount, by_mount, by_mount.values())
+    return {path: outcome for result in results for path, outcome in result.items()}
 
 
 def config():
     data = {"users": without_passwords("/etc/passwd"), "groups": without_passwords("/etc/group"), "volumes": volumes()}
     if shutil.which("smbd"):
         data["samba"] = run_all(
-            version="smbd --version", effective="testparm -s", registry="net conf list", accounts="pdbedit -L -v"
+            version="smbd --version",
+            effective="testparm -s",
+            registry="net conf list",
+            accounts="pdbedit -L -v",
+            build="smbd -b",
         )
+        data["modules"] = vfs_modules(data["samba"].pop("build")["stdout"])
+        data["directories"] = directories(data["samba"]["effective"]["stdout"])
         accounts = data["samba"]["accounts"]
         wanted = ("Unix username:", "Account Flags:")
         accounts["stdout"] = "\n".join(line for line in accounts["stdout"].split("\n") if line.startswith(wanted))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import shlex
 import subprocess
 from collections.abc import Iterator
@@ -13,6 +14,8 @@ import pytest
 
 from nasclustergui.console.exit_codes import Exit
 from nasclustergui.local.paths import audit_file
+from nasclustergui.local.profile_toml import parse_profile
+from nasclustergui.machines.daemons.read import scan_command
 from nasclustergui.subsystems.share.subsystem import SHARE
 from tests.lab.app import App
 from tests.lab.cluster import Lab
@@ -21,6 +24,7 @@ from tests.lab.inside import hub_command
 from tests.lab.logins import cli
 from tests.lab.procs import wait_until
 from tests.lab.services.shares import FLOATING_ADDRESSES, MOUNT_POINT, SMB_PASSWORD, SMB_USER, wait_for_ctdb
+from tests.lab.test_discovery_cli import login_options, run_cli
 
 pytestmark = pytest.mark.lab
 LAB = {"nodes": 3, "disks": 1, "disk_mb": 300, "etcd": False, "shares": True, "snap": True}
@@ -186,6 +190,46 @@ def test_scheduled_snapshot_is_a_previous_version(cluster: Lab, run: CommandLine
 
 
 @pytest.mark.long
+def test_cluster_is_discovered_from_one_node(cluster: Lab) -> None:
+    status, found = run_cli(cluster, "profile", "discover", f"root@{cluster.address(2)}", *login_options(cluster))
+    assert status == 0, found
+    profile = parse_profile(found["profile"], "discovered")
+    assert sorted(profile.share.nodes) == ["node1", "node2", "node3"]
+    for n in (1, 2, 3):
+        assert re.findall(r"inet ([\d.]+)", cluster.exec(n, *scan_command().argv).stdout) == [cluster.address(n)]
+
+
+@pytest.mark.long
+def test_second_volume_shows_renames_everywhere_and_its_hung_mount_is_reported(cluster: Lab, run: CommandLine) -> None:
+    cluster.sh(1, "gluster --mode=script volume create more node1:/bricks/d1/more && gluster volume start more")
+    run("share create second more --yes")
+    assert all(works(smb(cluster, "second", f"{PUT} from{n}", node=n)) for n in (1, 2, 3))
+    smb(cluster, "second", "rename from2 saved", node=1)
+    assert wait_until(lambda: "NOT_FOUND" in smb(cluster, "second", "get from2 -"), 60)
+    smb(cluster, "second", "rename saved from2", node=1)
+    assert wait_until(lambda: "getting file" in smb(cluster, "second", "get from2 -"), 60)
+    cluster.sh(3, "echo CTDB_SAMBA_SKIP_SHARE_CHECK=yes >>/etc/ctdb/script.options")
+    cluster.exec(3, "systemctl", "kill", "--signal=STOP", "nascluster-mount@more")
+    try:
+        assert "node3 cannot serve these SMB shares: second" in run("share list")
+    finally:
+        cluster.exec(3, "systemctl", "kill", "--signal=CONT", "nascluster-mount@more")
+    run("share delete second --yes")
+
+
+@pytest.mark.long
+def test_reboot_check_reads_the_files_of_the_next_start(cluster: Lab) -> None:
+    cluster.sh(1, "cp -a /etc/ctdb /root && ctdb event script disable legacy 50.samba")
+    cluster.sh(1, "cd /etc/ctdb && sed -i s,/24,, public_addresses && sed -i 2d nodes && echo typo=1 >>ctdb.conf")
+    try:
+        _status, answer, _errors = cli(cluster, cluster.profile_path, "node", "may-reboot", "node1")
+    finally:
+        cluster.sh(1, "cp -a /root/ctdb /etc")
+    for finding in ("smbd would not start", "in ctdb.conf", "in public_addresses", "nodes file differs"):
+        assert finding in answer
+
+
+@pytest.mark.long
 def test_share_settings_survive_a_restart_of_samba_and_can_still_be_lifted(cluster: Lab, run: CommandLine) -> None:
     """smbd loads the registry when it starts, and its children inherit what it has loaded."""
     run("share create whole files --directory / --network 192.168.7.0/24 --yes")
@@ -217,6 +261,7 @@ def test_addresses_reboot_check_and_failing_check(cluster: Lab, run: CommandLine
     assert "1 SMB session would be interrupted" in answer
     assert "ctdb would not start again on node2" in answer
     assert f"{MOUNT_POINT} would not" not in answer
+    assert "/etc/ctdb" not in answer
     cluster.exec(3, "systemctl", "stop", "smbd")
     assert wait_until(lambda: "node3 does not serve shares: Unhealthy. 50.samba" in run("share nodes"), 120, pause=3)
 

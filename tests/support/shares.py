@@ -17,6 +17,7 @@ from nasclustergui.subsystems.share.model import (
     PoolVolume,
     PublicAddress,
     SambaAccount,
+    ShareDirectory,
     ShareNode,
     ShareState,
     SmbSession,
@@ -40,7 +41,7 @@ NODE = ShareNode(
     is_clustered=True,
     ctdb_running=True,
     ctdb_leader="node1",
-    mounts=(MOUNT,),
+    mounts=(MOUNT, VolumeMount("files", "/srv/gluster/files.snapshots")),
     settings={"clustering": "Yes", "registry shares": "Yes"},
     users=(LocalUser("root", uid=0, gid=0), ALICE, BOB),
     groups=(
@@ -127,6 +128,24 @@ TROUBLES = {
         OFFICE, *NODES, volumes=(PoolVolume("files", is_started=False),)
     ),
     "Share team is missing or different on node3": replace(OFFICE, shares=(replace(share("team"), nodes=NODES[:2]),)),
+    "node2 cannot serve these SMB shares: team": with_nodes(
+        OFFICE, "node2", directories=(ShareDirectory(f"{MOUNT.path}/team", is_hung=True),)
+    ),
+    "node2 shows no previous versions of volume files": with_nodes(OFFICE, "node2", mounts=(MOUNT,)),
+    "CTDB does not move the addresses of a failed node": with_ctdb(is_takeover_disabled=True),
+    "Samba on node2 does not listen on 10.20.0.201, 10.20.0.203": with_nodes(
+        OFFICE, "node2", bound_addresses=("10.20.0.202",)
+    ),
+    "The profile reaches node1 through the floating address 10.20.0.201": with_nodes(
+        OFFICE, "node1", floating_host="10.20.0.201"
+    ),
+    "Samba does not load these shares from its registry: scans": with_nodes(OFFICE, *NODES, ignored_shares=("scans",)),
+    "Share scans is on each node's own disk": replace(
+        OFFICE, shares=(SmbShare("scans", {"path": "/scans", "read only": "no"}, NODES, is_local=True),)
+    ),
+    "Renamed files of volume files can stay hidden on other nodes": with_nodes(
+        OFFICE, *NODES, volumes=(PoolVolume("files", has_nl_cache=True),)
+    ),
     "Samba shares volume files on node1, node2, node3 without CTDB": STANDALONE,
     "Users or groups are missing on node3: bob": USER_MISSING,
     "Users or groups differ between the nodes: bob": with_nodes(OFFICE, "node3", users=(ALICE, replace(BOB, uid=1000))),

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Collection
 
 from nasclustergui.core.i18n import _
-from nasclustergui.subsystems.share.model import CtdbFlag, ShareNode, ShareState, SmbShare, is_enabled
+from nasclustergui.subsystems.share.model import CtdbFlag, PublicAddress, ShareNode, ShareState, SmbShare, is_enabled
 from nasclustergui.ui.theme.states import DisplayState
 
 Status = tuple[DisplayState, str]
@@ -49,11 +49,41 @@ def healthy_nodes(state: ShareState) -> list[ShareNode]:
     return [node for node in state.nodes if node_status(state, node.name)[0] is DisplayState.OK]
 
 
+def possible_holders(state: ShareState, address: PublicAddress) -> frozenset[str]:
+    """Return the nodes that CTDB could give the address to, and that would serve clients on it."""
+    names = (address.node,) if state.ctdb and state.ctdb.is_takeover_disabled else address.candidates
+    return frozenset(
+        node.name for node in healthy_nodes(state) if node.name in names and node.listens_on(address.address)
+    )
+
+
 def lacks_mount(node: ShareNode, share: SmbShare) -> bool:
     if not share.volume or share.uses_libgfapi or node.error or node.name in share.differing_nodes:
         return False
-    mount = node.mount_of(share.path)
-    return mount is None or not mount.is_mounted
+    return not node.has_mounted(share.path)
+
+
+def share_fault(node: ShareNode, share: SmbShare) -> str:
+    """Return why the share does not work on the node although Samba runs and nothing is unmounted, or ""."""
+    if node.error or node.config_error or node.name in share.differing_nodes or lacks_mount(node, share):
+        return ""
+    if missing := node.missing_modules(share.vfs_modules):
+        return _("Samba's VFS module {name} is not installed.").format(name=missing[0])
+    is_in_pool = share.uses_libgfapi and share.value("glusterfs:volfile_server", "localhost") == "localhost"
+    if is_in_pool and node.volumes and all(volume.name != share.volume for volume in node.volumes):
+        return _("There is no started volume named “{volume}”.").format(volume=share.volume)
+    return _directory_fault(node, share) if share.needs_directory else ""
+
+
+def _directory_fault(node: ShareNode, share: SmbShare) -> str:
+    directory = node.directory(share.path)
+    if directory is None:
+        return ""
+    if directory.is_hung:
+        return _("{path} does not respond.").format(path=share.path)
+    if directory.is_local and share.is_cluster_wide:
+        return _("{path} is on the node's own disk.").format(path=share.path)
+    return f"{share.path}: {directory.error}." if directory.error else ""
 
 
 def is_volume_stopped(state: ShareState, share: SmbShare) -> bool:
@@ -69,7 +99,7 @@ def serving_nodes(state: ShareState, share: SmbShare) -> list[str]:
     if is_volume_stopped(state, share) or is_switched_off(share):
         return []
     nodes = (node for node in healthy_nodes(state) if node.smbd_running and node.name in share.nodes)
-    return [node.name for node in nodes if not lacks_mount(node, share)]
+    return [node.name for node in nodes if not lacks_mount(node, share) and not share_fault(node, share)]
 
 
 def share_status(state: ShareState, share: SmbShare, failed: Collection[str] = ()) -> Status:

@@ -6,8 +6,8 @@ from collections.abc import Iterator
 
 from nasclustergui.core.i18n import _, join_sentences, ngettext, summarize_names
 from nasclustergui.core.impact import Effect, FailureScenario, Harm
-from nasclustergui.subsystems.share.availability import healthy_nodes, serving_nodes
-from nasclustergui.subsystems.share.model import PublicAddress, ShareState
+from nasclustergui.subsystems.share.availability import possible_holders, serving_nodes
+from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.nfs.impact import nfs_impact, nfs_takeover_effects
 from nasclustergui.subsystems.share.texts import connected_text, unsaved_files_text
 
@@ -26,10 +26,6 @@ def critical_node_sets(state: ShareState, losses: int) -> Iterator[frozenset[str
     node_sets.update(possible_holders(state, address) for address in state.addresses)
     node_sets.update(frozenset(state.nfs.serving_nodes(export)) for export in state.nfs.exports)
     return (nodes for nodes in node_sets if 0 < len(nodes) <= losses)
-
-
-def possible_holders(state: ShareState, address: PublicAddress) -> frozenset[str]:
-    return frozenset(node.name for node in healthy_nodes(state) if node.name in address.candidates)
 
 
 def _unknown_effects(state: ShareState, scenario: FailureScenario) -> Iterator[Effect]:

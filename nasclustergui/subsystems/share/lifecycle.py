@@ -52,7 +52,9 @@ def lifecycle_steps(state: ShareState, node: str, event: LifecycleEvent) -> Life
 def _drain_steps(state: ShareState, node: str) -> LifecycleSteps:
     assert state.ctdb is not None
     others = {member.node for member in state.ctdb.members if member.is_ok and member.node != node}
-    if any(others.isdisjoint(address.candidates) for address in state.addresses if node in address.candidates):
+    others -= {other.name for other in state.nodes if not all(map(other.listens_on, state.addresses_on(node)))}
+    lacks_successor = any(others.isdisjoint(entry.candidates) for entry in state.addresses if node in entry.candidates)
+    if lacks_successor or state.ctdb.is_takeover_disabled:
         title = _("No healthy node can take over the floating addresses of {node}").format(node=node)
         return LifecycleSteps(consequences=(Consequence(Severity.WARN, title),))
     has_moved = _("Other nodes hold the floating addresses of {node}").format(node=node)

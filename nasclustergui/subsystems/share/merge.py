@@ -25,12 +25,14 @@ class NodeReport:
 def build_state(reports: Sequence[NodeReport], hosts: Mapping[str, str]) -> ShareState:
     """Return the state without sessions. `hosts` maps the addresses in the profile to node names."""
     names = {**hosts, **{report.private_address: report.name for report in reports if report.private_address}}
-    nodes = tuple(_build_node(report, names) for report in reports)
-    state = ShareState(nodes, _merge_ctdb(reports, names))
+    ctdb = _merge_ctdb(reports, names)
+    floating_hosts = {hosts.get(entry.address): entry.address for entry in (ctdb.addresses if ctdb else ())}
+    nodes = tuple(_build_node(report, names, floating_hosts.get(report.name, "")) for report in reports)
+    state = ShareState(nodes, ctdb)
     return replace(state, shares=_merge_shares(reports, state))
 
 
-def _build_node(report: NodeReport, names: Mapping[str, str]) -> ShareNode:
+def _build_node(report: NodeReport, names: Mapping[str, str], floating_host: str) -> ShareNode:
     status = report.status
     config = report.config
     leader = status.ctdb.leader if status.ctdb and status.is_active_member else ""
@@ -51,6 +53,11 @@ def _build_node(report: NodeReport, names: Mapping[str, str]) -> ShareNode:
         groups=config.groups,
         accounts=config.accounts,
         volumes=config.volumes,
+        directories=config.directories,
+        vfs_modules=config.vfs_modules,
+        bound_addresses=status.bound_addresses,
+        ignored_shares=config.ignored_shares,
+        floating_host=floating_host,
     )
 
 
@@ -78,6 +85,9 @@ def _merge_ctdb(reports: Sequence[NodeReport], names: Mapping[str, str]) -> Ctdb
         members=tuple(replace(member, node=names.get(member.node, member.node)) for member in best.members),
         addresses=tuple(addresses.values()),
         leader=names.get(best.leader, best.leader),
+        is_takeover_disabled=any(
+            view.is_takeover_disabled for view in views.values()
+        ),  # Any node may become the leader.
     )
 
 
@@ -104,7 +114,14 @@ def _merge_shares(reports: Sequence[NodeReport], state: ShareState) -> tuple[Smb
                 volume, directory = _location(share, node)
                 known = replace(known, volume=volume, directory=directory)
             merged[share.name.lower()] = replace(known, nodes=(*known.nodes, report.name))
-    return tuple(merged[name] for name in sorted(merged))
+    return tuple(replace(merged[name], is_local=_is_local(merged[name], state)) for name in sorted(merged))
+
+
+def _is_local(share: SmbShare, state: ShareState) -> bool:
+    if share.volume or not share.needs_directory:
+        return False
+    directories = filter(None, (node.directory(share.path) for node in state.nodes))
+    return {directory.is_local for directory in directories if not directory.error} == {True}
 
 
 def _location(share: SmbShare, node: ShareNode) -> tuple[str, str]:

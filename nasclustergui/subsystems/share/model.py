@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from enum import StrEnum
 from functools import cached_property
@@ -34,12 +34,23 @@ class VolumeMount:
 
 
 @dataclass(frozen=True)
+class ShareDirectory:
+    """The directory of a share on one node. `is_local` means that it is on one of the node's own disks."""
+
+    path: str
+    error: str = ""
+    is_hung: bool = False
+    is_local: bool = False
+
+
+@dataclass(frozen=True)
 class PoolVolume:
     """A volume of the node's GlusterFS pool. `serves_snapshots` is its option `features.uss`."""
 
     name: str
     is_started: bool = True
     serves_snapshots: bool = False
+    has_nl_cache: bool = False
 
 
 class CtdbFlag(StrEnum):
@@ -91,6 +102,7 @@ class Ctdb:
     leader: str = ""
     in_recovery: bool = False
     cluster_lock: str = ""
+    is_takeover_disabled: bool = False
 
     def member(self, node: str) -> CtdbMember | None:
         return next((member for member in self.members if member.node == node), None)
@@ -140,6 +152,10 @@ class ShareNode:
         config_error: Why Samba's configuration cannot be read. It is then the last known one.
         sessions_error: Why its sessions are unknown.
         users: The entries of /etc/passwd, like `groups` for /etc/group.
+        vfs_modules: The modules that Samba can load. Empty if they are unknown.
+        bound_addresses: The only addresses on which Samba listens. Empty if it is not restricted.
+        ignored_shares: The shares in the registry, if Samba does not load it.
+        floating_host: Its host in the profile, if that is a floating address.
     """
 
     name: str
@@ -159,6 +175,11 @@ class ShareNode:
     groups: tuple[LocalGroup, ...] = ()
     accounts: tuple[SambaAccount, ...] = ()
     volumes: tuple[PoolVolume, ...] = ()
+    directories: tuple[ShareDirectory, ...] = ()
+    vfs_modules: tuple[str, ...] = ()
+    bound_addresses: tuple[str, ...] = ()
+    ignored_shares: tuple[str, ...] = ()
+    floating_host: str = ""
 
     @property
     def domain(self) -> str:
@@ -177,6 +198,26 @@ class ShareNode:
     @cached_property
     def _users_by_name(self) -> dict[str, LocalUser]:
         return {user.name: user for user in reversed(self.users)}  # The first entry counts.
+
+    @cached_property
+    def _directories_by_path(self) -> dict[str, ShareDirectory]:
+        return {directory.path: directory for directory in self.directories}
+
+    def directory(self, path: str) -> ShareDirectory | None:
+        return self._directories_by_path.get(path)
+
+    def missing_modules(self, modules: Iterable[str]) -> list[str]:
+        """Return those of a share's VFS modules that are known not to be installed."""
+        names = (module.partition(":")[0] for module in modules if "/" not in module)
+        return [name for name in names if self.vfs_modules and name not in self.vfs_modules]
+
+    def listens_on(self, address: str) -> bool:
+        return not self.bound_addresses or address in self.bound_addresses
+
+    def has_mounted(self, path: str) -> bool:
+        """Return whether the path is on a volume that is mounted."""
+        mount = self.mount_of(path)
+        return mount is not None and mount.is_mounted
 
     def mount_of(self, path: str) -> VolumeMount | None:
         mounts = (mount for mount in self.mounts if mount.contains(path))
@@ -202,8 +243,9 @@ class SmbShare:
         in_registry: Whether it is in Samba's registry rather than in a file. Only these shares can be changed.
         volume: The GlusterFS volume that it is on, or "".
         directory: Its directory in that volume, without a leading slash.
-        inherited: The share parameters that `[global]` sets for all shares.
+        inherited: The share parameters that it gets from `[global]`, or from a section of its name in smb.conf.
         differing_nodes: The nodes that define it differently from the first one.
+        is_local: Whether its directory was found only on the nodes' own disks.
     """
 
     name: str
@@ -214,6 +256,7 @@ class SmbShare:
     directory: str = ""
     inherited: Mapping[str, str] = field(default_factory=dict)
     differing_nodes: tuple[str, ...] = ()
+    is_local: bool = False
 
     def value(self, parameter: str, default: str = "") -> str:
         return self.parameters.get(parameter, self.inherited.get(parameter, default))
@@ -225,7 +268,7 @@ class SmbShare:
     @property
     def is_cluster_wide(self) -> bool:
         """Whether its files are on shared storage, unlike those of a node's own share."""
-        return bool(self.volume) or (self.in_registry and len(self.nodes) > 1)
+        return bool(self.volume) or (self.in_registry and len(self.nodes) > 1 and not self.is_local)
 
     def overlaps(self, directory: str) -> bool:
         """Return whether its directory contains, or is inside, this directory of the same volume."""
@@ -239,6 +282,12 @@ class SmbShare:
     def uses_libgfapi(self) -> bool:
         """Whether Samba connects to the volume itself, so that `path` is relative to the volume."""
         return "glusterfs" in self.vfs_modules
+
+    @property
+    def needs_directory(self) -> bool:
+        """Whether `path` must exist on the node before a client connects."""
+        uses_library = not {"glusterfs", "ceph", "ceph_new"}.isdisjoint(self.vfs_modules)
+        return not uses_library and not any(map(self.value, ("root preexec", "preexec", "msdfs proxy")))
 
 
 @dataclass(frozen=True)

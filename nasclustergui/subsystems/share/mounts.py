@@ -1,4 +1,7 @@
-"""Mount the GlusterFS volumes that hold shares, now and at every boot."""
+"""Mount the GlusterFS volumes that hold shares, now and at every boot.
+
+A mount is named like its volume, except for the second one of `snapshot_mount`.
+"""
 
 from __future__ import annotations
 
@@ -12,7 +15,8 @@ from nasclustergui.machines.scripts import shell
 
 MOUNT_ROOT = "/srv/gluster"
 LOCK_DIRECTORY = ".ctdb"  # In the root of the volume that has CTDB's cluster lock. It must not be shared.
-UNIT_FILE = "/etc/systemd/system/nascluster-mount@.service"
+_UNIT_DIRECTORY = "/etc/systemd/system"
+_SNAPSHOT_SUFFIX = ".snapshots"  # The name of a volume cannot contain a dot.
 # Unlike an entry in /etc/fstab, a service keeps trying. After a power cut, the bricks are not online at first.
 _UNIT = f"""\
 [Unit]
@@ -24,7 +28,7 @@ StartLimitIntervalSec=0
 
 [Service]
 Type=forking
-ExecStart=/bin/mount -t glusterfs -o acl localhost:/%i {MOUNT_ROOT}/%i
+ExecStart=/bin/mount -t glusterfs -o {{options}} localhost:/{{volume}} {MOUNT_ROOT}/%i
 ExecStopPost=-/bin/umount --lazy {MOUNT_ROOT}/%i
 Restart=always
 RestartSec=3
@@ -52,30 +56,49 @@ _IS_MOUNTED = (
 )
 
 
-def mount_point(volume: str) -> str:
-    return f"{MOUNT_ROOT}/{volume}"
+def snapshot_mount(volume: str) -> str:
+    """Return the name of the read-only mount through which Samba reads the volume's snapshots.
+
+    With GlusterFS 11.1, only root can open `.snaps` on a mount that has the option `acl`.
+    """
+    return volume + _SNAPSHOT_SUFFIX
 
 
-def mount_unit(volume: str) -> str:
-    """Return the service that mounts the volume. It fails and restarts for as long as the volume is unavailable."""
-    return f"nascluster-mount@{volume}.service"
+def mounted_volume(name: str) -> str:
+    return name.removesuffix(_SNAPSHOT_SUFFIX)
 
 
-def mount_steps(volume: str, nodes: Iterable[str]) -> tuple[Step, ...]:
-    """Return the steps that mount the volume on these members of the pool. They are safe to repeat."""
-    names = {"volume": volume, "path": mount_point(volume)}
+def mount_point(name: str) -> str:
+    return f"{MOUNT_ROOT}/{name}"
+
+
+def mount_unit(name: str) -> str:
+    """Return the mount's service. It fails and restarts for as long as the volume is unavailable."""
+    return f"nascluster-mount@{name}.service"
+
+
+def mount_steps(name: str, nodes: Iterable[str]) -> tuple[Step, ...]:
+    """Return the steps that set up the mount on these members of the pool. They are safe to repeat."""
+    volume = mounted_volume(name)
+    names = {"volume": volume, "path": mount_point(name)}
     title = _("Mount volume {volume} at {path}").format(**names)
-    unit = mount_unit(volume)
-    mount = shell(_MOUNT, mount_point(volume), unit, UNIT_FILE, stdin=_UNIT.encode(), timeout=120.0)
+    unit = mount_unit(name)
+    if name == volume:
+        file = mount_unit("")  # The template for all volumes
+        content = _UNIT.format(options="acl", volume="%i")
+    else:
+        file = unit
+        content = _UNIT.format(options="ro", volume=volume)
+    mount = shell(_MOUNT, mount_point(name), unit, f"{_UNIT_DIRECTORY}/{file}", stdin=content.encode(), timeout=120.0)
     is_mounted = command_succeeds(
         _("Volume {volume} is mounted at {path}").format(**names),
-        shell(_IS_MOUNTED, mount_point(volume), volume, unit),
+        shell(_IS_MOUNTED, mount_point(name), volume, unit),
         timeout=90.0,
     )
     steps = (Step(title, node, mount, "nodes", args=SHOW_STDIN) for node in nodes)
     return in_parallel(title, (step.verified_by(is_mounted, unit_is_enabled(unit)) for step in steps))
 
 
-def unmount_command(*volumes: str) -> Command:
+def unmount_command(*names: str) -> Command:
     """Return the command that reverses `mount_steps` on a node."""
-    return Command(("systemctl", "disable", "--now", *map(mount_unit, volumes)), timeout=120.0)
+    return Command(("systemctl", "disable", "--now", *map(mount_unit, names)), timeout=120.0)

@@ -107,7 +107,9 @@ class SambaReader:
         status = query_node(node, "status", parse_status, job, timeout)
         config = previous.config
         can_retry = bool(config.error) and status.is_active_member
-        if with_config or can_retry or previous.error or status.daemons != previous.status.daemons:
+        has_changed = status.daemons != previous.status.daemons or status.mounts != previous.status.mounts
+        was_hung = not config.error and any(directory.is_hung for directory in config.directories)
+        if with_config or can_retry or previous.error or has_changed or was_hung:
             config = query_node(node, "config", partial(parse_config, previous=config), job, timeout)
         return NodeReport(previous.name, status, config, status.private_address or previous.private_address)
 

@@ -2,32 +2,19 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping, Sequence
 
-from nasclustergui.core.i18n import _
+from nasclustergui.core.command import Command
+from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.impact import Effect, Harm
 from nasclustergui.core.job import Job
+from nasclustergui.core.resources import resource_text
 from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.subsystem import Cluster
 from nasclustergui.subsystems.share.manager import ShareManager
 from nasclustergui.subsystems.share.model import ShareNode, ShareState
 from nasclustergui.subsystems.share.mounts import MOUNT_ROOT, mount_unit
 from nasclustergui.subsystems.share.nfs.impact import nfs_boot_effects
-
-# The arguments are the service's possible units, separated by spaces, and then the mount points.
-_MISSING_AT_BOOT = f"""
-enabled() {{ for unit; do systemctl is-enabled -- "$unit" 2>/dev/null | grep -qx enabled && return; done; }}
-enabled pacemaker && exec echo @end
-enabled $1 || echo "@missing ${{1%% *}}"
-shift
-for path; do
-  name=$(systemd-escape --path "$path")
-  volume=${{path#{MOUNT_ROOT}/}}
-  findmnt --fstab --mountpoint "$path" >/dev/null ||
-    enabled "{mount_unit("$volume")}" "$name.mount" "$name.automount" || echo "@missing $path"
-done
-echo @end
-"""
 
 
 def check_reboot(
@@ -36,15 +23,34 @@ def check_reboot(
     yield from nfs_boot_effects(state.nfs, nodes)
     for node in state.nodes:
         if node.name in nodes and (node.ctdb_running or node.smbd_running):
-            command = shell(_MISSING_AT_BOOT, "ctdb" if node.ctdb_running else "smbd smb", *_needed_mounts(state, node))
-            result = manager.nodes[node.name].run(command.as_read_only(), job)
-            for name in require_tagged_lines(node.name, result).get("missing", ()):
-                yield Effect(
-                    Harm.OUTAGE,
-                    _("{name} would not start again on {node}").format(name=name, node=node.name),
-                    text=_("Nothing brings it up at boot."),
-                    todo=_("Enable its systemd unit or, for a mount, add it to /etc/fstab."),
-                )
+            result = manager.nodes[node.name].run(_check_command(state, node), job)
+            yield from _boot_effects(node.name, require_tagged_lines(node.name, result))
+
+
+def _check_command(state: ShareState, node: ShareNode) -> Command:
+    arguments = ["ctdb" if node.ctdb_running else "standalone", "samba" if node.smbd_running else ""]
+    for path in _needed_mounts(state, node):
+        arguments += [path, mount_unit(path.removeprefix(f"{MOUNT_ROOT}/"))]
+    return shell(resource_text("share", "boot_check.sh"), *arguments).as_read_only()
+
+
+def _boot_effects(node: str, tags: Mapping[str, Sequence[str]]) -> Iterator[Effect]:
+    def outage(name: str, text: str, todo: str) -> Effect:
+        title = _("{name} would not start again on {node}").format(name=name, node=node)
+        return Effect(Harm.OUTAGE, title, text=text, todo=todo)
+
+    not_started = _("Nothing brings it up at boot.")
+    for name in tags.get("missing", ()):
+        yield outage(
+            name, not_started, _("Enable its systemd unit or, for a mount, add it to /etc/fstab without “noauto”.")
+        )
+    if "samba-unmanaged" in tags:
+        yield outage("smbd", not_started, _("Run “ctdb event script enable legacy 50.samba”."))
+    faults = [_("Invalid entry in {detail}").format(detail=detail) for detail in tags.get("invalid", ())]
+    if "nodes-differ" in tags:
+        faults.append(_("Its nodes file differs from the running cluster."))
+    if faults:
+        yield outage("CTDB", join_sentences(*faults), _("Correct the files in /etc/ctdb."))
 
 
 def _needed_mounts(state: ShareState, node: ShareNode) -> list[str]:

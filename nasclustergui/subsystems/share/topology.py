@@ -8,8 +8,7 @@ from dataclasses import replace
 from nasclustergui.core.i18n import _
 from nasclustergui.core.impact import FailureScenario
 from nasclustergui.core.topology import Layer, TopologyMember, TopologyRow, online_count_text
-from nasclustergui.subsystems.share.availability import node_names, node_status
-from nasclustergui.subsystems.share.impact import possible_holders
+from nasclustergui.subsystems.share.availability import node_names, node_status, possible_holders
 from nasclustergui.subsystems.share.model import PublicAddress, ShareState
 from nasclustergui.subsystems.share.nfs.topology import nfs_row
 from nasclustergui.subsystems.share.texts import session_count_text, share_count_text

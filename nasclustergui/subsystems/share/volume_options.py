@@ -20,6 +20,8 @@ FAILOVER_OPTIONS = {
     for side in ("server", "client")
     for option, seconds in (("tcp-user-timeout", DEAD_PEER_SECONDS), ("keepalive-time", 2), ("keepalive-interval", 1))
 }
+# The group "samba" turns nl-cache on, which can hide a file for 10 minutes after another node has renamed it.
+_OWN_OPTIONS = {"performance.nl-cache": "off", **FAILOVER_OPTIONS}
 # Any other gluster command, even a query, may hold the pool's lock for a moment.
 _CHANGE_FUNCTION = """volume=$1 && shift
 change() {
@@ -32,6 +34,7 @@ change() {
 }
 """
 _SET = _CHANGE_FUNCTION + 'change set "$volume" group samba\nchange set "$volume" "$@"'
+_SET_OPTIONS = _CHANGE_FUNCTION + 'change set "$volume" "$@"'
 _RESTORE = (
     _CHANGE_FUNCTION
     + """while [ $# -gt 0 ]; do
@@ -49,9 +52,9 @@ done"""
 def volume_options_step(volume: str, node: str) -> Step:
     """Return the step that sets the options. It must precede the mounts: timeouts apply to new connections only."""
     title = _("Set the options for Samba on volume {volume}").format(volume=volume)
-    expected = {"performance.cache-samba-metadata": "on", "performance.write-behind": "off", **FAILOVER_OPTIONS}
+    expected = {"performance.cache-samba-metadata": "on", "performance.write-behind": "off", **_OWN_OPTIONS}
     description = _("Volume {volume} has the options for Samba").format(volume=volume)
-    step = Step(title, node, _command(_SET, volume, FAILOVER_OPTIONS), "nodes")
+    step = Step(title, node, _command(_SET, volume, _OWN_OPTIONS), "nodes")
     return step.verified_by(command_succeeds(description, _command(_ARE_SET, volume, expected)))
 
 
@@ -59,14 +62,23 @@ def no_quick_read_step(volume: str, node: str) -> Step:
     """Return the step that keeps NFS-Ganesha from serving the old content of a small file that was just changed."""
     options = {"performance.quick-read": "off"}
     title = _("Turn off quick-read on volume {volume}").format(volume=volume)
-    step = Step(title, node, _command(_CHANGE_FUNCTION + 'change set "$volume" "$@"', volume, options), "nodes")
+    step = Step(title, node, _command(_SET_OPTIONS, volume, options), "nodes")
     return step.verified_by(command_succeeds(_("quick-read is off"), _command(_ARE_SET, volume, options)))
+
+
+def serve_snapshots_step(volume: str, node: str) -> Step:
+    """Return the step that provides `.snaps`. Without open-behind, the bricks check a file's ACL at every open."""
+    options = {"features.uss": "on", "performance.open-behind": "off"}
+    title = _("Let clients read the snapshots of {volume}").format(volume=volume)
+    description = _("Volume {volume} shows its snapshots in .snaps").format(volume=volume)
+    step = Step(title, node, _command(_SET_OPTIONS, volume, options), "nodes")
+    return step.verified_by(command_succeeds(description, _command(_ARE_SET, volume, options)))
 
 
 def with_options_undo(step: Step, volume: str, previous: Mapping[str, str], group_options: Iterable[str]) -> Step:
     """Let `volume_options_step` be undone, given the volume's options and the names of those in the group "samba"."""
     # In reverse, because later options of the group depend on earlier ones.
-    values = {name: previous.get(name, "") for name in reversed((*group_options, *FAILOVER_OPTIONS))}
+    values = {name: previous.get(name, "") for name in reversed((*group_options, *_OWN_OPTIONS))}
     return replace(step, undo=_command(_RESTORE, volume, values))
 
 

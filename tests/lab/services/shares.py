@@ -78,6 +78,7 @@ class Shares(Service):
         if not spec.shares:
             return
         in_node(spec, 1, "gluster", "volume", "set", VOLUME, "group", "samba")
+        in_node(spec, 1, "gluster", "volume", "set", VOLUME, "performance.nl-cache", "off")
         script = f"""
             echo '{FSTAB_LINE}' >> /etc/fstab
             mount {MOUNT_POINT}

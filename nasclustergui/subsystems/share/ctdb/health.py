@@ -23,6 +23,7 @@ def ctdb_problems(state: ShareState) -> Iterator[Problem]:
         yield _outage_problem(state)
     if state.ctdb:
         yield from _cluster_problems(state, state.ctdb)
+        yield from _takeover_problems(state, state.ctdb)
     for name in node_names(state):
         yield from _node_problems(state, state.node(name) or ShareNode(name))
 
@@ -77,6 +78,44 @@ def _cluster_problems(state: ShareState, ctdb: Ctdb) -> Iterator[Problem]:
             todo=(_("Set “cluster lock” in ctdb.conf to a file on a replicated volume."),),
             action=show_nodes_action(),
         )
+
+
+def _takeover_problems(state: ShareState, ctdb: Ctdb) -> Iterator[Problem]:
+    if ctdb.is_takeover_disabled and ctdb.addresses:
+        yield Problem(
+            key="share/ctdb/takeover",
+            severity=Severity.WARN,
+            title=_("CTDB does not move the addresses of a failed node"),
+            todo=(_("Run “ctdb setvar NoIPTakeover 0” on all nodes, and check ctdb.tunables."),),
+            action=show_nodes_action(),
+        )
+    for node in state.nodes:
+        refused = [
+            entry for entry in ctdb.addresses if node.name in entry.candidates and not node.listens_on(entry.address)
+        ]
+        if refused and node.is_clustered:
+            yield Problem(
+                key=f"share/nodes/{node.name}/listeners",
+                severity=Severity.CRITICAL if any(entry.node == node.name for entry in refused) else Severity.WARN,
+                title=_("Samba on {node} does not listen on {addresses}").format(
+                    node=node.name, addresses=summarize_names(entry.address for entry in refused)
+                ),
+                todo=(_("Remove “bind interfaces only” from smb.conf, and restart Samba."),),
+                action=show_nodes_action(node.name),
+                subject=node.name,
+                nodes=(node.name,),
+            )
+        if node.floating_host:
+            yield Problem(
+                key=f"share/nodes/{node.name}/host",
+                severity=Severity.WARN,
+                title=_("The profile reaches {node} through the floating address {address}").format(
+                    node=node.name, address=node.floating_host
+                ),
+                todo=(_("Enter the node's own address in the cluster settings."),),
+                action=show_nodes_action(node.name),
+                subject=node.name,
+            )
 
 
 def _node_problems(state: ShareState, node: ShareNode) -> Iterator[Problem]:

@@ -9,7 +9,7 @@ from nasclustergui.core.i18n import _, join_sentences
 from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.core.recipe import replannable
-from nasclustergui.subsystems.share.availability import healthy_nodes
+from nasclustergui.subsystems.share.availability import possible_holders
 from nasclustergui.subsystems.share.model import DRIVER, CtdbFlag, CtdbMember, ShareState
 from nasclustergui.subsystems.share.texts import connected_text, unsaved_files_text
 
@@ -27,8 +27,9 @@ def plan_move_address(state: ShareState, address: str, node: str, cluster: str) 
     is_held_text = _("{node} holds {address}").format(**names)
     if current.node == node:
         raise AlreadyInEffect(join_sentences(is_held_text), field="node")
-    if node not in current.candidates or state.node(node) not in healthy_nodes(state):
+    if node not in possible_holders(state, current):
         hint = _("The node must be healthy and have the address in its public_addresses file.")
+        hint = join_sentences(hint, _("Samba must listen on it, and NoIPTakeover must be 0."))
         raise InvalidInput(_("{node} cannot take over {address}.").format(**names), field="node", hint=hint)
     title = _("Move {address} to {node}").format(**names)
     step = Step(

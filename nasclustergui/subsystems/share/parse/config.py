@@ -8,13 +8,22 @@ from dataclasses import dataclass, field, replace
 from typing import Any
 
 from nasclustergui.core.command import Result
-from nasclustergui.subsystems.share.model import LocalGroup, LocalUser, PoolVolume, SambaAccount, SmbShare, is_enabled
+from nasclustergui.subsystems.share.model import (
+    LocalGroup,
+    LocalUser,
+    PoolVolume,
+    SambaAccount,
+    ShareDirectory,
+    SmbShare,
+    is_enabled,
+)
 from nasclustergui.subsystems.share.parse.failure import failure_text
 
 Sections = dict[str, dict[str, str]]
 
 _ACCOUNT = re.compile(r"Unix username: *(.*)\nAccount Flags: *\[(.*)\]")
 _CLUSTERING = re.compile(r"\s*clustering\s*=\s*(\w+)", re.IGNORECASE)
+_LOCAL_FILE_SYSTEMS = ("ext2/ext3", "xfs", "btrfs", "zfs", "f2fs", "tmpfs", "overlayfs")  # As `stat` names them
 _INHERITED = (
     "read only",
     "guest ok",
@@ -24,6 +33,8 @@ _INHERITED = (
     "hosts allow",
     "vfs objects",
     "veto files",
+    "glusterfs:volume",
+    "glusterfs:volfile_server",
 )
 
 
@@ -39,6 +50,9 @@ class NodeConfig:
     settings: Mapping[str, str] = field(default_factory=dict)
     shares: tuple[SmbShare, ...] = ()
     accounts: tuple[SambaAccount, ...] = ()
+    directories: tuple[ShareDirectory, ...] = ()
+    vfs_modules: tuple[str, ...] = ()
+    ignored_shares: tuple[str, ...] = ()
     error: str = ""
 
 
@@ -58,22 +72,40 @@ def parse_config(data: Mapping[str, Any], previous: NodeConfig) -> NodeConfig:
         return replace(config, error=error, is_clustered=in_file or previous.is_clustered)
     effective = parse_sections(results["effective"].stdout)
     settings = effective.pop("global", {})
+    registry = parse_sections(results["registry"].stdout)
+    loads_registry = is_enabled(settings.get("registry shares", ""))
     accounts = _ACCOUNT.findall(results["accounts"].stdout)
     return replace(
         config,
         error="",
         is_clustered=is_enabled(settings.get("clustering", "")),
         settings=settings,
-        shares=tuple(_served_shares(effective, parse_sections(results["registry"].stdout), settings)),
+        shares=tuple(_served_shares(effective, registry if loads_registry else {}, settings)),
+        ignored_shares=() if loads_registry else tuple(sorted(registry.keys() - {"global", *effective})),
+        directories=tuple(_parse_directories(data.get("directories", {}))),
+        vfs_modules=tuple(data.get("modules", ())),
         accounts=tuple(SambaAccount(name, is_disabled="D" in flags) for name, flags in accounts if "U" in flags),
     )
 
 
+def _parse_directories(outcomes: Mapping[str, str | None]) -> Iterator[ShareDirectory]:
+    for path, outcome in outcomes.items():
+        if outcome is None:
+            yield ShareDirectory(path, is_hung=True)
+        elif not outcome.startswith("stat: "):
+            yield ShareDirectory(path, is_local=outcome in _LOCAL_FILE_SYSTEMS)
+        elif not outcome.endswith("Permission denied"):  # With root squashing, the users may still have access.
+            yield ShareDirectory(path, error=outcome.rpartition(": ")[2])
+
+
 def _parse_volume(name: str, lines: list[str]) -> PoolVolume:
     values = dict(line.split("=", 1) for line in lines)
-    snapshots = values.get("features.uss", "")
+    enabled = {option for option, value in values.items() if value == "enable" or is_enabled(value)}
     return PoolVolume(
-        name, is_started=values.get("status") == "1", serves_snapshots=snapshots == "enable" or is_enabled(snapshots)
+        name,
+        is_started=values.get("status") == "1",
+        serves_snapshots="features.uss" in enabled,
+        has_nl_cache="performance.nl-cache" in enabled,
     )
 
 
@@ -92,9 +124,9 @@ def parse_sections(text: str) -> Sections:
 
 def _served_shares(effective: Sections, registry: Sections, settings: Mapping[str, str]) -> Iterator[SmbShare]:
     """Yield the shares that Samba serves, without printers and their drivers."""
-    inherited = {name: settings[name] for name in _INHERITED if name in settings}
-    if not is_enabled(settings.get("registry shares", "")):
-        registry = {}
     for name, parameters in effective.items():
         if not is_enabled(parameters.get("printable", "")) and name.lower() not in ("print$", "ipc$"):
-            yield SmbShare(name, registry.get(name, parameters), in_registry=name in registry, inherited=inherited)
+            own = registry.get(name, parameters)
+            defaults = {**settings, **{key: value for key, value in parameters.items() if key not in own}}
+            inherited = {key: defaults[key] for key in _INHERITED if key in defaults}
+            yield SmbShare(name, own, in_registry=name in registry, inherited=inherited)

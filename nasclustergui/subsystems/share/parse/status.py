@@ -9,7 +9,7 @@ from typing import Any
 
 from nasclustergui.core.command import Result
 from nasclustergui.subsystems.share.model import Ctdb, CtdbFlag, CtdbMember, FailedCheck, PublicAddress, VolumeMount
-from nasclustergui.subsystems.share.mounts import mount_point
+from nasclustergui.subsystems.share.mounts import mount_point, mounted_volume
 from nasclustergui.subsystems.share.parse.failure import failure_text
 
 _MEMBER = re.compile(r"^pnn:(\d+) +(\S+) +(\S+)( \(THIS NODE\))?", re.MULTILINE)
@@ -27,6 +27,7 @@ class NodeStatus:
     ctdb_error: str = ""
     private_address: str = ""
     failed_checks: tuple[FailedCheck, ...] = ()
+    bound_addresses: tuple[str, ...] = ()
 
     @property
     def is_active_member(self) -> bool:
@@ -35,9 +36,9 @@ class NodeStatus:
 
 
 def parse_status(data: Mapping[str, Any]) -> NodeStatus:
-    unit_volumes = (unit.partition("@")[2].removesuffix(".service") for unit in data["mount_units"])
+    mount_names = (unit.partition("@")[2].removesuffix(".service") for unit in data["mount_units"])
     mounts = (
-        *(VolumeMount(volume, mount_point(volume), is_mounted=False) for volume in unit_volumes),
+        *(VolumeMount(mounted_volume(name), mount_point(name), is_mounted=False) for name in mount_names),
         *_parse_mounts(data["fstab"], is_mounted=False),
         *_parse_mounts(data["mounts"], is_mounted=True),
     )
@@ -52,7 +53,19 @@ def parse_status(data: Mapping[str, Any]) -> NodeStatus:
         FailedCheck(script, " ".join(output.replace("OUTPUT:", "").split()) or outcome)
         for script, outcome, output in _FAILED_CHECK.findall(results["checks"].stdout)
     )
-    return replace(status, ctdb=_parse_ctdb(results), private_address=own_address, failed_checks=checks)
+    return replace(
+        status,
+        ctdb=_parse_ctdb(results),
+        private_address=own_address,
+        failed_checks=checks,
+        bound_addresses=_parse_bound_addresses(results["listeners"].stdout) if "listeners" in results else (),
+    )
+
+
+def _parse_bound_addresses(listeners: str) -> tuple[str, ...]:
+    """Parse the output of `ss`. Return no address if Samba listens on all."""
+    addresses = {line.split()[3].rpartition(":")[0].partition("%")[0].strip("[]") for line in listeners.splitlines()}
+    return () if addresses & {"*", "0.0.0.0", "::"} else tuple(sorted(addresses))
 
 
 def _parse_ctdb(results: Mapping[str, Result]) -> Ctdb:
@@ -71,6 +84,7 @@ def _parse_ctdb(results: Mapping[str, Result]) -> Ctdb:
         leader=nodes.get(leader[1], "") if leader else "",
         in_recovery="Recovery mode:NORMAL" not in text,
         cluster_lock=results["lock"].stdout.strip(),
+        is_takeover_disabled="takeover" in results and bool(re.search(r"= [1-9]", results["takeover"].stdout)),
     )
 
 

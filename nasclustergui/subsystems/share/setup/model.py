@@ -89,7 +89,7 @@ class SmbNodeFacts:
         held_addresses: All of its addresses, including floating ones.
         vfs_packages: What it must install for Samba's module glusterfs_fuse.
         smb_listeners: The programs that listen on port 445.
-        mounted_volumes: The volumes that have an enabled mount service.
+        mounted_volumes: The names of the mounts that have an enabled service.
         samba_group_options: The volume options that GlusterFS's group "samba" sets.
     """
 

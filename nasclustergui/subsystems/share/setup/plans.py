@@ -14,7 +14,7 @@ from nasclustergui.machines.firewall.steps import firewall_steps, firewall_warni
 from nasclustergui.machines.packages import install_step
 from nasclustergui.machines.service_catalog import SAMBA
 from nasclustergui.subsystem import LifecycleSteps
-from nasclustergui.subsystems.share.mounts import mount_steps, unmount_command
+from nasclustergui.subsystems.share.mounts import mount_steps, mounted_volume, unmount_command
 from nasclustergui.subsystems.share.nfs.membership import nfs_join_steps
 from nasclustergui.subsystems.share.setup import steps, validation
 from nasclustergui.subsystems.share.setup.consequences import setup_consequences
@@ -114,13 +114,16 @@ def _preparation_steps(facts: SmbSetupFacts, spec: SmbClusterSpec, joining: Sequ
 def _mount_steps(facts: SmbSetupFacts, spec: SmbClusterSpec, joining: Sequence[SmbNodeFacts]) -> Iterator[Step]:
     """Mount the volume of the cluster lock, and all volumes that the members mount."""
     wanted = {spec.volume, *(volume for member in facts.members for volume in member.mounted_volumes)}
-    for volume in sorted(wanted.intersection(facts.volumes)):
-        for step in mount_steps(volume, [node.name for node in joining]):
-            was_mounted = volume in facts.nodes[step.node].mounted_volumes
+    for name in sorted(wanted):
+        volume = facts.volumes.get(mounted_volume(name))
+        if volume is None:
+            continue
+        for step in mount_steps(name, [node.name for node in joining]):
+            was_mounted = name in facts.nodes[step.node].mounted_volumes
             yield replace(
                 step,
-                undo=None if was_mounted else unmount_command(volume),
-                postconditions=step.postconditions if facts.volumes[volume].is_started else (),
+                undo=None if was_mounted else unmount_command(name),
+                postconditions=step.postconditions if volume.is_started else (),
             )
 
 

@@ -26,9 +26,11 @@ def setting_consequences(current: ShareSpec, spec: ShareSpec, node: ShareNode) -
         title = _("Scheduled snapshots of {volume} appear as previous versions").format(volume=spec.volume)
         text = _("The volume needs a snapshot schedule, and the snapshots must be activated (activate-on-create).")
         yield Consequence(Severity.INFO, title, text)
-        if not node.samba_version.startswith("4.17."):
-            text = _("They work with Samba 4.17, but did not in a test with Samba 4.22. Check them from a client.")
-            yield Consequence(Severity.WARN, _("Previous versions may not appear with this Samba release"), text)
+        text = _(
+            "Samba reads them through a second, read-only mount of the volume, which the nodes' local users can also "
+            "reach. There, an ACL grants nothing, and a directory's ACL may not keep users out."
+        )
+        yield Consequence(Severity.WARN, _("Previous versions honor file modes, but POSIX ACLs only in part"), text)
 
 
 def _guest_consequence(spec: ShareSpec, node: ShareNode) -> Consequence:

@@ -5,17 +5,28 @@ from __future__ import annotations
 from collections.abc import Iterator
 
 from nasclustergui.core.events import Action, Problem, Severity
-from nasclustergui.core.i18n import _, summarize_names
-from nasclustergui.subsystems.share.availability import is_switched_off, is_volume_stopped, lacks_mount, serving_nodes
-from nasclustergui.subsystems.share.ctdb.health import OUTAGE_KEY
-from nasclustergui.subsystems.share.model import ShareState, SmbShare
+from nasclustergui.core.i18n import _, join_sentences, summarize_names
+from nasclustergui.subsystems.share.availability import (
+    is_switched_off,
+    is_volume_stopped,
+    lacks_mount,
+    serving_nodes,
+    share_fault,
+)
+from nasclustergui.subsystems.share.ctdb.health import OUTAGE_KEY, show_nodes_action
+from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare
+from nasclustergui.subsystems.share.mounts import mount_point, mount_unit, snapshot_mount
 from nasclustergui.subsystems.share.smb.parameters import share_spec
 
 
 def share_problems(state: ShareState) -> Iterator[Problem]:
     shares = [share for share in state.shares if share.volume and not is_switched_off(share)]
     for volume in sorted({share.volume for share in shares}):
-        yield from _volume_problems(state, volume, [share for share in shares if share.volume == volume])
+        on_volume = [share for share in shares if share.volume == volume]
+        yield from _availability_problems(state, volume, on_volume)
+        yield from _consistency_problems(state, volume, on_volume)
+    yield from _fault_problems(state)
+    yield from _registry_problems(state)
     clustered = {node.name for node in state.clustered_nodes if node.settings}
     for share in shares:
         differing = (clustered - set(share.nodes)) | clustered.intersection(share.differing_nodes)
@@ -33,16 +44,77 @@ def share_problems(state: ShareState) -> Iterator[Problem]:
             )
 
 
-def _volume_problems(state: ShareState, volume: str, shares: list[SmbShare]) -> Iterator[Problem]:
+def _fault_problems(state: ShareState) -> Iterator[Problem]:
+    """Yield the faults that CTDB may not notice, so that it keeps sending clients to the node."""
+    # Shares of a volume that no node serves are reported once, for the volume.
+    shares = [
+        share
+        for share in state.shares
+        if share.is_cluster_wide and not is_switched_off(share) and (not share.volume or serving_nodes(state, share))
+    ]
+    for node in state.nodes:
+        if broken := [share for share in shares if node.name in share.nodes and share_fault(node, share)]:
+            yield Problem(
+                key=f"share/nodes/{node.name}/shares",
+                severity=Severity.CRITICAL if state.addresses_on(node.name) else Severity.WARN,
+                title=_("{node} cannot serve these SMB shares: {shares}").format(
+                    node=node.name, shares=summarize_names(share.name for share in broken)
+                ),
+                text=share_fault(node, broken[0]),
+                todo=(_("Check Samba, the volume and its mounts."),),
+                action=_show_action(broken[0]),
+                subject=node.name,
+                nodes=(node.name,),
+                caused_by_problems=(OUTAGE_KEY,),
+            )
+
+
+def _registry_problems(state: ShareState) -> Iterator[Problem]:
+    served = {share.name.lower() for share in state.shares}
+    ignored = {name for node in state.clustered_nodes for name in node.ignored_shares if name.lower() not in served}
+    if ignored:
+        yield Problem(
+            key="share/smb/registry",
+            severity=Severity.WARN,
+            title=_("Samba does not load these shares from its registry: {shares}").format(
+                shares=summarize_names(sorted(ignored))
+            ),
+            todo=(_("Add “registry shares = yes” to [global] in smb.conf on every node."),),
+            action=show_nodes_action(),
+        )
+    for share in state.shares if state.addresses else ():
+        if (
+            share.in_registry
+            and share.is_local
+            and not share_spec(share).read_only
+            and len(serving_nodes(state, share)) > 1
+        ):
+            yield Problem(
+                key=f"share/smb/{share.name}/local",
+                severity=Severity.WARN,
+                title=_("Share {name} is on each node's own disk").format(name=share.name),
+                text=_("Clients get other files when their address moves to another node."),
+                todo=(_("Check whether a mount is missing, or move the share to a volume."),),
+                action=_show_action(share),
+                subject=share.name,
+            )
+
+
+def _unavailable_reason(state: ShareState, share: SmbShare) -> str:
+    if is_volume_stopped(state, share):
+        return _("Volume {volume} is stopped.").format(volume=share.volume)
+    return join_sentences(*dict.fromkeys(share_fault(node, share) for node in state.nodes if node.name in share.nodes))
+
+
+def _availability_problems(state: ShareState, volume: str, shares: list[SmbShare]) -> Iterator[Problem]:
     if unavailable := [share for share in shares if not serving_nodes(state, share)]:
-        is_stopped = is_volume_stopped(state, unavailable[0])
         yield Problem(
             key=f"share/volumes/{volume}/unavailable",
             severity=Severity.CRITICAL,
             title=_("No node serves these SMB shares: {shares}").format(
                 shares=summarize_names(share.name for share in unavailable)
             ),
-            text=_("Volume {volume} is stopped.").format(volume=volume) if is_stopped else "",
+            text=_unavailable_reason(state, unavailable[0]),
             todo=(_("Check Samba, the volume and its mounts."),),
             action=_show_action(unavailable[0]),
             subject=volume,
@@ -62,6 +134,28 @@ def _volume_problems(state: ShareState, volume: str, shares: list[SmbShare]) -> 
                 nodes=(node.name,),
                 caused_by_problems=(f"share/volumes/{volume}/unavailable",),
             )
+        elif affected := [share for share in shares if _lacks_snapshot_mount(state, node, share)]:
+            yield Problem(
+                key=f"share/volumes/{volume}/versions/{node.name}",
+                severity=Severity.WARN,
+                title=_("{node} shows no previous versions of volume {volume}").format(node=node.name, volume=volume),
+                todo=(_("Check the service {unit}.").format(unit=mount_unit(snapshot_mount(volume))),),
+                action=_show_action(affected[0]),
+                subject=node.name,
+                nodes=(node.name,),
+            )
+
+
+def _consistency_problems(state: ShareState, volume: str, shares: list[SmbShare]) -> Iterator[Problem]:
+    if volume in state.volumes and state.volumes[volume].has_nl_cache and len(state.clustered_nodes) > 1:
+        yield Problem(
+            key=f"share/volumes/{volume}/nl-cache",
+            severity=Severity.WARN,
+            title=_("Renamed files of volume {volume} can stay hidden on other nodes").format(volume=volume),
+            todo=(_("Set the volume's option performance.nl-cache to off."),),
+            action=_show_action(shares[0]),
+            subject=volume,
+        )
     if servers := _uncoordinated_servers(state, shares):
         yield Problem(
             key=f"share/volumes/{volume}/unclustered",
@@ -74,6 +168,12 @@ def _volume_problems(state: ShareState, volume: str, shares: list[SmbShare]) -> 
             action=Action("share.setup", subject="", label=_("Set up clustered SMB…")),
             subject=volume,
         )
+
+
+def _lacks_snapshot_mount(state: ShareState, node: ShareNode, share: SmbShare) -> bool:
+    path = mount_point(snapshot_mount(share.volume))
+    is_missing = share.value("shadow:snapdir").startswith(path) and not node.has_mounted(path)
+    return is_missing and node.name in serving_nodes(state, share)
 
 
 def _uncoordinated_servers(state: ShareState, shares: list[SmbShare]) -> list[str]:

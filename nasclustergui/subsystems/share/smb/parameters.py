@@ -8,7 +8,7 @@ from collections.abc import Iterable, Mapping
 from dataclasses import replace
 
 from nasclustergui.subsystems.share.model import SmbShare, is_enabled
-from nasclustergui.subsystems.share.mounts import LOCK_DIRECTORY
+from nasclustergui.subsystems.share.mounts import LOCK_DIRECTORY, mount_point, snapshot_mount
 from nasclustergui.subsystems.share.smb.model import COMMON_GROUP, ShareSpec
 
 # Scheduled snapshots are named auto-VOLUME-daily_20270131-0200 (or hourly, weekly). Samba splits the name here.
@@ -51,18 +51,18 @@ def share_spec(share: SmbShare) -> ShareSpec:
     )
 
 
-def new_parameters(spec: ShareSpec, mount_point: str, settings: Mapping[str, str]) -> dict[str, str]:
+def new_parameters(spec: ShareSpec, mount_path: str, settings: Mapping[str, str]) -> dict[str, str]:
     """Return the parameters of a new share. It keeps the restrictions and modules of `settings`, which is [global]."""
     modules = [module for module in parse_list(settings.get("vfs objects", "")) if not module.startswith("glusterfs")]
     parameters = {
-        "path": posixpath.join(mount_point, spec.directory).rstrip("/"),
+        "path": posixpath.join(mount_path, spec.directory).rstrip("/"),
         "read only": "yes",
         "guest ok": "no",
         "vfs objects": " ".join([*modules, "glusterfs_fuse"]),
     }
     if not spec.directory:
         parameters["veto files"] = f"{settings.get('veto files', '').rstrip('/')}/{LOCK_DIRECTORY}/"
-    return edited_parameters(SmbShare(spec.name, parameters, directory=spec.directory), spec)
+    return edited_parameters(SmbShare(spec.name, parameters, volume=spec.volume, directory=spec.directory), spec)
 
 
 def edited_parameters(share: SmbShare, spec: ShareSpec) -> dict[str, str]:
@@ -108,9 +108,10 @@ def _with_module(modules: list[str], module: str, *, enabled: bool) -> list[str]
 
 
 def _snapshot_parameters(share: SmbShare) -> dict[str, str]:
+    mounted = posixpath.join(mount_point(snapshot_mount(share.volume)), share.directory, ".snaps")
     return {
         "shadow:mountpoint": share.path.rstrip("/") or "/",  # GlusterFS has `.snaps` in every directory.
-        "shadow:snapdir": ".snaps",
+        "shadow:snapdir": ".snaps" if share.uses_libgfapi else mounted,
         "shadow:snapprefix": "^auto-",
         "shadow:delimiter": SNAPSHOT_DELIMITER,
         "shadow:format": "ly_%Y%m%d-%H%M",

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -13,7 +13,7 @@ from nasclustergui.core.plan import Consequence, Plan, Risk, Step
 from nasclustergui.core.recipe import replannable
 from nasclustergui.subsystems.share.guards import require_admin_node, require_all_members
 from nasclustergui.subsystems.share.model import ShareNode, ShareState, SmbShare, is_enabled
-from nasclustergui.subsystems.share.mounts import mount_point, mount_steps
+from nasclustergui.subsystems.share.mounts import mount_point, mount_steps, snapshot_mount
 from nasclustergui.subsystems.share.smb.consequences import directory_consequences, setting_consequences
 from nasclustergui.subsystems.share.smb.model import ShareSpec
 from nasclustergui.subsystems.share.smb.parameters import edited_parameters, new_parameters, share_spec
@@ -21,11 +21,14 @@ from nasclustergui.subsystems.share.smb.steps import (
     directory_step,
     disconnect_steps,
     registry_step,
-    serve_snapshots_step,
 )
 from nasclustergui.subsystems.share.smb.validation import validate_changes, validate_directory, validate_name
 from nasclustergui.subsystems.share.texts import connected_text, unsaved_files_text
-from nasclustergui.subsystems.share.volume_options import volume_options_consequence, volume_options_step
+from nasclustergui.subsystems.share.volume_options import (
+    serve_snapshots_step,
+    volume_options_consequence,
+    volume_options_step,
+)
 
 _TOUCHES = ("share/smb",)
 
@@ -41,13 +44,15 @@ def plan_create_share(state: ShareState, spec: ShareSpec, cluster: str) -> Plan:
     mount, mounting = _mount_volume(state, spec.volume, node)
     parameters = new_parameters(spec, mount, node.settings)
     _refuse_existing(state, spec.name, parameters)
+    created = SmbShare(spec.name, parameters, volume=spec.volume)
+    _require_modules(state, created.vfs_modules)
     consequences = [*setting_consequences(blank, spec, node), *directory_consequences(state, spec)]
     if mounting:
         consequences.append(volume_options_consequence(spec.volume))
     steps = (
         *mounting,
         directory_step(node.name, mount, parameters["path"], common_group=spec.common_group),
-        *_snapshot_steps(state, blank, spec, node),
+        *(_snapshot_steps(state, created, node) if spec.previous_versions else ()),
         registry_step(node.name, spec.name, old=None, new=parameters, risk=Risk.CAUTION if spec.guest else Risk.SAFE),
     )
     return Plan(
@@ -79,6 +84,8 @@ def plan_edit_share(state: ShareState, name: str, changes: Mapping[str, Any], cl
     if any(value.endswith("\\") or "  " in value for value in parameters.values()):
         text = _("A parameter of this share has repeated spaces or a final backslash, which would not be kept.")
         raise InvalidInput(text, hint=_("Change the share with “net conf setparm”."))
+    added_modules = set(replace(share, parameters=parameters).vfs_modules) - set(share.vfs_modules)
+    _require_modules(state, sorted(added_modules))
     consequences = list(setting_consequences(current, spec, node))
     if (spec.read_only or spec.readers) and share.value("write list"):
         title = _("The share's write list can still write: {users}").format(users=share.value("write list"))
@@ -88,7 +95,7 @@ def plan_edit_share(state: ShareState, name: str, changes: Mapping[str, Any], cl
         consequences.append(Consequence(Severity.INFO, title, connected_text(sessions)))
     risk = Risk.CAUTION if spec.guest and not current.guest else Risk.SAFE
     steps = (
-        *_snapshot_steps(state, current, spec, node),
+        *(_snapshot_steps(state, share, node) if "shadow_copy2" in added_modules else ()),
         registry_step(node.name, share.name, old=share.parameters, new=parameters, risk=risk),
     )
     return Plan(
@@ -176,11 +183,22 @@ def _mount_volume(state: ShareState, name: str, node: ShareNode) -> tuple[str, t
     return mount_point(name), (volume_options_step(name, node.name), *mount_steps(name, members))
 
 
-def _snapshot_steps(state: ShareState, current: ShareSpec, spec: ShareSpec, node: ShareNode) -> list[Step]:
-    volume = state.volumes.get(spec.volume)
-    if current.previous_versions or not spec.previous_versions or (volume and volume.serves_snapshots):
-        return []
-    return [serve_snapshots_step(node.name, spec.volume)]
+def _require_modules(state: ShareState, modules: Sequence[str]) -> None:
+    for node in state.clustered_nodes:
+        if missing := node.missing_modules(modules):
+            text = _("Samba's VFS module {name} is not installed.").format(name=missing[0])
+            hint = _("Install the package samba-vfs-modules or samba-vfs-glusterfs on {node}.")
+            raise InvalidInput(text, hint=hint.format(node=node.name))
+
+
+def _snapshot_steps(state: ShareState, share: SmbShare, node: ShareNode) -> list[Step]:
+    """Return the steps that are still needed before the share can show previous versions."""
+    name = snapshot_mount(share.volume)
+    serve_snapshots = serve_snapshots_step(share.volume, node.name)
+    if not share.uses_libgfapi and not all(other.has_mounted(mount_point(name)) for other in state.clustered_nodes):
+        return [serve_snapshots, *mount_steps(name, (member.name for member in require_all_members(state)))]
+    volume = state.volumes.get(share.volume)
+    return [] if volume and volume.serves_snapshots else [serve_snapshots]
 
 
 def _by_severity(*consequences: Consequence) -> tuple[Consequence, ...]:

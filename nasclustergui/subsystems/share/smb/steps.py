@@ -87,13 +87,3 @@ def disconnect_steps(state: ShareState, name: str) -> tuple[Step, ...]:
     nodes = [node.name for node in state.clustered_nodes if node.smbd_running and node.ctdb_leader]
     command = Command(("smbcontrol", "--", "smbd", "close-share", name))
     return in_parallel(title, (Step(title, node, command, DRIVER, undo=command) for node in nodes))
-
-
-def serve_snapshots_step(node: str, volume: str) -> Step:
-    command = Command(("gluster", "--mode=script", "volume", "set", volume, "features.uss", "on"), timeout=150.0)
-    is_set = command_succeeds(
-        _("Volume {volume} shows its snapshots in .snaps").format(volume=volume),
-        Command(("grep", "-qx", "features.uss=on", f"/var/lib/glusterd/vols/{volume}/info")),
-    )
-    title = _("Let clients read the snapshots of {volume}").format(volume=volume)
-    return Step(title, node, command, DRIVER).verified_by(is_set)

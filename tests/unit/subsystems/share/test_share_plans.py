@@ -86,6 +86,22 @@ def test_only_a_new_mount_needs_all_nodes() -> None:
         create(NODE_DOWN, volume="media")
 
 
+def test_previous_versions_are_read_through_a_mount_without_acls() -> None:
+    plan = create(volume="media", previous_versions=True)
+    assert stored(plan)["shadow:snapdir"] == "/srv/gluster/media.snapshots/new/.snaps"
+    assert tuple(step.node for step in plan.steps if b"-o ro localhost:/media " in step.command.stdin) == NODES
+    library_share = SmbShare("x", {"path": "/", "vfs objects": "glusterfs"}, volume="media")
+    assert edit(library_share, previous_versions=True)["shadow:snapdir"] == ".snaps"
+
+
+def test_module_that_a_node_lacks_is_refused() -> None:
+    state = with_nodes(OFFICE, "node3", vfs_modules=("default",))
+    with pytest.raises(InvalidInput, match="glusterfs_fuse is not installed"):
+        create(state)
+    with pytest.raises(InvalidInput, match="recycle is not installed"):
+        plan_edit_share(state, "team", {"recycle_bin": True}, "lab")
+
+
 def test_new_share_keeps_global_modules_but_not_global_guest_access() -> None:
     defaults = {**NODE.settings, "vfs objects": "fruit streams_xattr", "guest ok": "Yes", "veto files": "/*.exe/"}
     parameters = stored(create(with_nodes(OFFICE, *NODES, settings=defaults), directory="/", recycle_bin=True))

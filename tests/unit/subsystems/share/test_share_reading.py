@@ -7,14 +7,17 @@ from typing import Any
 import pytest
 
 from nasclustergui.core.command import Command, Result
+from nasclustergui.core.impact import FailureScenario, Harm
 from nasclustergui.core.job import Job
 from nasclustergui.subsystems.share.guards import configuration_error, sessions_error
 from nasclustergui.subsystems.share.model import ShareState
 from nasclustergui.subsystems.share.read import SambaReader
+from nasclustergui.subsystems.share.smb.parameters import share_spec
 from nasclustergui.subsystems.share.subsystem import SHARE
 from tests.support.shares import NODES, PROFILE
 
 RECORDED = Path(__file__).parents[3] / "recorded" / "share"
+TEAM = "/srv/gluster/files/team"
 TIMED_OUT = {"status": -1, "stdout": "", "stderr": "timed out"}
 
 
@@ -89,3 +92,53 @@ def test_malformed_output_makes_only_that_node_unreadable(part: str, output: obj
     nodes = recorded_nodes("healthy-4.17")
     nodes["node3"].outputs[part] = output
     assert [problem.title for problem in SHARE.problems(read(SambaReader(nodes)))] == ["Samba cannot be read on node3"]
+
+
+def output_of(text: str) -> dict[str, object]:
+    return {"status": 0, "stdout": text, "stderr": ""}
+
+
+def harm_without_node1(state: ShareState) -> Harm:
+    return max(effect.harm for effect in SHARE.impact(state, FailureScenario(frozenset({"node1"}))))
+
+
+@pytest.mark.parametrize(
+    ("config", "reason"),
+    [
+        ({"modules": ["default", "recycle"]}, "glusterfs_fuse is not installed"),
+        ({"directories": {TEAM: None}}, "does not respond"),
+        ({"directories": {TEAM: "xfs"}}, "own disk"),
+        ({"directories": {TEAM: "stat: 'team': Transport endpoint is not connected"}}, "not connected"),
+    ],
+)
+def test_node_that_ctdb_calls_healthy_may_not_serve_a_share(config: dict[str, object], reason: str) -> None:
+    nodes = recorded_nodes("healthy-4.22")
+    for name in ("node2", "node3"):
+        nodes[name].outputs["config"] |= config
+    state = read(SambaReader(nodes))
+    assert [problem.subject for problem in SHARE.problems(state) if reason in problem.text] == ["node2", "node3"]
+    assert harm_without_node1(state) is Harm.OUTAGE
+
+
+@pytest.mark.parametrize(
+    ("tool", "text", "expected"),
+    [
+        ("takeover", "NoIPTakeover               = 0\n", Harm.DEGRADED),
+        ("takeover", "NoIPTakeover               = 1\n", Harm.OUTAGE),
+        ("listeners", "LISTEN 0 50 0.0.0.0:445 0.0.0.0:*\nLISTEN 0 50 [::]:445 [::]:*\n", Harm.DEGRADED),
+        ("listeners", "LISTEN 0 50 10.77.0.12:445 0.0.0.0:*\nLISTEN 0 50 [::1]:445 [::]:*\n", Harm.OUTAGE),
+    ],
+)
+def test_address_needs_a_node_that_takes_it_and_listens(tool: str, text: str, expected: Harm) -> None:
+    nodes = recorded_nodes("healthy-4.22")
+    for name in ("node2", "node3"):
+        nodes[name].outputs["status"]["ctdb"][tool] = output_of(text)
+    assert harm_without_node1(read(SambaReader(nodes))) is expected
+
+
+def test_registry_share_shows_what_a_section_in_smb_conf_adds() -> None:
+    nodes = recorded_nodes("healthy-4.22")
+    for node in nodes.values():
+        effective = node.outputs["config"]["samba"]["effective"]
+        effective["stdout"] = effective["stdout"].replace("[team]\n", "[team]\n\tguest ok = Yes\n")
+    assert share_spec(read(SambaReader(nodes)).share("team")).guest
