@@ -29,7 +29,11 @@ def critical_node_sets(state: ShareState, losses: int) -> Iterator[frozenset[str
 
 
 def _unknown_effects(state: ShareState, scenario: FailureScenario) -> Iterator[Effect]:
-    if state.ctdb and state.ctdb.in_recovery and any(map(state.member, scenario.nodes)):
+    if (
+        state.ctdb
+        and (state.ctdb.in_recovery or state.ctdb.awaits_first_recovery)
+        and any(map(state.member, scenario.nodes))
+    ):
         yield Effect(Harm.UNKNOWN, _("CTDB is in recovery"), temporary=True)
         return
     for node in state.nodes:

@@ -104,6 +104,11 @@ class Ctdb:
     cluster_lock: str = ""
     is_takeover_disabled: bool = False
 
+    @property
+    def awaits_first_recovery(self) -> bool:
+        """Whether no recovery has succeeded yet. Between two attempts, `in_recovery` is false."""
+        return any(member.flags[:1] == (CtdbFlag.UNKNOWN,) for member in self.members)
+
     def member(self, node: str) -> CtdbMember | None:
         return next((member for member in self.members if member.node == node), None)
 

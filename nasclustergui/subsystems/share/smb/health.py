@@ -55,7 +55,7 @@ def _fault_problems(state: ShareState) -> Iterator[Problem]:
     for node in state.nodes:
         if broken := [share for share in shares if node.name in share.nodes and share_fault(node, share)]:
             yield Problem(
-                key=f"share/nodes/{node.name}/shares",
+                key=f"share/smb/faults/{node.name}",
                 severity=Severity.CRITICAL if state.addresses_on(node.name) else Severity.WARN,
                 title=_("{node} cannot serve these SMB shares: {shares}").format(
                     node=node.name, shares=summarize_names(share.name for share in broken)

@@ -9,7 +9,7 @@ from nasclustergui.core.errors import NasError
 from nasclustergui.core.i18n import N_, _
 from nasclustergui.core.profile import Profile
 from nasclustergui.core.text import printable
-from nasclustergui.subsystems.share.availability import serving_nodes
+from nasclustergui.subsystems.share.availability import serving_nodes, share_fault
 from nasclustergui.subsystems.share.guards import configuration_error, require_admin_node
 from nasclustergui.subsystems.share.manager import ShareManager
 from nasclustergui.subsystems.share.model import ShareState, SmbShare
@@ -83,10 +83,12 @@ class SharesTable(SambaTable[SmbShare]):
 
 def _share_facts(state: ShareState, share: SmbShare) -> list[Fact]:
     spec = share_spec(share)
+    faults = {node.name: share_fault(node, share) for node in state.nodes if node.name in share.nodes}
     return [
         Fact(_("Comment"), printable(spec.comment)),
         Fact(_("Path"), printable(share.path)),
         Fact(_("Served by"), ", ".join(serving_nodes(state, share))),
+        *(Fact(node, printable(fault)) for node, fault in faults.items() if fault),
         Fact(_("Recycle bin"), _("yes") if spec.recycle_bin else _("no")),
         Fact(_("Previous versions"), _("yes") if spec.previous_versions else _("no")),
         Fact(_("Defined in"), _("Samba's registry") if share.in_registry else "smb.conf"),

@@ -64,6 +64,11 @@ def test_nodes_own_share_does_not_rule_out_its_reboot() -> None:
     assert harm(replace(OFFICE, shares=(own,)), "node1") is Harm.DEGRADED
 
 
+def test_no_reboot_between_two_failed_recoveries() -> None:
+    state = with_ctdb(members=with_flag(CtdbFlag.UNKNOWN, "node2", "node3").ctdb.members, addresses=())
+    assert harm(state, "node3") is Harm.UNKNOWN
+
+
 def test_events() -> None:
     later = replace(UNHEALTHY, shares=(OFFICE.shares[0], share("sales"), share("new")))
     assert [event.title for event in SHARE.events(OFFICE, later)] == [
