@@ -89,7 +89,7 @@ def without_passwords(path):
 
 def volumes():
     """Read glusterd's files, because its command line would take the pool's lock."""
-    wanted = ("status=", "features.uss=", "performance.nl-cache=")
+    wanted = ("status=", "features.uss=", "performance.nl-cache=", "performance.md-cache-timeout=")
     return {
         path.split("/")[-2]: [line for line in read_lines(path) if line.startswith(wanted)]
         for path in sorted(glob.glob("/var/lib/glusterd/vols/*/info"))

@@ -205,9 +205,9 @@ def test_second_volume_shows_renames_everywhere_and_its_hung_mount_is_reported(c
     run("share create second more --yes")
     assert all(works(smb(cluster, "second", f"{PUT} from{n}", node=n)) for n in (1, 2, 3))
     smb(cluster, "second", "rename from2 saved", node=1)
-    assert wait_until(lambda: "NOT_FOUND" in smb(cluster, "second", "get from2 -"), 60)
+    assert wait_until(lambda: "NOT_FOUND" in smb(cluster, "second", "get from2 -"), 60, pause=3)
     smb(cluster, "second", "rename saved from2", node=1)
-    assert wait_until(lambda: "getting file" in smb(cluster, "second", "get from2 -"), 60)
+    assert wait_until(lambda: "getting file" in smb(cluster, "second", "get from2 -"), 60, pause=3)
     cluster.sh(3, "echo CTDB_SAMBA_SKIP_SHARE_CHECK=yes >>/etc/ctdb/script.options")
     cluster.exec(3, "systemctl", "kill", "--signal=STOP", "nascluster-mount@more")
     try:

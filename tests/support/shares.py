@@ -143,8 +143,8 @@ TROUBLES = {
     "Share scans is on each node's own disk": replace(
         OFFICE, shares=(SmbShare("scans", {"path": "/scans", "read only": "no"}, NODES, is_local=True),)
     ),
-    "Renamed files of volume files can stay hidden on other nodes": with_nodes(
-        OFFICE, *NODES, volumes=(PoolVolume("files", has_nl_cache=True),)
+    "Renamed files of volume files can be missing or outdated on other nodes": with_nodes(
+        OFFICE, *NODES, volumes=(PoolVolume("files", caches_lookups=True),)
     ),
     "Samba shares volume files on node1, node2, node3 without CTDB": STANDALONE,
     "Users or groups are missing on node3: bob": USER_MISSING,

@@ -50,7 +50,7 @@ class PoolVolume:
     name: str
     is_started: bool = True
     serves_snapshots: bool = False
-    has_nl_cache: bool = False
+    caches_lookups: bool = False
 
 
 class CtdbFlag(StrEnum):

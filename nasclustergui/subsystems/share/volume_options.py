@@ -20,8 +20,8 @@ FAILOVER_OPTIONS = {
     for side in ("server", "client")
     for option, seconds in (("tcp-user-timeout", DEAD_PEER_SECONDS), ("keepalive-time", 2), ("keepalive-interval", 1))
 }
-# The group "samba" turns nl-cache on, which can hide a file for 10 minutes after another node has renamed it.
-_OWN_OPTIONS = {"performance.nl-cache": "off", **FAILOVER_OPTIONS}
+# The group "samba" caches lookups for 10 minutes, and a rename on another node does not reliably invalidate them.
+_OWN_OPTIONS = {"performance.nl-cache": "off", "performance.md-cache-timeout": "1", **FAILOVER_OPTIONS}
 # Any other gluster command, even a query, may hold the pool's lock for a moment.
 _CHANGE_FUNCTION = """volume=$1 && shift
 change() {

@@ -105,7 +105,8 @@ def _parse_volume(name: str, lines: list[str]) -> PoolVolume:
         name,
         is_started=values.get("status") == "1",
         serves_snapshots="features.uss" in enabled,
-        has_nl_cache="performance.nl-cache" in enabled,
+        caches_lookups="performance.nl-cache" in enabled
+        or values.get("performance.md-cache-timeout", "1") not in ("0", "1"),
     )
 
 

@@ -147,12 +147,12 @@ def _availability_problems(state: ShareState, volume: str, shares: list[SmbShare
 
 
 def _consistency_problems(state: ShareState, volume: str, shares: list[SmbShare]) -> Iterator[Problem]:
-    if volume in state.volumes and state.volumes[volume].has_nl_cache and len(state.clustered_nodes) > 1:
+    if volume in state.volumes and state.volumes[volume].caches_lookups and len(state.clustered_nodes) > 1:
         yield Problem(
-            key=f"share/volumes/{volume}/nl-cache",
+            key=f"share/volumes/{volume}/lookup-cache",
             severity=Severity.WARN,
-            title=_("Renamed files of volume {volume} can stay hidden on other nodes").format(volume=volume),
-            todo=(_("Set the volume's option performance.nl-cache to off."),),
+            title=_("Renamed files of volume {volume} can be missing or outdated on other nodes").format(volume=volume),
+            todo=(_("Set performance.nl-cache to off and performance.md-cache-timeout to 1."),),
             action=_show_action(shares[0]),
             subject=volume,
         )
