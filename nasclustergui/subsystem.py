@@ -462,6 +462,10 @@ class ImpactHooks(Generic[S, M]):
         """
         return ()
 
+    def steps_after_maintenance(self, state: S, node: str) -> Iterable[Step]:
+        """Return steps that verify what can recover only after the undrain. `state` is from before the drain."""
+        return ()
+
 
 class NodeHooks(Generic[S]):
     """Hooks that contribute to the Nodes page and the topology diagram."""

@@ -1,6 +1,6 @@
-# Describe the Consul server on this node. $1 is the usual name of its unit.
+# Describe the Consul server on this node. $1 is the usual name of its unit, and $2 a script that prints the node's addresses.
 # The data directory is found through the open Raft log, which needs neither a token nor a parser for HCL.
-echo "@addresses $(hostname -I)"
+echo "@addresses $(sh -c "$2")"
 if [ "$(systemctl show -p LoadState --value -- "$1")" = loaded ]; then
   echo "@installed"
 fi

@@ -26,8 +26,8 @@ from nasclustergui.remote.consul.token import TokenSource
 from nasclustergui.remote.http import HOST
 from nasclustergui.remote.http_transport import DirectConnection
 from nasclustergui.session.session import Session
+from nasclustergui.subsystems.consul.catalog import CATALOG_PATH
 from nasclustergui.subsystems.consul.manager import ConsulManager
-from nasclustergui.subsystems.consul.read import CATALOG_PATH
 from tests.bench.measure import Figure, fraction
 from tests.lab.consul_settings import MANAGEMENT_TOKEN
 from tests.support.consul_cluster import running_consul

@@ -17,9 +17,11 @@ from nasclustergui.local.secret_store import SecretStore
 from nasclustergui.remote.consul.client import ConsulClient
 from nasclustergui.remote.consul.connect import loopback_client
 from nasclustergui.remote.consul.errors import ConsulError
+from nasclustergui.subsystems.consul.agent_comparison import AgentComparison
 from nasclustergui.subsystems.consul.cli import login
 from nasclustergui.subsystems.consul.manager import ConsulManager
 from nasclustergui.subsystems.consul.model import AclResource, ConsulState, TokenAccess
+from nasclustergui.subsystems.consul.node_matching import with_profile_nodes
 from nasclustergui.subsystems.consul.read import DatacenterReader
 from tests.lab.consul_settings import MANAGEMENT_TOKEN
 from tests.lab.procs import wait_until
@@ -116,3 +118,49 @@ def test_failed_server_that_autopilot_keeps_is_read(tmp_path: Path) -> None:
         assert wait_until(lambda: read(consul).servers[follower - 1].autopilot_healthy is False, 120, pause=1)
         state = read(consul)
         assert (len(state.voters), state.failure_tolerance) == (3, 0)
+
+
+def compare(client: ConsulClient, comparison: AgentComparison) -> ConsulState:
+    state = with_profile_nodes(DatacenterReader(client).read(JOB), PROFILE, addresses={})
+    return comparison.apply(state, client.agent_names(), JOB)
+
+
+def test_failure_is_found_although_a_deleted_token_keeps_it_from_the_catalog(consul: ConsulCluster) -> None:
+    owner = connect(consul, consul.api().create_token('service "db" { policy = "write" }'))
+    service = {"Name": "db", "Check": {"TTL": "1h", "Status": "passing"}}
+    owner.request("PUT", "/v1/agent/service/register", JOB, body=service)
+    assert wait_until(lambda: "db" in read(consul).services, 150, pause=0.5)
+    consul.api().request("DELETE", f"/acl/token/{owner.get('/v1/acl/token/self', JOB)['AccessorID']}")
+    consul.api().put("/agent/check/fail/service:db")
+    assert read(consul).services["db"].status == "passing"
+    client = connect(consul)
+    comparison = AgentComparison(client)
+    for _reading in range(2):
+        state = compare(client, comparison)
+        assert (state.services["db"].status, state.unsynced_agents) == ("critical", ("node1",))
+    consul.api().put("/agent/check/pass/service:db")
+    assert compare(client, comparison).unsynced_agents == ()
+
+
+def test_server_that_bootstrapped_itself_is_a_second_cluster(consul: ConsulCluster, tmp_path: Path) -> None:
+    with running_consul(tmp_path, acl=False) as second:
+        client = loopback_client({"node1": consul.port(), "node2": second.port()}, MANAGEMENT_TOKEN)
+        assert compare(client, AgentComparison(client)).split_agents == ("node2",)
+
+
+@pytest.mark.parametrize("acl", [True, False])
+def test_documented_api_replaces_the_internal_endpoints(tmp_path: Path, acl: bool) -> None:
+    with running_consul(tmp_path, acl=acl, settings={"http_config": {"block_endpoints": ["/v1/internal"]}}) as consul:
+        reader = DatacenterReader(connect(consul))
+        assert reader.read(JOB).access == TokenAccess(acls_enabled=acl, has_token=acl)
+        assert wait_until(lambda: reader.read(JOB).instances is reader.read(JOB).instances, 30)
+        external = {"Node": "printer", "Address": "127.0.0.9"}
+        for change, status in (
+            ({"Service": {"Service": "ipp"}}, "passing"),
+            ({"Check": {"Name": "toner", "ServiceID": "ipp"}}, "critical"),
+        ):
+            consul.api().put("/catalog/register", external | change)
+            assert reader.read(JOB).services["ipp"].status == status
+        assert read(consul, token="").sees_all_nodes is not acl
+        if acl:
+            assert read(consul, consul.api().create_token(READ_ALL)).access.rights_unknown

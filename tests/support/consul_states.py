@@ -127,4 +127,6 @@ TROUBLES = {
         instances=tuple(instance(f"app{n}", 1, status=CheckStatus.CRITICAL) for n in range(11))
     ),
     "Consul datacenter down": healthy(datacenters=(Datacenter("dc1"), Datacenter("dc2", servers=1))),
+    "Consul split": healthy(split_agents=("node3",)),
+    "Consul catalog outdated": healthy(unsynced_agents=("node3",)),
 }

@@ -175,6 +175,8 @@ def _plan_node_work(
         else [*_node_steps(facts, nodes, work, is_start)]
     )
     steps += undrain_steps
+    for subsystem, reading in facts.state.fresh_subsystem_states:
+        steps += subsystem.steps_after_maintenance(reading, node)
     if facts.records is not None:
         steps.append(_delete_records_step((node,), facts.store))
     title = work.title.format(node=node)

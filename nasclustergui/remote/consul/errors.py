@@ -12,6 +12,7 @@ MAX_MESSAGE_LENGTH = 500
 _FORWARDING_PREFIX = "rpc error making call: "
 _DATACENTER_FAILURES = ("No path to datacenter", "Remote DC has no server")
 _LEADER_FAILURES = ("No cluster leader", "No known Consul servers", "node is not the leader")
+_BLOCKED = "Endpoint is blocked"  # By http_config.block_endpoints, with the status 403.
 _DIAL_FAILURE = "rpc error getting client"
 _INTERRUPTIONS = ("EOF", "leadership lost", "timeout", "deadline", "shutdown", "closed", "reset by peer", "broken pipe")
 
@@ -36,6 +37,10 @@ def unknown_outcome_text() -> str:
     return _("The change may or may not have been made.")
 
 
+def is_missing_endpoint(error: ConsulError) -> bool:
+    return error.status in (HTTPStatus.NOT_FOUND, HTTPStatus.METHOD_NOT_ALLOWED) or _BLOCKED in error.reason
+
+
 def response_error(status: int, body: bytes, *, request_line: str, is_write: bool, datacenter: str) -> ConsulError:
     """Translate an error response. The wording differs between releases, so only fragments are matched."""
     text = hide_secrets(body.decode("utf-8", "replace")).strip()[:MAX_MESSAGE_LENGTH]
@@ -57,7 +62,7 @@ def _access_error(status: int, reason: str) -> ConsulError | None:
     if "ACL not found" in reason:
         message = _("Consul does not know the ACL token.")
         return ConsulError(message, hint=token_hint(), login_failed=True, request_rejected=True)
-    if status == HTTPStatus.FORBIDDEN or reason.startswith("Permission denied"):
+    if (status == HTTPStatus.FORBIDDEN and _BLOCKED not in reason) or reason.startswith("Permission denied"):
         message = _("Consul denied the request: the ACL token is missing or lacks the permission.")
         return ConsulError(message, hint=token_hint(), permission_denied=True, request_rejected=True)
     return None

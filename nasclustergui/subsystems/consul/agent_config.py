@@ -1,4 +1,4 @@
-"""Read how to connect to a running agent from its command line and its configuration files, in JSON or HCL."""
+"""Read an agent's settings from its command line and its configuration files, in JSON or HCL."""
 
 from __future__ import annotations
 
@@ -10,8 +10,12 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.profile import ConsulProfile
 from nasclustergui.remote.node import Node
 
-_NAMES = "server|datacenter|http|https|ca_file|cert_file|key_file"
+_NAMES = (
+    "server|datacenter|http|https|ca_file|cert_file|key_file|data_dir"
+    "|join|rejoin_after_leave|leave_on_terminate|skip_leave_on_interrupt"
+)
 # Prints only those settings: the same files hold tokens and the gossip key.
+# The addresses to join can contain cloud credentials, so they are reduced to "join=true".
 _PRINT_SETTINGS = rf"""
 process=$1; shift
 for path; do
@@ -19,24 +23,39 @@ for path; do
   for file in "$path" "$path"/*; do
     case $file in "$path"|*.json|*.hcl) [ -f "$file" ] && sed -E 's,(^|\s)(#|//).*,,' "$file" && echo;; esac
   done
-done | grep -aoE '\b({_NAMES})"?\s*[:=]\s*("[^"]*"|-?[[:alnum:]]+)'
+done | tr '\n' ' ' | sed -E 's/(retry|start)_join"?\s*[:=]\s*\[?\s*"/ join=true "/g' |
+  grep -aoE '\b({_NAMES})"?\s*[:=]\s*("[^"]*"|-?[[:alnum:]]+)'
 """
 _SETTING = re.compile(r'(\w+)"?\s*[:=]\s*"?([^"\n]*)')
-_SETTING_OF_FLAG = {"http-port": "http", "https-port": "https", "datacenter": "datacenter", "server": "server"}
+_SETTING_OF_FLAG = {
+    "http-port": "http",
+    "https-port": "https",
+    "datacenter": "datacenter",
+    "server": "server",
+    "data-dir": "data_dir",
+    "rejoin": "rejoin_after_leave",
+}
 # In the blocks "ports" and "addresses", the same names have other meanings.
 _VALID_VALUES = {"http": r"-?\d+", "https": r"-?\d+", "server": "true|false"}
 
 
 def read_agent_settings(node: Node, pid: int, job: Job) -> dict[str, str] | None:
-    """Return the settings that matter for a connection, or None if the process is not an agent."""
+    """Return a running agent's settings, or None if the process is not an agent."""
     argv = node.run(Command(("cat", f"/proc/{pid}/cmdline"), recorded=False), job).stdout.split("\0")
-    if "agent" not in argv:
-        return None
+    return read_settings(node, pid, argv, job) if "agent" in argv else None
+
+
+def config_paths(argv: Sequence[str]) -> list[str]:
+    return [value for name, value in parse_flags(argv) if name in ("config-dir", "config-file")]
+
+
+def read_settings(node: Node, pid: int, argv: Sequence[str], job: Job) -> dict[str, str]:
+    """Return the settings that result from `argv`, whose paths are resolved as the process `pid` would."""
     flags = parse_flags(argv)
-    paths = [value for name, value in flags if name in ("config-dir", "config-file")]
-    command = Command(("sh", "-c", _PRINT_SETTINGS, "sh", f"/proc/{pid}", *paths), recorded=False)
+    command = Command(("sh", "-c", _PRINT_SETTINGS, "sh", f"/proc/{pid}", *config_paths(argv)), recorded=False)
     settings = _SETTING.findall(node.run(command, job).stdout)
     settings += [(_SETTING_OF_FLAG[name], value) for name, value in flags if name in _SETTING_OF_FLAG]
+    settings += [("join", "true") for name, _value in flags if name in ("join", "retry-join")]
     return {name: value for name, value in settings if re.fullmatch(_VALID_VALUES.get(name, ".+"), value)}
 
 

@@ -14,6 +14,7 @@ from nasclustergui.core.command import Command
 
 DRIVER = "consul"
 REQUEST = ("nasclustergui", "consul", "request")
+LIST_FAILING_CHECKS = ("nasclustergui", "consul", "checks", "--failing")
 
 
 def own_command(*words: str, **options: str) -> Command:

@@ -45,9 +45,12 @@ def partial_read_error(state: ConsulState) -> ConsulError | None:
 def _datacenter_problems(state: ConsulState) -> Iterator[Problem]:
     if not state.has_leader:
         yield _no_leader_problem(state)
+    if state.split_agents:
+        yield _split_problem(state)
     yield from _access_problems(state)
     yield from _server_problems(state)
     yield from _agent_problems(state)
+    yield from map(_unsynced_problem, state.unsynced_agents)
     for node in state.nodes:
         yield from _node_check_problems(node)
     if state.has_leader:
@@ -69,6 +72,32 @@ def _no_leader_problem(state: ConsulState) -> Problem:
         subject=state.datacenter,
         urgency=Urgency.SERVICE_OUTAGE,
         caused_by_nodes=down if has_lost_quorum else (),
+    )
+
+
+def _split_problem(state: ConsulState) -> Problem:
+    return Problem(
+        key="consul/split",
+        severity=Severity.CRITICAL,
+        title=_("Consul is split into separate clusters"),
+        text=wording.split_text(state),
+        todo=(wording.split_advice(),),
+        action=_show_servers(),
+        subject=state.datacenter,
+        urgency=Urgency.SERVICE_OUTAGE,
+    )
+
+
+def _unsynced_problem(node: str) -> Problem:
+    return Problem(
+        key=f"consul/sync/{node}",
+        severity=Severity.WARN,
+        title=_("Consul's catalog is out of date for {node}").format(node=node),
+        text=_("A check fails there, but clients are still sent to the instance."),
+        todo=(_("Read the agent's log. If the service's ACL token has expired or was deleted, register it again."),),
+        action=Action("consul.show", "nodes", _("Show nodes")),
+        subject=node,
+        nodes=(node,),
     )
 
 
@@ -131,6 +160,8 @@ def _agent_problems(state: ConsulState) -> Iterator[Problem]:
         if node.is_down and not node.is_server and (node.profile_node or node.status is MemberStatus.FAILED)
     ]
     for name in (*stopped, *state.absent_agents):
+        if name in state.split_agents:
+            continue
         yield Problem(
             key=f"consul/node/{name}",
             severity=Severity.WARN,

@@ -7,7 +7,7 @@ from collections.abc import Collection, Iterator
 from nasclustergui.core.i18n import _, summarize_names
 from nasclustergui.core.impact import Effect, FailureScenario, Harm, quorum_breaking_sets
 from nasclustergui.subsystems.consul.model import AclResource, ConsulService, ConsulState
-from nasclustergui.subsystems.consul.wording import missing_rights_text, rights_advice
+from nasclustergui.subsystems.consul.wording import missing_rights_text, rights_advice, split_advice, split_text
 
 
 def impact(state: ConsulState, scenario: FailureScenario) -> Iterator[Effect]:
@@ -18,6 +18,8 @@ def impact(state: ConsulState, scenario: FailureScenario) -> Iterator[Effect]:
         yield Effect(Harm.UNKNOWN, unknown, reason, rights_advice())
     if not state.has_leader and any(node.is_alive and node.profile_node in scenario.nodes for node in state.nodes):
         yield Effect(Harm.UNKNOWN, unknown, _("Consul has no leader."))
+    if state.split_agents:
+        yield Effect(Harm.UNKNOWN, unknown, split_text(state), split_advice())
     if state.knows_servers and takes_voter_offline(state, scenario.nodes):
         yield _quorum_effect(state, scenario)
     yield from _service_effects(state, scenario)
@@ -64,12 +66,16 @@ def _quorum_effect(state: ConsulState, scenario: FailureScenario) -> Effect:
 def _service_effects(state: ConsulState, scenario: FailureScenario) -> Iterator[Effect]:
     lost = []
     reduced = []
+    unchecked = []
     survivors: set[str] = set()
     for service in state.user_services:
         nodes = _serving_nodes(state, service)
         if nodes.isdisjoint(scenario.nodes):
             continue
-        if remaining := nodes - scenario.offline_nodes:
+        remaining = nodes - scenario.offline_nodes
+        if remaining and not _has_checked_instance(state, service, remaining):
+            unchecked.append(service.name)
+        elif remaining:
             reduced.append(service.name)
             survivors |= remaining
         else:
@@ -81,9 +87,25 @@ def _service_effects(state: ConsulState, scenario: FailureScenario) -> Iterator[
             text=_("Clients that look up the service would get no address."),
             todo=_("Start an instance on another node, or put the service into maintenance mode."),
         )
+    if unchecked:
+        yield Effect(
+            Harm.UNKNOWN,
+            _("Only unchecked instances of {services} would remain").format(services=summarize_names(unchecked)),
+            text=_("They have neither an agent nor a health check, and may no longer exist."),
+            todo=_("Start an instance on another node, or put the service into maintenance mode."),
+        )
     if reduced:
         title = _("Consul would have fewer instances of {services}").format(services=summarize_names(reduced))
         yield Effect(Harm.REDUCED_REDUNDANCY, title, related_nodes=frozenset(survivors - {""}))
+
+
+def _has_checked_instance(state: ConsulState, service: ConsulService, profile_nodes: Collection[str]) -> bool:
+    hosted = ((instance, state.nodes_by_name[instance.node]) for instance in service.available)
+    return any(
+        node.is_alive or node.checks or instance.checks
+        for instance, node in hosted
+        if node.profile_node in profile_nodes
+    )
 
 
 def _serving_nodes(state: ConsulState, service: ConsulService) -> frozenset[str]:

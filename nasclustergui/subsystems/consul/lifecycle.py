@@ -10,7 +10,7 @@ from nasclustergui.machines.postconditions import unit_is_stopped
 from nasclustergui.subsystem import LifecycleEvent, LifecycleSteps
 from nasclustergui.subsystems.consul.maintenance.plans import maintenance_step
 from nasclustergui.subsystems.consul.members.plans import force_leave_step
-from nasclustergui.subsystems.consul.model import ConsulNode, ConsulState, maintenance_check
+from nasclustergui.subsystems.consul.model import AclResource, ConsulNode, ConsulState, maintenance_check
 from nasclustergui.subsystems.consul.planning import instances_on, withdrawal_consequences
 from nasclustergui.subsystems.consul.recovery.model import DEFAULT_UNIT
 
@@ -29,7 +29,8 @@ def lifecycle_steps(state: ConsulState, node: str, event: LifecycleEvent) -> Lif
 
 def _drain(state: ConsulState, node: ConsulNode) -> LifecycleSteps:
     instances = instances_on(state, node.name)
-    if not instances or maintenance_check(node.checks):
+    may_have_instances = bool(instances) or not state.access.sees_all(AclResource.SERVICE)
+    if not may_have_instances or maintenance_check(node.checks):
         return LifecycleSteps()
     if not (node.is_alive and state.has_leader):
         return _mode_unchanged(node)

@@ -18,6 +18,7 @@ from nasclustergui.core.threads import AdaptiveSemaphore
 from nasclustergui.keyvalue.nodes.model import NodeRecords
 from nasclustergui.keyvalue.transactions import verify_txn
 from nasclustergui.local.credentials import Credentials
+from nasclustergui.machines.addresses import OWN_ADDRESSES
 from nasclustergui.recording.states import recorded
 from nasclustergui.remote.consul.client import ConsulClient
 from nasclustergui.remote.consul.connect import cluster_client
@@ -25,17 +26,19 @@ from nasclustergui.remote.consul.kv import ConsulStore
 from nasclustergui.remote.keyvalue.txn import KEYS_WRITTEN, datacenter_of
 from nasclustergui.remote.node import run_checked
 from nasclustergui.subsystem import Cluster, Manager
+from nasclustergui.subsystems.consul.access import read_access
+from nasclustergui.subsystems.consul.agent_comparison import AgentComparison
 from nasclustergui.subsystems.consul.coordination.stores import ConsulStores
 from nasclustergui.subsystems.consul.drivers import DRIVERS
 from nasclustergui.subsystems.consul.membership.records import read_node_records
 from nasclustergui.subsystems.consul.model import AclResource, ConsulCheck, ConsulSession, ConsulState, TokenAccess
 from nasclustergui.subsystems.consul.node_matching import with_profile_nodes
-from nasclustergui.subsystems.consul.read import DatacenterReader, read_access, read_agent_checks, read_locks
+from nasclustergui.subsystems.consul.read import DatacenterReader, read_agent_checks, read_locks
 from nasclustergui.subsystems.consul.recovery.model import QuorumSurvey
 from nasclustergui.subsystems.consul.recovery.read import survey_quorum
 
 MAX_AGENT_QUERIES = 3
-_ADDRESSES = Command(("hostname", "-I"), timeout=3.0, root=False, recorded=False, only_reads=True)
+_ADDRESSES = Command(("sh", "-c", OWN_ADDRESSES), timeout=3.0, root=False, recorded=False, only_reads=True)
 
 
 class ConsulManager(Manager[ConsulState]):
@@ -47,6 +50,7 @@ class ConsulManager(Manager[ConsulState]):
         self.stores = ConsulStores(cluster, lambda: self.client)
         self._agent_queries = AdaptiveSemaphore(MAX_AGENT_QUERIES)
         self._readers: dict[str, DatacenterReader] = {}
+        self._comparison = AgentComparison(self._client)
         self._node_records = NodeRecords(StoreKind.CONSUL)
         self._node_addresses: dict[str, list[str]] = {}
 
@@ -77,6 +81,7 @@ class ConsulManager(Manager[ConsulState]):
     @recorded
     def _read(self, job: Job) -> ConsulState:
         state = self.read_datacenter("", job)
+        state = self._comparison.apply(state, self.cluster.nodes.online_names(), job)
         records = read_node_records(self._node_records, state, self.cluster.profile, self.key_value_store(), job)
         self._node_records = records
         return replace(state, node_records=records, own_sessions=self.stores.own_sessions())
@@ -147,6 +152,7 @@ class ConsulManager(Manager[ConsulState]):
 
     def expire(self) -> None:
         self._readers.clear()
+        self._comparison.expire()
 
     def allow_retry(self) -> None:
         self.expire()

@@ -50,11 +50,15 @@ class AclResource(StrEnum):
 
 @dataclass(frozen=True)
 class TokenAccess:
-    """What the token may read. Consul silently omits entries from lists of the `restricted` resources."""
+    """What the token may read. Consul silently omits entries from lists of the `restricted` resources.
+
+    With `rights_unknown`, Consul cannot be asked, and all resources count as restricted.
+    """
 
     acls_enabled: bool = False
     has_token: bool = False
     restricted: tuple[AclResource, ...] = ()
+    rights_unknown: bool = False
 
     def sees_all(self, *resources: AclResource) -> bool:
         return not any(resource in self.restricted for resource in resources)
@@ -73,6 +77,10 @@ class ConsulCheck:
     type: str = ""
     service_id: str = ""
     service_name: str = ""
+
+    @property
+    def is_run_by_agent(self) -> bool:
+        return self.id != SERF_CHECK and self.status is not CheckStatus.MAINTENANCE
 
 
 def combined_status(checks: Iterable[ConsulCheck]) -> CheckStatus:
@@ -224,6 +232,8 @@ class ConsulState:
         has_leader: If not, the instances, checks and sessions are the last that a server knew.
         bootstrap_expect: The number of servers with which the datacenter was set up, or 0.
         absent_agents: Nodes of the profile's Consul section that Consul does not know.
+        split_agents: Nodes of the profile that belong to a second cluster with a leader of its own.
+        unsynced_agents: Nodes of the profile with failures that the catalog lacks. Those checks are the agent's.
         own_sessions: The key of each lock or leadership that this process has acquired, by session ID.
         node_records: The heartbeats, drains and maintenance of the cluster's nodes.
     """
@@ -238,6 +248,8 @@ class ConsulState:
     servers: tuple[ConsulServer, ...] = ()
     nodes: tuple[ConsulNode, ...] = ()
     absent_agents: tuple[str, ...] = ()
+    split_agents: tuple[str, ...] = ()
+    unsynced_agents: tuple[str, ...] = ()
     instances: tuple[ConsulInstance, ...] = ()
     sessions: tuple[ConsulSession, ...] = ()
     own_sessions: Mapping[str, str] = field(default_factory=dict)

@@ -11,6 +11,7 @@ from nasclustergui.machines.model import NodeState
 from nasclustergui.subsystem import NodeComponent, Role
 from nasclustergui.subsystems.consul import wording
 from nasclustergui.subsystems.consul.model import ConsulState
+from nasclustergui.ui.theme.states import DisplayState
 
 FAILURE_DETECTION_SECONDS = 30.0  # For so long, the gossip pool may call a dead node alive.
 
@@ -26,6 +27,8 @@ def node_components(state: ConsulState, _profile: Profile) -> Iterator[NodeCompo
         display_state, status = (
             wording.server_badge(server) if server and is_faulty_server else wording.node_badge(node)
         )
+        if node.is_alive and display_state is DisplayState.CRITICAL:  # A check fails, but the agent itself works.
+            display_state = DisplayState.WARNING
         component = NodeComponent(
             node=node.profile_node,
             name="Consul",

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import posixpath
 from collections.abc import Collection, Iterator
 
 from nasclustergui.core.errors import InvalidInput, NotFound
@@ -11,6 +12,7 @@ from nasclustergui.core.plan import Consequence, Risk, Step
 from nasclustergui.remote.consul.errors import token_hint
 from nasclustergui.subsystems.consul.commands import DRIVER, ApiChange
 from nasclustergui.subsystems.consul.model import SERVER_SERVICE, AclResource, ConsulInstance, ConsulNode, ConsulState
+from nasclustergui.subsystems.consul.wording import split_advice, split_text
 
 
 def api_step(title: str, change: ApiChange, *, risk: Risk = Risk.SAFE, undo: ApiChange | None = None) -> Step:
@@ -40,6 +42,8 @@ def require_leader(state: ConsulState) -> None:
     if not state.has_leader:
         hint = _("Check that a majority of the Consul servers is running and connected.")
         raise InvalidInput(_("Consul has no leader."), hint=hint)
+    if state.split_agents:
+        raise InvalidInput(split_text(state), hint=split_advice())
 
 
 def require_own_datacenter(state: ConsulState) -> None:
@@ -77,6 +81,16 @@ def require_agent(node: ConsulNode) -> str:
         text = _("Only the agent on {node} can do this, and that node is not in the profile.").format(node=node.name)
         raise InvalidInput(text, field="nodes")
     return node.profile_node
+
+
+def instance_path(action: str, instance_id: str) -> str:
+    """Return the agent's endpoint for an instance. Consul accepts IDs that it then redirects to another path."""
+    path = f"/v1/agent/service/{action}/{instance_id}"
+    if posixpath.normpath(path) != path.removesuffix("/"):
+        text = _("Consul's API cannot address the instance ID “{id}”.").format(id=instance_id)
+        hint = _("Delete its files below “services” and “checks” in the agent's data directory, and restart the agent.")
+        raise InvalidInput(text, hint=hint)
+    return path
 
 
 def reject_server_service(name: str) -> None:

@@ -1,4 +1,4 @@
-"""Query a datacenter. The catalog is transferred only when its index has changed."""
+"""Query a datacenter."""
 
 from __future__ import annotations
 
@@ -6,30 +6,18 @@ import time
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from http import HTTPStatus
-from typing import NamedTuple
 
 from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import NotFound
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
-from nasclustergui.remote.consul.agent import ConsulResponse
 from nasclustergui.remote.consul.client import PROBE_TIMEOUT, ConsulClient, QueryParameters, combined_error
 from nasclustergui.remote.consul.errors import AgentUnavailable, ConsulError, NoLeader
 from nasclustergui.subsystems.consul import parse
-from nasclustergui.subsystems.consul.model import AclResource, ConsulCheck, ConsulState, MemberStatus, TokenAccess
-from nasclustergui.subsystems.consul.parse import Catalog, JsonObject
-
-# Consul's own web UI uses these two. The documented API needs a request per service, and cannot list a token's rights.
-CATALOG_PATH = "/v1/internal/ui/nodes"
-AUTHORIZE_PATH = "/v1/internal/acl/authorize"
-MAX_CATALOG_AGE = 300.0  # Editing a policy changes what is visible, but not the index.
-
-
-class _CachedCatalog(NamedTuple):
-    version: object
-    fetched_at: float
-    catalog: Catalog
-    is_filtered: bool
+from nasclustergui.subsystems.consul.access import read_access
+from nasclustergui.subsystems.consul.catalog import CatalogReader
+from nasclustergui.subsystems.consul.model import AclResource, ConsulCheck, ConsulState, MemberStatus
+from nasclustergui.subsystems.consul.parse import JsonObject
 
 
 class DatacenterReader:
@@ -38,8 +26,7 @@ class DatacenterReader:
     def __init__(self, client: ConsulClient, datacenter: str = "", clock: Callable[[], float] = time.monotonic) -> None:
         self._client = client
         self._datacenter = datacenter
-        self._clock = clock
-        self._cached: _CachedCatalog | None = None
+        self._catalog = CatalogReader(clock)
 
     def read(self, job: Job) -> ConsulState:
         """Raises NasError or Cancelled. A datacenter without a leader still has a state."""
@@ -64,7 +51,7 @@ class DatacenterReader:
             leader = agent.get("/v1/status/leader", job, {"dc": remote_name})
         query = {"dc": remote_name, "stale": not leader}
         access = read_access(agent, job, remote_name)
-        cached = self._read_catalog(agent, job, query, access)
+        cached = self._catalog.read(agent, job, query, access)
         if cached.is_filtered and access.sees_all(AclResource.NODE, AclResource.SERVICE):
             access = replace(access, restricted=(AclResource.NODE, AclResource.SERVICE, *access.restricted))
         is_operator = access.sees_all(AclResource.OPERATOR)
@@ -94,31 +81,6 @@ class DatacenterReader:
             read_at=wall_time(),
         )
 
-    def _read_catalog(
-        self, agent: ConsulClient, job: Job, query: QueryParameters, access: TokenAccess
-    ) -> _CachedCatalog:
-        def request(**options: str) -> ConsulResponse:
-            response = agent.request("GET", CATALOG_PATH, job, query={**query, **options})
-            if is_current and not response.known_leader:  # This endpoint falls back on a stale read by itself.
-                raise NoLeader(_("Consul has no leader."))
-            return response
-
-        is_current = not query["stale"]
-        cached = self._cached
-        if cached is not None and self._clock() - cached.fetched_at < MAX_CATALOG_AGE:
-            # No node matches, so only the index is transferred.
-            index = request(filter='Node == ""').index
-            if index and cached.version == (index, is_current, access):
-                return cached
-        response = request()
-        self._cached = _CachedCatalog(
-            version=(response.index, is_current, access),
-            fetched_at=self._clock(),
-            catalog=parse.parse_catalog(response.json(), is_current=is_current),
-            is_filtered=response.filtered_by_acls,
-        )
-        return self._cached
-
 
 def select_agent(client: ConsulClient, job: Job) -> tuple[str, str]:
     """Return the first agent that knows a leader, with the leader's address, or else the first that responds."""
@@ -140,26 +102,6 @@ def select_agent(client: ConsulClient, job: Job) -> tuple[str, str]:
     return leaderless[0], ""
 
 
-def read_access(client: ConsulClient, job: Job, datacenter: str = "") -> TokenAccess:
-    """Ask what the token may read. Only a rule for all names covers the empty name. An unknown token raises."""
-    response = client.request(
-        "POST",
-        AUTHORIZE_PATH,
-        job,
-        query={"dc": datacenter},
-        body=[{"Resource": resource, "Access": "read"} for resource in AclResource],
-        accept=(HTTPStatus.UNAUTHORIZED, HTTPStatus.NOT_FOUND),
-        idempotent=True,
-    )
-    if response.status == HTTPStatus.UNAUTHORIZED:
-        return TokenAccess()
-    with parse.parsing():
-        answers = response.json() if response.status == HTTPStatus.OK else ()
-        allowed = {answer["Resource"] for answer in answers if answer["Allow"]}
-    restricted = tuple(resource for resource in AclResource if resource not in allowed)
-    return TokenAccess(acls_enabled=True, has_token=bool(client.token(job)), restricted=restricted)
-
-
 def read_locks(client: ConsulClient, job: Job, datacenter: str = "") -> Mapping[str, Sequence[str]]:
     """Return the locked keys by session ID. Consul cannot select them, so this transfers all keys."""
     query = {"dc": datacenter, "recurse": True, "stale": not client.leader(job)}
@@ -172,10 +114,11 @@ def read_locks(client: ConsulClient, job: Job, datacenter: str = "") -> Mapping[
     return locks
 
 
-def read_agent_checks(agent: ConsulClient, job: Job) -> list[ConsulCheck]:
+def read_agent_checks(agent: ConsulClient, job: Job, *, only_failing: bool = False) -> list[ConsulCheck]:
     """Return an agent's own checks, whose output is newer than the catalog's."""
+    query = {"filter": 'Status != "passing"'} if only_failing else None
     with parse.parsing():
-        entries = agent.request("GET", "/v1/agent/checks", job, seconds=PROBE_TIMEOUT).json()
+        entries = agent.request("GET", "/v1/agent/checks", job, query=query, seconds=PROBE_TIMEOUT).json()
         return [parse.parse_check(entry) for entry in entries.values()]
 
 

@@ -26,6 +26,7 @@ class ConsulSubsystem(Subsystem["ConsulState", "ConsulManager"]):
     critical_node_sets = lazy_hook("impact")
     check_reboot = lazy_hook("reboot")
     pending_recovery = lazy_hook("reboot")
+    steps_after_maintenance = lazy_hook("reboot")
     lifecycle_steps = lazy_hook("lifecycle")
     topology_rows = lazy_hook("topology")
     node_components = lazy_hook("node_status")

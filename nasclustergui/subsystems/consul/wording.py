@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 
-from nasclustergui.core.i18n import _, ngettext
+from nasclustergui.core.i18n import _, ngettext, summarize_names
 from nasclustergui.core.text import printable_lines
 from nasclustergui.core.units import count
 from nasclustergui.subsystems.consul.model import (
@@ -84,6 +84,8 @@ def agent_role(node: ConsulNode) -> str:
 def health_summary(state: ConsulState) -> str:
     if not state.has_leader:
         return _("Consul has no leader")
+    if state.split_agents:
+        return _("Consul is split into separate clusters")
     if not state.knows_servers:
         return _("Consul has a leader")
     text = _("{healthy} of {total} Consul servers healthy")
@@ -109,12 +111,25 @@ def missing_rights_text(access: TokenAccess, resources: Iterable[AclResource]) -
         return ""
     if not access.has_token:
         return _("No ACL token was given, so Consul may be hiding entries.")
+    if access.rights_unknown:
+        return _("The agent does not report a token's rights, so only a management token is known to see all entries.")
     text = _("The ACL token lacks unrestricted {permissions}, so Consul may be hiding entries.")
     return text.format(permissions=", ".join(missing))
 
 
 def no_leader_text() -> str:
     return _("Nothing can be written, and the services and checks shown may be out of date.")
+
+
+def split_text(state: ConsulState) -> str:
+    text = _("The leader for {node} is not the one for {others}. Each cluster has its own keys, locks and services.")
+    return text.format(node=state.queried_agent, others=summarize_names(state.split_agents))
+
+
+def split_advice() -> str:
+    return _(
+        "Decide whose data to keep. Stop the other servers, move their data away, and join them without bootstrap."
+    )
 
 
 def check_output(check: ConsulCheck) -> str:

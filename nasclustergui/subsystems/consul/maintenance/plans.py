@@ -76,7 +76,7 @@ def maintenance_step(node: ConsulNode, instance_id: str = "", *, enable: bool, r
     """Return the step that starts maintenance mode or ends it. In that case, `reason` is for its undo."""
     agent = planning.require_agent(node)
     target = _label(node, instance_id)
-    path = f"/v1/agent/service/maintenance/{instance_id}" if instance_id else "/v1/agent/maintenance"
+    path = planning.instance_path("maintenance", instance_id) if instance_id else "/v1/agent/maintenance"
     start = ApiChange(path, {"enable": "true", "reason": reason}, agent=agent)
     end = ApiChange(path, {"enable": "false"}, agent=agent)
     is_on = _has_mode(node, instance_id, enabled=True)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from nasclustergui.core.command import Command, Result, Secret
+from nasclustergui.core.errors import ConsulError
 from nasclustergui.core.i18n import _
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
@@ -10,7 +11,7 @@ from nasclustergui.core.postcondition import Postcondition
 from nasclustergui.keyvalue.nodes.driver import wait_registered, wait_unregistered
 from nasclustergui.subsystems.consul.driver import unknown_if_ambiguous
 from nasclustergui.subsystems.consul.manager import ConsulManager
-from nasclustergui.subsystems.consul.membership.login import POLICY_LISTED, TOKEN_LISTED
+from nasclustergui.subsystems.consul.membership.login import POLICY_LISTED, READ_OWN_TOKEN, TOKEN_LISTED
 from nasclustergui.subsystems.consul.membership.read import find_policy_id
 
 
@@ -37,6 +38,16 @@ def _run_acl(manager: ConsulManager, _node: str, command: Command, job: Job) -> 
             "Policies": [{"Name": options["-policy-name"]}],
         }
         manager.client.request("PUT", path, job, body=token)
+    return Result(0, stdout="")
+
+
+def _check_token(manager: ConsulManager, _node: str, command: Command, job: Job) -> Result:
+    try:
+        manager.client.with_token(Secret(command.argv[-1])).get("/v1/acl/token/self", job)
+    except ConsulError as error:
+        if error.login_failed:
+            error.hint = _("Supply the SecretID of the node's token, not its AccessorID.")
+        raise
     return Result(0, stdout="")
 
 
@@ -70,6 +81,6 @@ def _wait_unregistered(manager: ConsulManager, step: Step, job: Job) -> None:
     wait_unregistered(manager.key_value_store(), step, job)
 
 
-RUNS = {("consul", "acl"): _run_acl}
+RUNS = {READ_OWN_TOKEN: _check_token, ("consul", "acl"): _run_acl}
 FOLLOWS = {"node_registered": _wait_registered, "node_unregistered": _wait_unregistered}
 VERIFIERS = {POLICY_LISTED: _verify_policy, TOKEN_LISTED: _verify_token}

@@ -20,6 +20,7 @@ from nasclustergui.subsystems.consul.membership.model import ConsulNodeFacts, No
 
 POLICY_LISTED = "acl-policy-listed"
 TOKEN_LISTED = "acl-token-listed"
+READ_OWN_TOKEN = ("consul", "acl", "token", "read", "-self")
 
 
 class LoginSteps(NamedTuple):
@@ -71,7 +72,8 @@ def login_steps(facts: ConsulNodeFacts, *, token: Secret | None = None, keep_tok
         token = Secret(token.reveal().removeprefix("\ufeff").strip())
         if not (token and token.isascii() and token.isprintable()):
             raise InvalidInput(_("The ACL token contains invalid characters."), field="login")
-        return LoginSteps((write_consul_login_step(facts.node, settings, token, keep_token=False),))
+        write_login = write_consul_login_step(facts.node, settings, token, keep_token=False)
+        return LoginSteps((_check_token_step(token), write_login) if needs_token(facts) else (write_login,))
     if keep_token or not needs_token(facts):
         return LoginSteps((write_consul_login_step(facts.node, settings, token=None, keep_token=keep_token),))
     if facts.acl is None:
@@ -94,6 +96,13 @@ def revoke_steps(facts: ConsulNodeFacts) -> Iterator[Step]:
     title = _("Delete the ACL policy {name}").format(name=name)
     step = _deletion_step(title, _acl_command("policy", "delete", "-id", facts.acl.policy_id))
     yield step.verified_by(Postcondition(_("The ACL policy is deleted"), POLICY_LISTED, {"name": name}))
+
+
+def _check_token_step(token: Secret) -> Step:
+    """Keep a mistyped token from replacing one that works."""
+    command = Command((*READ_OWN_TOKEN, "-token", token), root=False, only_reads=True)
+    title = _("Check that Consul knows the node's token")
+    return Step(title=title, node="", command=command, driver="consul", undo_text=_("Nothing to undo"))
 
 
 def _policy_step(facts: ConsulNodeFacts, acl: NodeAcl) -> Step:

@@ -81,6 +81,8 @@ def _plan_start_rebuilt(survivors: Sequence[AgentHost], cluster: str) -> Plan:
 
 
 def _require_no_leader(survey: QuorumSurvey) -> None:
+    if len({host.leader for host in survey.hosts if host.leader}) > 1:
+        raise InvalidInput(_("The agents name different leaders."), hint=_("Run “nasclustergui status” for details."))
     if survey.leader:
         raise AlreadyInEffect(
             _("Consul has a leader, {node}, and needs no recovery.").format(node=survey.name_of(survey.leader))

@@ -10,6 +10,7 @@ from nasclustergui.core.job import Job
 from nasclustergui.core.parallel import gather
 from nasclustergui.core.resources import resource_text
 from nasclustergui.core.secret import Secret
+from nasclustergui.machines.addresses import OWN_ADDRESSES
 from nasclustergui.machines.scripts import require_tagged_lines, shell
 from nasclustergui.remote.consul.client import ConsulClient
 from nasclustergui.remote.consul.errors import ConsulError
@@ -34,19 +35,18 @@ def read_peers(agent: ConsulClient, job: Job) -> tuple[str, ...]:
 
 
 def _read_host(node: Node, client: ConsulClient, job: Job) -> AgentHost | None:
-    command = shell(resource_text("consul", "survey.sh"), DEFAULT_UNIT).as_read_only()
+    command = shell(resource_text("consul", "survey.sh"), DEFAULT_UNIT, OWN_ADDRESSES).as_read_only()
     tags = require_tagged_lines(node.name, node.run(command, job))
     if "installed" not in tags and "running" not in tags:
         return None
     values = {tag: lines[0] for tag, lines in tags.items()}
+    has_one_server = len(tags.get("raft", ())) == 1  # With two, it is unknown which of them serves the API.
     host = AgentHost(
         node=node.name,
         addresses=(node.host, *values["addresses"].split()),
         is_running="running" in tags,
         raft_directory=values.get("raft", ""),
-        unit=values.get("unit", "")
-        if len(tags.get("raft", ())) == 1
-        else "",  # With two servers, the API's is unknown.
+        unit=values.get("unit", "") if has_one_server else "",
         owner=values.get("owner", ""),
         node_id=values.get("id", ""),
     )

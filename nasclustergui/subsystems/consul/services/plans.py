@@ -141,7 +141,7 @@ def _deregister_step(node: ConsulNode, instance_id: str) -> Step:
 
 def _deregistration(node: ConsulNode, instance_id: str) -> ApiChange:
     if node.is_alive:
-        return ApiChange(f"/v1/agent/service/deregister/{instance_id}", agent=planning.require_agent(node))
+        return ApiChange(planning.instance_path("deregister", instance_id), agent=planning.require_agent(node))
     return ApiChange("/v1/catalog/deregister", body={"Node": node.name, "ServiceID": instance_id})
 
 

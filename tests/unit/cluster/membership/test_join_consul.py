@@ -50,7 +50,9 @@ def test_existing_token_is_required_if_none_can_be_created() -> None:
     with pytest.raises(InvalidInput, match="invalid characters"):
         plan_heartbeat(facts, HeartbeatLogin(token=Secret("two\nlines")), "lab")
     plan = plan_heartbeat(facts, HeartbeatLogin(token=Secret("\ufeffsupplied\r\n")), "lab")
-    assert plan.steps[0].command.input().endswith(b"\nCONSUL_HTTP_TOKEN=supplied\n")
+    assert plan.steps[0].line.startswith("consul acl token read -self")
+    assert "supplied" not in plan.steps[0].line
+    assert plan.steps[1].command.input().endswith(b"\nCONSUL_HTTP_TOKEN=supplied\n")
 
 
 @pytest.mark.parametrize(

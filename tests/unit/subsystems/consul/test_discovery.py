@@ -22,6 +22,9 @@ from tests.support.consul_states import PROFILE, healthy
 
 HCL = """server = true
 encrypt = "gossip-secret"
+retry_join = [
+  "provider=example key=gossip-secret"
+]
 addresses { http = "0.0.0.0" }
 ports {
   http  = -1
@@ -48,6 +51,7 @@ def test_settings_are_read_from_hcl_and_flags_without_secrets(tmp_path: Path, ne
         process.stdout.readline()
         settings = read_agent_settings(Mock(run=run), process.pid, Job("test"))
     assert (settings["server"], settings["datacenter"]) == ("true", "east")
+    assert settings["join"] == "true"
     assert connection_profile(settings) == ConsulProfile(port=8443, tls=True, ca_file="/etc/my certs/ca.pem")
 
 

@@ -12,7 +12,8 @@ from nasclustergui.cli.health_probe import summarize_health
 from nasclustergui.core.events import Severity
 from nasclustergui.core.impact import FailureScenario, Harm, minimal_sets
 from nasclustergui.core.job import Job
-from nasclustergui.subsystems.consul.model import ConsulState, MemberStatus
+from nasclustergui.subsystems.consul.maintenance.driver import verify_checks
+from nasclustergui.subsystems.consul.model import ConsulNode, ConsulState, MemberStatus
 from nasclustergui.subsystems.consul.subsystem import CONSUL
 from tests.recorded.states import having
 from tests.support import cluster_scenes
@@ -23,6 +24,7 @@ from tests.support.consul_states import (
     SERVER_REMOVED,
     TROUBLES,
     healthy,
+    instance,
     with_third_server,
 )
 
@@ -33,13 +35,19 @@ def worst_harm(state: ConsulState, *nodes: str) -> Harm:
     return max((effect.harm for effect in CONSUL.impact(state, FailureScenario(frozenset(nodes)))), default=Harm.NONE)
 
 
-def pending(before: ConsulState | None, state: ConsulState, check_status: str = "passing") -> list[str]:
+def manager_with_check(check_status: str) -> Mock:
     manager = Mock()
     manager.client.on().request().json.return_value = {
         "smb": {"Node": "node2", "CheckID": "service:smb", "Name": "SMB", "Status": check_status},
         "maintenance": {"Node": "node2", "CheckID": "_node_maintenance", "Status": "critical"},
     }
-    return list(CONSUL.pending_recovery(before, state, manager, Mock(), "node2", job=Job("test")))
+    return manager
+
+
+def pending(before: ConsulState | None, state: ConsulState) -> list[str]:
+    return list(
+        CONSUL.pending_recovery(before, state, manager_with_check("critical"), Mock(), "node2", job=Job("test"))
+    )
 
 
 def test_each_fault_has_its_problem() -> None:
@@ -57,6 +65,8 @@ def test_each_fault_has_its_problem() -> None:
         (Severity.WARN, "Service smb is failing on node3"),
         (Severity.CRITICAL, "11 Consul services have failing instances"),
         (Severity.WARN, "Consul datacenter dc2 is unreachable"),
+        (Severity.CRITICAL, "Consul is split into separate clusters"),
+        (Severity.WARN, "Consul's catalog is out of date for node3"),
     ]
 
 
@@ -87,10 +97,9 @@ def test_critical_sets_agree_with_the_impact(state: ConsulState) -> None:
     assert minimal_sets(CONSUL.critical_node_sets(state, 2)) == minimal_sets(outages)
 
 
-def test_maintenance_waits_for_voters_and_checks_but_not_for_maintenance_mode() -> None:
+def test_drained_node_waits_for_voters_but_not_for_checks() -> None:
     assert pending(healthy(), healthy()) == []
     assert pending(healthy(), with_third_server(is_voter=False)) == ["healthy Consul voters (2 of 3)"]
-    assert pending(healthy(), healthy(), check_status="critical") == ["the Consul check “SMB”"]
     assert pending(None, healthy(nodes=(), absent_agents=("node2",))) == ["the Consul agent"]
     not_voting = tuple(replace(server, is_voter=server.name != "node2") for server in healthy().servers)
     assert pending(None, healthy(servers=not_voting)) == ["healthy Consul voters (2 of 3)"]
@@ -101,3 +110,21 @@ def test_another_token_is_not_mistaken_for_changes() -> None:
         "Registered in Consul on node3: smb"
     ]
     assert CONSUL.events(healthy(), NO_TOKEN) == ()
+
+
+@pytest.mark.parametrize(("status", "difference"), [("warning", ""), ("critical", "Still critical: SMB.")])
+def test_checks_that_passed_are_awaited_after_the_maintenance(status: str, difference: str) -> None:
+    (step,) = CONSUL.steps_after_maintenance(INSTANCE_FAILING, "node2")
+    assert verify_checks(manager_with_check(status), step.postconditions[0], Job("test")) == difference
+    assert not list(CONSUL.steps_after_maintenance(INSTANCE_FAILING, "node3"))
+
+
+@pytest.mark.parametrize(("has_check", "harm"), [(True, Harm.REDUCED_REDUNDANCY), (False, Harm.UNKNOWN)])
+def test_instance_without_an_agent_takes_over_only_if_it_is_checked(has_check: bool, harm: Harm) -> None:
+    external = instance("web", 9) if has_check else replace(instance("web", 9), checks=())
+    nodes = (*healthy().nodes, ConsulNode("node9", "10.77.0.19"))
+    assert worst_harm(healthy(nodes=nodes, instances=(instance("web", 4), external)), "node4") is harm
+
+
+def test_no_reboot_is_approved_in_a_split_cluster() -> None:
+    assert worst_harm(TROUBLES["Consul split"], "node1") is Harm.UNKNOWN

@@ -222,3 +222,28 @@ def test_agent_lost_halfway_rolls_the_registration_back(tmp_path: Path, capsys: 
             session.executor.run(plan, Job("register"))
         assert consul.api(follower).get("/agent/services") == {}
         assert consul.api(follower).get("/catalog/service/half") == []
+
+
+@pytest.mark.parametrize("instance_id", ["/ns/web", "http://web/api", "a/../b"])
+def test_id_that_consul_cannot_address_is_refused(
+    session: LoopbackSession, consul: ConsulCluster, instance_id: str
+) -> None:
+    consul.api().put("/agent/service/register", {"Name": "odd", "ID": instance_id})
+    assert "cannot address" in session.command("deregister", instance_id, "--yes", status=Exit.INVALID)["error"]
+
+
+def test_operations_need_only_the_rights_in_the_manual(session: LoopbackSession, consul: ConsulCluster) -> None:
+    def grant(**rights: str) -> None:
+        rules = "\n".join(f'{resource}_prefix "" {{ policy = "{right}" }}' for resource, right in rights.items())
+        session.manager.client.tokens.fixed = Secret(consul.api().create_token(rules))
+
+    grant(service="write", node="read")
+    session.ensure("register", "minimal", "--port=1", "--check=none")
+    session.ensure("maintenance", "enable", "node1", "--service=minimal")
+    session.ensure("deregister", "minimal")
+    grant(node="write")
+    session.ensure("maintenance", "enable", "node1")
+    session.ensure("maintenance", "disable", "node1")
+    grant(session="write")
+    session_id = consul.api().put("/session/create", {})["ID"]
+    session.ensure("destroy-session", session_id, f"--confirm={session_id[:8]}")

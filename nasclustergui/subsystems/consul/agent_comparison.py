@@ -1,0 +1,89 @@
+"""Compare a reading with what the nodes' own agents say, to find an outdated catalog or a split cluster."""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Collection, Sequence
+from dataclasses import replace
+from functools import partial
+
+from nasclustergui.core.errors import NasError
+from nasclustergui.core.job import Job
+from nasclustergui.core.parallel import gather
+from nasclustergui.remote.consul.client import ConsulClient
+from nasclustergui.subsystems.consul.model import CheckStatus, ConsulCheck, ConsulState, combined_status
+from nasclustergui.subsystems.consul.read import read_agent_checks
+from nasclustergui.subsystems.consul.recovery.read import read_peers
+
+COMPARISON_INTERVAL = 30.0
+
+
+class AgentComparison:
+    """Asks all agents now and then, and at every reading those that disagreed. One that does not respond is skipped."""
+
+    def __init__(self, client: ConsulClient) -> None:
+        self._client = client
+        self._next_comparison = 0.0
+        self._disagreeing: Collection[str] = ()
+
+    def expire(self) -> None:
+        self._next_comparison = 0.0
+
+    def apply(self, state: ConsulState, nodes: Collection[str], job: Job) -> ConsulState:
+        """Return the state corrected by the agents on these nodes of the profile."""
+        if state.leader is None:
+            return state
+        is_due = time.monotonic() >= self._next_comparison
+        asked = set(nodes if is_due else self._disagreeing)
+        split_agents = self._find_split_agents(state, state.leader.address, asked, job)
+        state = replace(with_agent_checks(state, self._failing_checks(state, asked, job)), split_agents=split_agents)
+        self._disagreeing = (*split_agents, *state.unsynced_agents)
+        if is_due:
+            self._next_comparison = time.monotonic() + COMPARISON_INTERVAL
+        return state
+
+    def _find_split_agents(self, state: ConsulState, leader: str, asked: set[str], job: Job) -> tuple[str, ...]:
+        def is_in_other_cluster(node: str, job: Job) -> bool:
+            agent = self._client.on(node)
+            # After an election, an agent can still name the former leader, but has the new one as a peer.
+            return agent.leader(job) not in ("", leader) and leader not in read_peers(agent, job)
+
+        suspects = {server.profile_node for server in state.servers if not server.is_healthy_voter}
+        suspects.update(state.absent_agents)
+        answers = gather({node: partial(is_in_other_cluster, node) for node in sorted(suspects & asked)}, job)
+        return tuple(node for node, answer in answers.items() if answer is True)
+
+    def _failing_checks(self, state: ConsulState, asked: set[str], job: Job) -> list[ConsulCheck]:
+        with_checks = {check.node for check in state.checks if check.is_run_by_agent}
+        tasks = {
+            node.name: partial(read_agent_checks, self._client.on(node.profile_node), only_failing=True)
+            for node in state.nodes
+            if node.is_alive and node.profile_node in asked and node.name in with_checks
+        }
+        return [check for checks in gather(tasks, job).values() if not isinstance(checks, NasError) for check in checks]
+
+
+def with_agent_checks(state: ConsulState, agent_checks: Sequence[ConsulCheck]) -> ConsulState:
+    """Replace each check of the catalog that its agent reports as worse."""
+    if not agent_checks:
+        return state
+    listed = {(check.node, check.id): check.status for check in state.checks}
+    worse = {
+        (check.node, check.id): check
+        for check in agent_checks
+        if listed.get((check.node, check.id)) in {CheckStatus.PASSING, CheckStatus.WARNING} - {check.status}
+    }
+    if not worse:
+        return state
+
+    def corrected(checks: Sequence[ConsulCheck]) -> tuple[ConsulCheck, ...]:
+        return tuple(worse.get((check.node, check.id), check) for check in checks)
+
+    nodes = {node.name: replace(node, checks=corrected(node.checks)) for node in state.nodes}
+    instances = []
+    for instance in state.instances:
+        checks = corrected(instance.checks)
+        status = combined_status((*checks, *nodes[instance.node].checks))
+        instances.append(replace(instance, checks=checks, status=status))
+    unsynced = sorted({state.display_name(check.node) for check in worse.values()})
+    return replace(state, nodes=tuple(nodes.values()), instances=tuple(instances), unsynced_agents=tuple(unsynced))

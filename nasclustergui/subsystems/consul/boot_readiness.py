@@ -1,0 +1,78 @@
+"""Check whether a running agent would start and rejoin with the unit and the files that are now on its disk."""
+
+from __future__ import annotations
+
+import shlex
+from collections.abc import Iterator, Mapping
+from pathlib import PurePosixPath
+
+from nasclustergui.core.i18n import _
+from nasclustergui.core.impact import Effect, Harm
+from nasclustergui.core.job import Job
+from nasclustergui.core.resources import resource_text
+from nasclustergui.machines.certificates import find_certificate_problem
+from nasclustergui.machines.daemons.read import read_daemons
+from nasclustergui.machines.scripts import require_tagged_lines, shell
+from nasclustergui.machines.unit_files import ServiceStartConfig, read_service_start
+from nasclustergui.remote.node import Node
+from nasclustergui.subsystems.consul.agent_config import config_paths, parse_flags, read_settings
+
+
+def check_next_start(node: Node, job: Job, *, must_join: bool) -> Iterator[Effect]:
+    """Check the agent that a systemd unit starts directly. `must_join` is False for the only server."""
+    for daemon in read_daemons(node, job).daemons_of("consul"):
+        if not daemon.unit or daemon.in_container:
+            continue
+        start = read_service_start(node, daemon.unit, job)
+        if start.argv[1:2] != ["agent"] or PurePosixPath(start.argv[0]).name != "consul":
+            continue
+        settings = read_settings(node, daemon.pid, start.argv, job)
+        faults = list(_file_faults(node, daemon.pid, start, settings, job))
+        if must_join and not faults and not would_rejoin(start, settings):
+            faults.append(_("It leaves the cluster when it stops, and has no retry_join."))
+        title = _("Consul on {node} would not rejoin its cluster").format(node=node.name)
+        yield from (Effect(Harm.OUTAGE, title, fault, _("Fix this before the reboot.")) for fault in faults)
+
+
+def would_rejoin(start: ServiceStartConfig, settings: Mapping[str, str]) -> bool:
+    """An agent remembers its peers unless it leaves gracefully, which by default only a client does."""
+    if "join" in settings or settings.get("rejoin_after_leave") == "true":
+        return True
+    if "hcl" in dict(parse_flags(start.argv)) or start.setting("ExecStartPost"):  # Either may join it.
+        return True
+    if "leave" in start.setting("ExecStop").split():
+        return False
+    is_server = settings.get("server") == "true"
+    if start.setting("KillSignal") in ("SIGINT", "INT", "2"):
+        return settings.get("skip_leave_on_interrupt", "true" if is_server else "false") == "true"
+    return settings.get("leave_on_terminate", "false" if is_server else "true") == "false"
+
+
+def _file_faults(
+    node: Node, pid: int, start: ServiceStartConfig, settings: Mapping[str, str], job: Job
+) -> Iterator[str]:
+    for file in start.missing_files:
+        yield _("{file} on {node} is missing or empty.").format(file=file, node=node.name)
+    program = start.argv[0]
+    flags = dict(parse_flags(start.argv))
+    arguments = config_paths(start.argv)
+    if arguments and "config-format" in flags:
+        arguments.insert(0, f"-config-format={flags['config-format']}")
+    script = resource_text("consul", "next_start.sh")
+    command = shell(script, str(pid), settings.get("data_dir", ""), program, *arguments).as_read_only()
+    tags = require_tagged_lines(node.name, node.run(command, job))
+    if "no_program" in tags:
+        yield _("{program} cannot be run.").format(program=program)
+    # "consul validate" cannot be given the other flags, which may supply what the files lack.
+    if "unreadable" in tags or ("invalid" in tags and all(name.startswith("config-") for name in flags)):
+        text = _("It would reject its configuration. For the reason, run “{command}” as its user.")
+        yield text.format(command=shlex.join(("consul", "validate", *arguments)))
+    if "peers" in tags:
+        yield _("{file} would replace its Raft configuration.").format(file=tags["peers"][0])
+    if "volatile" in tags or flags.get("dev") == "true":
+        yield _("It keeps its data only in memory.")
+    certificate = settings.get("cert_file", "")
+    key = settings.get("key_file", "")
+    has_absolute_paths = certificate.startswith("/") and key.startswith("/")
+    if has_absolute_paths and (fault := find_certificate_problem(node, job, certificate=certificate, key=key)):
+        yield fault

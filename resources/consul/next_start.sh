@@ -1,0 +1,26 @@
+# Print what would hinder the next start of the running agent with the process ID $1.
+# $2 is its data directory and $3 its program. The other arguments are for "consul validate".
+process=/proc/$1 data=$2 program=$3
+shift 3
+export LC_ALL=C
+cd "$process/cwd" || exit
+if [ -d "$data/raft" ]; then
+  [ -e "$data/raft/peers.json" ] && echo "@peers $data/raft/peers.json"
+  case $(stat -f -c %T -- "$data") in tmpfs | ramfs) echo "@volatile $data" ;; esac
+fi
+if ! command -v -- "$program" >/dev/null; then
+  echo "@no_program"
+elif [ $# -gt 0 ] && command -v setpriv >/dev/null; then
+  user=$(awk '$1 == "Uid:" { print $2 }' "$process/status")
+  group=$(awk '$1 == "Gid:" { print $2 }' "$process/status")
+  groups=$(awk '$1 == "Groups:" { for (i = 2; i <= NF; i++) printf ",%s", $i }' "$process/status")
+  # The output is not passed on, because it can quote a token.
+  if ! output=$(setpriv --reuid "$user" --regid "$group" --groups "$group$groups" "$program" validate "$@" 2>&1); then
+    case $output in
+      setpriv:*) ;;
+      *"Error parsing"* | *"failed to parse"* | *"invalid config key"* | *" failed on "* | *"failed to read"*) echo "@unreadable" ;;
+      *) echo "@invalid" ;;
+    esac
+  fi
+fi
+echo @end
