@@ -50,7 +50,7 @@ def problems(state: ScalingState, unreachable: Collection[str]) -> Iterator[Prob
 
 
 def _store_problems(state: ScalingState) -> Iterator[Problem]:
-    if state.store_error and (state.policies or state.engines):
+    if state.store_error and (state.policies or any(engine.version for engine in state.engines)):
         refresh = Action("scaling.read", subject="", label=_("Refresh"))
         yield Problem(
             key="scaling/read",

@@ -123,3 +123,10 @@ def test_manual_scaling_warns_about_active_policy() -> None:
         ScalingState(),
     ):
         assert SCALING.plan_consequence(calmer, plan) is None
+
+
+def test_store_outage_is_a_problem_only_where_scaling_is_used() -> None:
+    unused = ScalingState(engines=(ScalingEngine("node1"),), store_error="Consul has no leader.")
+    assert not list(health.problems(unused, ()))
+    installed = replace(unused, engines=(ScalingEngine("node1", version=1),))
+    assert next(health.problems(installed, ())).key == "scaling/read"
