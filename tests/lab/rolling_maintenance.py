@@ -5,6 +5,7 @@ from __future__ import annotations
 import subprocess
 from collections.abc import Iterator
 from contextlib import contextmanager
+from pathlib import Path
 
 from tests.lab.cluster import Lab
 from tests.lab.inside import hub_command
@@ -31,7 +32,9 @@ def start_maintenance(lab: Lab, *words: str) -> Iterator[subprocess.Popen[str]]:
 
 def boot_id(lab: Lab, n: int) -> str:
     """Return the node's boot ID, or "" while it is down."""
+    path = Path("/proc/sys/kernel/random/boot_id")
     try:
-        return lab.exec(n, "cat", "/proc/sys/kernel/random/boot_id", check=False).stdout
+        found = lab.exec(n, "cat", str(path), check=False).stdout
     except LabError:
         return ""
+    return "" if found == path.read_text() else found  # Early in its boot, a node still shows the host's.
