@@ -55,6 +55,7 @@ PROFILE = Profile(
     etcd=EtcdProfile(("http://10.0.0.1:2379",)),
 )
 REAL = (Executor, PlanRun)  # Their methods take a job, but only call the drivers.
+NO_READERS = ("__init__", "__repr__", "wake_on_cancel")  # They may take a job, but read nothing.
 OPENED = session.open_session
 
 
@@ -119,7 +120,7 @@ class Offline:
         for name, value in list(vars(holder).items()):
             if value is OPENED:
                 patch.setattr(holder, name, self._opened)
-            elif isinstance(value, FunctionType) and name not in ("__init__", "__repr__") and _is_reader(value):
+            elif isinstance(value, FunctionType) and name not in NO_READERS and _is_reader(value):
                 patch.setattr(holder, name, self._fake_reader(value))
             elif inspect.isclass(value) and value.__module__ == getattr(holder, "__name__", "") and value not in REAL:
                 self._patch_readers(value, patch)
@@ -183,7 +184,7 @@ def _command_line_modules() -> Iterator[str]:
     root = Path(program.__file__).parent
     for file in sorted(root.rglob("*.py")):
         parts = file.relative_to(root.parent).with_suffix("").parts
-        if {"cli", "console"} & set(parts):
+        if {"cli", "console", "parser"} & set(parts):
             yield ".".join(parts).removesuffix(".__init__")
 
 
