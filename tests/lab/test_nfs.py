@@ -178,6 +178,6 @@ def test_hung_server_loses_its_address_until_it_is_repaired(cluster: Lab, run: C
     cluster.exec(3, "systemctl", "kill", "--signal=STOP", "nfs-ganesha")
     wait_until_served(run, "team", ["node1", "node2"])
     assert wait_until(lambda: not floating_addresses_on(cluster, 3), 180, pause=1)
-    run("share nfs setup --yes --ensure")
+    assert "restart NFS-Ganesha (node3)" in run("share nfs setup --yes --ensure")
     wait_until_served(run, "team")
     wait_for_ctdb(cluster.spec)

@@ -47,18 +47,19 @@ def config_step(
     before = server.config
     restart = restart or not server.responds or before is None or requires_restart(before, config)
     text = render_config(config)
+    has_undo = before is not None and text != server.config_text  # A mere restart has none.
     return Step(
         title=_("Configure and restart NFS-Ganesha") if restart else _("Update the exports"),
         node=server.node,
         command=_apply_command(text, restart=restart),
         driver="nodes",
         risk=Risk.CAUTION if restart and server.responds and before else Risk.SAFE,
-        undo_text=_("Undo: restore the previous file") if before else "",
-        undo=_apply_command(server.config_text, restart=restart) if before else None,
+        undo_text=_("Undo: restore the previous file") if has_undo else "",
+        undo=_apply_command(server.config_text, restart=restart) if has_undo else None,
         args=SHOW_STDIN,
         file_change=FileChange(CONFIG_FILE, server.config_text.encode(), text.encode()),
         postconditions=(file_has_content(CONFIG_FILE, text), _exports_are_served(server, config, optional)),
-        undo_postconditions=(file_has_content(CONFIG_FILE, server.config_text),) if before else (),
+        undo_postconditions=(file_has_content(CONFIG_FILE, server.config_text),) if has_undo else (),
     )
 
 
