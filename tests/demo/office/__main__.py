@@ -1,7 +1,7 @@
 """Create the demo recording: `python -m tests.demo.office`.
 
 It starts a lab and runs a scenario on it while the real application visits every page. The recording is then given the
-names of a small office and written to resources/demo/office.nasrec. Ceph, DRBD and K3s are recorded in labs of their
+names of a small office and written to resources/demo/office.nasrec. The other services are recorded in labs of their
 own and merged into it.
 """
 
