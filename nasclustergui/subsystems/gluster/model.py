@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, fields
 from enum import StrEnum
 from functools import cached_property
@@ -337,12 +337,16 @@ class Volume:
 
     @property
     def is_backlog_known(self) -> bool:
-        """Whether enough bricks were counted to trust `heal_pending`. A brick that is behind lists nothing itself.
+        """Whether enough bricks were counted to trust `heal_pending`."""
+        return all(self.is_set_backlog_known(brick_set) for brick_set in self.sets)
+
+    def is_set_backlog_known(self, brick_set: Sequence[Brick]) -> bool:
+        """Return whether enough bricks of the set were counted. A brick that is behind lists nothing itself.
 
         Any replica may be the only good one. In a disperse set, at most `redundancy` bricks can be behind.
         """
         required = self.redundancy + 1 if self.disperse else self.set_size
-        return all(sum(brick.heal_pending is not None for brick in brick_set) >= required for brick_set in self.sets)
+        return sum(brick.heal_pending is not None for brick in brick_set) >= required
 
     @property
     def is_healed(self) -> bool:

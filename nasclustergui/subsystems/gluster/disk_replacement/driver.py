@@ -10,7 +10,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 
 from nasclustergui.core.clock import wall_time
-from nasclustergui.core.errors import NasError, UnexpectedOutput
+from nasclustergui.core.errors import NasError, OutcomeUnknown, UnexpectedOutput
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
@@ -265,15 +265,19 @@ def _count_entries(pool: Pool, brick_set: tuple[Brick, ...], job: Job) -> Mappin
 
 
 def _counts_match(counts: Mapping[str, int | None], name: str, job: Job) -> bool:
-    """Return whether the brick's count is within the range of the others, which vary slightly while clients write."""
+    """Return whether the brick's count is within the range of the others, which vary slightly while clients write.
+
+    Raises OutcomeUnknown if there are no counts to compare.
+    """
     own_count = counts.get(name)
     others = [n for brick, n in counts.items() if brick != name and n is not None]
     if own_count is None or not others:
-        job.write(
-            "",
+        raise OutcomeUnknown(
             _("No heals are pending. The file counts could not be compared because not every brick could be counted."),
+            hint=_("Compare the number of files on these bricks before you rely on {brick}: {bricks}").format(
+                brick=name, bricks=", ".join(counts)
+            ),
         )
-        return True
     if not min(others) <= own_count <= max(others):
         return False
     text = _("{brick} is complete: {n} files and directories, matching the other bricks of its set.")

@@ -8,6 +8,7 @@ from dataclasses import dataclass
 from nasclustergui.core.i18n import _, ngettext
 from nasclustergui.core.units import count
 from nasclustergui.subsystems.gluster.brick_health import online_replicas
+from nasclustergui.subsystems.gluster.heal.model import can_heal
 from nasclustergui.subsystems.gluster.model import Brick, Peer, TaskKind, TaskState, Volume, VolumeStatus, VolumeType
 from nasclustergui.subsystems.gluster.quorum_rules import Access, set_access, volume_access
 from nasclustergui.subsystems.gluster.safety import tolerated_failures
@@ -121,7 +122,7 @@ def set_badge(volume: Volume, health: SetHealth) -> StatusBadge:
         return StatusBadge(health.severity, label)
     if health.pending:
         return StatusBadge("busy", _("Healing"))
-    return StatusBadge("ok", _("Healthy"))
+    return _unknown_backlog_badge(volume, [volume.sets[health.number]]) or StatusBadge("ok", _("Healthy"))
 
 
 def brick_badge(brick: Brick, started: bool) -> StatusBadge:
@@ -159,6 +160,7 @@ def volume_badge(volume: Volume, peers: Sequence[Peer]) -> StatusBadge:
         _failure_badge(volume, peers)
         or _unknown_badge(volume)
         or _activity_badge(volume)
+        or _unknown_backlog_badge(volume, volume.sets)
         or StatusBadge("ok", _("Healthy"))
     )
 
@@ -195,6 +197,12 @@ def _unknown_badge(volume: Volume) -> StatusBadge | None:
     """Return an "Unknown" badge if any brick status is unknown, as that never counts as healthy."""
     n = sum(brick.online is None for brick in volume.bricks)
     return StatusBadge("unknown", _("Unknown"), ngettext("{n} brick", "{n} bricks", n).format(n=n)) if n else None
+
+
+def _unknown_backlog_badge(volume: Volume, sets: Sequence[Sequence[Brick]]) -> StatusBadge | None:
+    if not can_heal(volume) or all(volume.is_set_backlog_known(brick_set) for brick_set in sets):
+        return None
+    return StatusBadge("unknown", _("Unknown"), _("Pending heal"))
 
 
 def _failure_detail(volume: Volume, health: SetHealth) -> str:

@@ -204,7 +204,16 @@ def _find_peer(pool_survey: PoolSurvey, host: str) -> Peer | None:
 
 
 def _nodes_not_connected(pool_survey: PoolSurvey, uuid: str) -> list[str]:
-    """Return the nodes that don't see this member as connected, including itself if it doesn't see all others."""
+    """Return the nodes that don't see this member as connected, including itself if it doesn't see all others.
+
+    Peers that are down are not waited for: those that neither respond nor are connected to any node that does.
+    """
+    live_uuids = {
+        peer.uuid
+        for peer_list in pool_survey.peer_lists.values()
+        for peer in peer_list
+        if peer.state is not PeerState.DISCONNECTED or LOCALHOST in peer.hostnames
+    }
     nodes = []
     for node, peer_list in pool_survey.peer_lists.items():
         node_uuid = own_uuid(peer_list)
@@ -217,7 +226,9 @@ def _nodes_not_connected(pool_survey: PoolSurvey, uuid: str) -> list[str]:
         if node_uuid != uuid and node_uuid not in known_to_others:
             continue  # ignore a node of the profile that is in no pool or in another one
         if node_uuid == uuid:
-            connected = all(map(_is_connected, peer_list))
+            live_peers = [peer for peer in peer_list if peer.uuid in live_uuids]
+            is_isolated = len(live_peers) == 1 and len(peer_list) > 1
+            connected = not is_isolated and all(map(_is_connected, live_peers))
         else:
             connected = any(peer.uuid == uuid and _is_connected(peer) for peer in peer_list)
         if not connected:

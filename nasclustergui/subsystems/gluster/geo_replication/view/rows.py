@@ -43,8 +43,7 @@ def session_badge(session: GeoSession) -> StatusBadge:
     if WorkerStatus.INITIALIZING in statuses:
         return StatusBadge("busy", _("Starting"))
     if WorkerStatus.ACTIVE in statuses:
-        idle = statuses & {WorkerStatus.STOPPED, WorkerStatus.CREATED, WorkerStatus.PAUSED}
-        return StatusBadge("warn", _("Partly syncing")) if idle else StatusBadge("ok", _("Syncing"))
+        return _active_session_badge(session)
     if statuses == {WorkerStatus.PASSIVE}:
         return StatusBadge("warn", _("No active worker"))
     if statuses <= {WorkerStatus.CREATED}:
@@ -52,9 +51,17 @@ def session_badge(session: GeoSession) -> StatusBadge:
     return StatusBadge("stopped", _("Paused") if session.paused else _("Stopped"))
 
 
+def _active_session_badge(session: GeoSession) -> StatusBadge:
+    if session.statuses & {WorkerStatus.STOPPED, WorkerStatus.CREATED, WorkerStatus.PAUSED}:
+        return StatusBadge("warn", _("Partly syncing"))
+    if any(worker.failures for worker in session.workers):
+        return StatusBadge("warn", _("Sync failures"))
+    return StatusBadge("ok", _("Syncing"))
+
+
 def worker_badge(worker: GeoWorker) -> StatusBadge:
     badges = {
-        WorkerStatus.ACTIVE: StatusBadge("ok", _("Active")),
+        WorkerStatus.ACTIVE: StatusBadge("warn" if worker.failures else "ok", _("Active")),
         WorkerStatus.PASSIVE: StatusBadge("stopped", _("Passive")),
         WorkerStatus.FAULTY: StatusBadge("critical", _("Faulty")),
         WorkerStatus.INITIALIZING: StatusBadge("busy", _("Starting")),

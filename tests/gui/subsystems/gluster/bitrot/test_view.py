@@ -145,3 +145,11 @@ def test_geo_replication_empty_not_installed_and_failed_read(geo: GeoReplication
     geo.reading._on_failed(ServiceDown("connection timeout"))
     assert geo.content_stack.showing() == "content"
     assert not geo.card.buttons["stop"].isEnabled()
+
+
+def test_session_with_failed_files_is_a_warning(geo: GeoReplicationSection) -> None:
+    worker = GeoWorker("node1", "/b", WorkerStatus.ACTIVE, failures=3)
+    geo.reading._on_value((replace(session(), workers=(worker,)),))
+    selected = geo.tree.current_row()
+    assert selected is not None
+    assert (selected.cells[1].text, selected.cells[1].state) == ("Sync failures", "warn")

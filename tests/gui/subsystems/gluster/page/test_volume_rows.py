@@ -21,7 +21,13 @@ from nasclustergui.subsystems.gluster.model import (
     VolumeStatus,
     VolumeType,
 )
-from nasclustergui.subsystems.gluster.page.labels import set_health, set_tolerance_text, volume_badge, volume_type_label
+from nasclustergui.subsystems.gluster.page.labels import (
+    set_badge,
+    set_health,
+    set_tolerance_text,
+    volume_badge,
+    volume_type_label,
+)
 from nasclustergui.subsystems.gluster.page.progress import VolumeProgress, pending_removal_bar
 from nasclustergui.subsystems.gluster.page.volume_rows import LastKnownSpace, RowContext, VolumeRowCache, volume_of_key
 from nasclustergui.subsystems.gluster.peers.view.table import peer_rows
@@ -361,3 +367,11 @@ def test_remaining_file_count_is_shown_only_if_known() -> None:
     removal = Task(TaskKind.REMOVE_BRICK, TaskState.FAILED, nodes=(failed,))
     assert pending_removal_bar(removal).text == "failed"
     assert pending_removal_bar(replace(removal, state=TaskState.COMPLETED)).text == "3 files remaining"
+
+
+def test_unreadable_heal_index_is_not_healthy() -> None:
+    first, *others = scenes.data().bricks[:3]
+    volume = replace(scenes.data(), bricks=(replace(first, heal_pending=None), *others))
+    assert volume_badge(volume, ()).label == "Unknown"
+    assert set_badge(volume, set_health(volume, 0, ())).label == "Unknown"
+    assert volume_badge(replace(volume, type=VolumeType.DISTRIBUTE, replica=1), ()).label == "Healthy"

@@ -12,7 +12,7 @@ from typing import Any
 import pytest
 
 from nasclustergui.core.command import Command, Result
-from nasclustergui.core.errors import CommandTimeout, InvalidInput, NasError
+from nasclustergui.core.errors import CommandTimeout, InvalidInput, NasError, OutcomeUnknown
 from nasclustergui.core.job import Job
 from nasclustergui.core.plan import Step
 from nasclustergui.subsystems.gluster.commands.heal import HealIndex
@@ -160,10 +160,14 @@ def test_the_proof_counts() -> None:
     driver.follow_disk_verify(
         fake_pool(newer_state(DATA), count_results("250", "260", "255"), summary=heal_summary()), STEP, busy
     )
-    alone = Job("")
-    nodes = {**count_results("256", "many"), "node3": CommandTimeout("node3", "x")}
-    driver.follow_disk_verify(fake_pool(newer_state(DATA), nodes, summary=heal_summary()), STEP, alone)
-    assert "could not be compared" in alone.output[-1][2]  # reported rather than assumed to match
+
+
+@pytest.mark.parametrize(
+    "nodes", [{**count_results("256", "many"), "node3": CommandTimeout("node3", "x")}, count_results("", "", "256")]
+)
+def test_outcome_is_unknown_without_counts_to_compare(nodes: Mapping[str, Result | NasError]) -> None:
+    with pytest.raises(OutcomeUnknown, match="could not be compared"):
+        driver.follow_disk_verify(fake_pool(newer_state(DATA), nodes, summary=heal_summary()), STEP, Job(""))
 
 
 @pytest.mark.usefixtures("quick")

@@ -168,3 +168,22 @@ def test_new_host_name_is_not_awaited_on_nodes_outside_the_pool(pool: Pool, node
     _follow(pool, "peer_named", host="node2", id="uuid2")
     with pytest.raises(NasError, match=r"waiting for: node1\."):
         _follow(pool, "peer_named", host="files-b", id="uuid2")
+
+
+def _pool_list_without(asked: int, disconnected: str) -> Result:
+    prefix = f"{disconnected}</hostname><connected>"
+    return Result(0, _pool_list(asked).stdout.replace(f"{prefix}1", f"{prefix}0"))
+
+
+@pytest.mark.parametrize("follow", ["peer_joined", "peer_mended", "glusterd_answers"])
+def test_unrelated_peer_is_awaited_only_while_it_is_up(
+    pool: Pool, nodes: FakePeers, follow: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    args = {"host": "node2", "node": "node2", "id": "uuid2", "bricks": ""}
+    nodes.views[2] = _pool_list_without(2, "node3")
+    nodes.views[3] = TIMED_OUT
+    with pytest.raises(NasError, match="Still waiting for: node2"):
+        _follow(pool, follow, **args)
+    nodes.views[1] = _pool_list_without(1, "node3")
+    monkeypatch.setattr(driver, "SETTLE_TIMEOUT", 5.0)
+    _follow(pool, follow, **args)
