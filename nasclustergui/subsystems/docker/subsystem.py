@@ -178,8 +178,9 @@ class DockerSubsystem(Subsystem[DockerState, "DockerManager"]):
         return (tile._replace(footer=footer, state=tone),)
 
     def health_summary(self, state: DockerState) -> str:
-        text = ngettext("{n} service running", "{n} services running", len(state.services))
-        return text.format(n=count(len(state.services))) if state.services else ""
+        running = sum(bool(service.running) for service in state.services)
+        text = ngettext("{n} service running", "{n} services running", running)
+        return text.format(n=count(running)) if state.services else ""
 
     def stale_parts(self, state: DockerState) -> str:
         old = state.swarm_read_at and not state.queried_manager

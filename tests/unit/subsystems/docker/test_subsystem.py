@@ -390,3 +390,9 @@ def test_unknown_swarm_has_a_read_time_only_if_it_was_read(read_at: float, text:
     effect = next(impact(state, FailureScenario(frozenset({"node1"}))))
     assert effect.title == "It is unknown what the swarm is running"
     assert effect.text.startswith(text)
+
+
+def test_service_without_tasks_is_not_counted_as_running() -> None:
+    (running,) = healthy().services
+    state = replace(healthy(), services=(running, replace(running, tasks=())))
+    assert DOCKER.health_summary(state) == "1 service running"
