@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import shlex
 from collections.abc import Collection, Iterator, Mapping
 
 from nasclustergui.core.events import Action, Event, Problem, Severity
@@ -174,7 +175,13 @@ def _policy_problems(state: ScalingState) -> Iterator[Problem]:
         text = ", ".join(state.invalid_keys)
         page = "config" if state.store is StoreKind.ETCD else "consul"
         action = Action("page", page, _("Show {store}").format(store=state.store.label))
-        yield Problem("scaling/wrong", Severity.WARN, title, text, action=action)
+        todo = tuple(
+            _("Correct the policy, or delete it: {command}").format(
+                command=shlex.join(("nasclustergui", "scaling", "delete", service))
+            )
+            for service in state.services_with_invalid_policy
+        )
+        yield Problem("scaling/wrong", Severity.WARN, title, text, todo=todo, action=action)
 
 
 def _capacity_problems(state: ScalingState) -> Iterator[Problem]:

@@ -213,6 +213,10 @@ class ScalingState:
     store: StoreKind = StoreKind.ETCD
 
     @property
+    def services_with_invalid_policy(self) -> list[str]:
+        return [key.removeprefix("policies/") for key in self.invalid_keys if key.startswith("policies/")]
+
+    @property
     def engines_on_old_store(self) -> list[ScalingEngine]:
         """The engines that still use the store from which the cluster has switched."""
         return [engine for engine in self.engines if engine.version and engine.store is not self.store]

@@ -77,18 +77,18 @@ def _policy_consequences(state: ScalingState, policy: ScalingPolicy) -> Iterator
 
 @replannable
 def plan_delete_policy(state: ScalingState, service: str, cluster: str) -> Plan:
-    """Plan deleting a policy. Raises NotFound."""
+    """Plan deleting a policy, even one that cannot be parsed. Raises NotFound."""
     before = state.policy(service)
-    if before is None:
+    if before is None and service not in state.services_with_invalid_policy:
         raise NotFound(_("{service} has no scaling policy.").format(service=service), field="service")
     title = _("Delete the scaling policy of {service}").format(service=service)
     consequence = Consequence(INFO, _("The service keeps its current number of replicas"))
-    return _single_step_plan(
-        title,
-        cluster,
-        put_setting(title, _policy_key(service), value=None, before=before, store=state.store),
-        consequence,
-    )
+    step = put_setting(title, _policy_key(service), value=None, before=before, store=state.store)
+    if before is not None:
+        return _single_step_plan(title, cluster, step, consequence)
+    no_undo = _("A policy that cannot be parsed cannot be restored.")
+    step = replace(step, undo=None, undo_postconditions=(), undo_text=no_undo, risk=Risk.CAUTION)
+    return replace(_single_step_plan(title, cluster, step, consequence), undo=no_undo)
 
 
 def plan_pause_scaling(state: ScalingState, user: str, cluster: str) -> Plan:

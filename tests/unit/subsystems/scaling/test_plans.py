@@ -13,12 +13,13 @@ from hypothesis import given
 from hypothesis import strategies as st
 
 from nasclustergui.core.command import Result
-from nasclustergui.core.errors import AlreadyInEffect, InvalidInput
+from nasclustergui.core.errors import AlreadyInEffect, InvalidInput, NotFound
 from nasclustergui.core.events import Severity
 from nasclustergui.core.plan import Plan
 from nasclustergui.core.store_kind import StoreKind
 from nasclustergui.subsystems.scaling import plans
 from nasclustergui.subsystems.scaling.commands import engine_files, parse_engine_status, shipped_version
+from nasclustergui.subsystems.scaling.manager import build_state
 from nasclustergui.subsystems.scaling.model import (
     ScalingEngine,
     ScalingPause,
@@ -217,3 +218,12 @@ def test_engines_of_the_former_store_all_stop_before_one_starts() -> None:
         (engine.node, "Stop the scaling engine") for engine in engines
     ]
     assert steps[-1].title.endswith("connected to Consul and Docker")
+
+
+def test_unparsable_policy_can_be_deleted() -> None:
+    state = build_state({"policies/web": "{"}, engines=())
+    (step,) = plans.plan_delete_policy(state, "web", "lab").steps
+    assert step.command == plans.plan_delete_policy(ScalingState(policies=(CPU,)), "web", "lab").steps[0].command
+    assert step.undo is None
+    with pytest.raises(NotFound):
+        plans.plan_delete_policy(state, "other", "lab")
