@@ -17,9 +17,21 @@ _MAX_TTL = 24 * 3600  # seconds; longer TTLs make no sense for manual use
 DEFAULT_TTL = 60  # seconds
 
 
-class AcquireLockForm(PlanForm):
+class _PrefixedNameForm(PlanForm):
+    """A form whose name field starts with a suggested prefix, which alone is incomplete rather than invalid."""
+
+    name: QLineEdit
     name_hint: str  # untranslated
 
+    def validation_error(self) -> str:
+        reason = super().validation_error()
+        if self.name.text() not in ("", LOCKS_PREFIX, ELECTIONS_PREFIX):
+            return reason
+        self.fields["name"].set_invalid("")
+        return _("Enter a name.")
+
+
+class AcquireLockForm(_PrefixedNameForm):
     def __init__(self, profile: Profile, parent: QWidget) -> None:
         subtitle = _("Held until you release it or close this window.")
         super().__init__(
@@ -35,9 +47,7 @@ class AcquireLockForm(PlanForm):
         self.name.end(False)
 
 
-class CampaignForm(PlanForm):
-    name_hint: str  # untranslated
-
+class CampaignForm(_PrefixedNameForm):
     def __init__(self, profile: Profile, parent: QWidget) -> None:
         subtitle = _("You stay leader until you resign or close this window.")
         super().__init__(
