@@ -91,6 +91,9 @@ def _central_node_with(**fields: Any) -> MonitoringState:
 
 
 PROBLEM_STATES = {
+    "the query of a rule keeps failing": replace(
+        healthy_monitoring(), rule_errors=((healthy_monitoring().rules[0].name, "The query timed out."),)
+    ),
     "settings are left on the workstation": replace(healthy_monitoring(), has_unshared_settings=True),
     "the existing Prometheus cannot be read": replace(
         healthy_monitoring(), external_server="metrics:443", external_error="The password was rejected."

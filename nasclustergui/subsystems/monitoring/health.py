@@ -61,6 +61,7 @@ def problems(state: MonitoringState, unreachable: Collection[str]) -> Iterator[P
         )
     if state.has_unshared_settings:
         yield _unshared_settings_problem(state)
+    yield from _failing_rule_problems(state)
     yield from delivery_problems(state)
     for node_state in state.nodes:
         if not node_state.unreachable and node_state.node not in unreachable:
@@ -87,6 +88,19 @@ def problems(state: MonitoringState, unreachable: Collection[str]) -> Iterator[P
                 subject=target_name,
                 caused_by_nodes=(target_name,),
             )
+
+
+def _failing_rule_problems(state: MonitoringState) -> Iterator[Problem]:
+    for name, error in state.rule_errors:
+        yield Problem(
+            key=f"monitoring/failing-rule/{name}",
+            severity=Severity.WARN,
+            title=_("Alert rule {name} cannot be evaluated").format(name=name),
+            text=join_sentences(error, _("It raises no new alerts until its query succeeds.")),
+            todo=(_("Try its query on the Query tab, then correct or disable the rule."),),
+            action=Action("monitoring.open-rule", name, _("Show rule")),
+            subject="monitoring",
+        )
 
 
 def _node_problems(state: MonitoringState, node_state: MonitoringNode) -> Iterator[Problem]:

@@ -93,6 +93,7 @@ class MonitoringSnapshot(NamedTuple):
     silences: tuple[Silence, ...] = ()
     retention: tuple[float, int] = (0.0, 0)
     used_bytes: int = 0
+    rule_errors: tuple[tuple[str, str], ...] = ()
 
     @property
     def next_read_at(self) -> float:
@@ -115,6 +116,8 @@ class MonitoringManager(Manager[MonitoringState]):
 
         self._local_alerts: tuple[Alert, ...] = ()  # Alerts that the application evaluated itself
         self._query_values: dict[str, dict[SeriesIdentity, float]] = {}  # Latest query results of PromQL rules
+        self._query_errors: dict[str, str] = {}  # Errors of those queries, by rule name
+        self._failed_rules: set[str] = set()  # Rules that failed in the latest reading, here or in Prometheus
         self.apply_profile(cluster.profile)
 
     def apply_profile(self, profile: Profile) -> None:
@@ -157,7 +160,7 @@ class MonitoringManager(Manager[MonitoringState]):
         for name, result in results.items():
             before = known[name]
             stale = before._replace(
-                node_state=replace(before.node_state, error=str(result), unreachable=True), alerts=()
+                node_state=replace(before.node_state, error=str(result), unreachable=True), alerts=(), rule_errors=()
             )
             self._snapshots[name] = result if isinstance(result, MonitoringSnapshot) else stale
         snapshots = [self._snapshots[name] for name in names]
@@ -203,6 +206,7 @@ class MonitoringManager(Manager[MonitoringState]):
             read_at=wall_time(),
             external_server=self._external_name,
             external_error=external.error,
+            rule_errors=self._track_rule_errors(snapshots) if due else self._state.rule_errors,
         )
         if not due and names and _shared_settings(state) != _shared_settings(self._state):
             self.expire()  # Another administrator changed the settings, so the central node's data is outdated too
@@ -210,6 +214,13 @@ class MonitoringManager(Manager[MonitoringState]):
             return self.read(job)
         self._state = state
         return state
+
+    def _track_rule_errors(self, snapshots: Iterable[MonitoringSnapshot]) -> tuple[tuple[str, str], ...]:
+        """Remember which rules have failed, and return the errors of those that also failed in the previous reading."""
+        errors = dict(chain(self._query_errors.items(), *(snapshot.rule_errors for snapshot in snapshots)))
+        repeated = tuple((name, error) for name, error in errors.items() if name in self._failed_rules)
+        self._failed_rules = set(errors)
+        return repeated
 
     def _rule_server(self, central: MonitoringNode) -> str:
         """Return the server to query for PromQL rules, or "" if there is none or it evaluates them itself."""
@@ -237,6 +248,7 @@ class MonitoringManager(Manager[MonitoringState]):
         now = wall_time()
         rules = [rule for rule in rules if rule.enabled and rule != prometheus_only.get(rule.name)]
         if requery:
+            self._query_errors = {}
             query_rules = [rule for rule in rules if not rule.metric and server]
             self._query_values = {
                 rule.name: self._unknown_values(rule) if is_server_down else self._query_rule(server, rule, job)
@@ -259,7 +271,8 @@ class MonitoringManager(Manager[MonitoringState]):
         """Return the current value of each series of the rule's query."""
         try:
             curves = self._get(node, "/api/v1/query", job, api.parse_series, query={"query": rule.query})
-        except NasError:
+        except NasError as error:
+            self._query_errors[rule.name] = error.with_hint
             return self._unknown_values(rule)
         return {series: float(curve.values[-1]) for series, curve in self._by_series(curves, node).items()}
 
@@ -370,7 +383,10 @@ class MonitoringManager(Manager[MonitoringState]):
             reload_pending=loaded_at < files.rules_modified_at,
             webhook_files=files.webhook_files,
         )
-        return snapshot._replace(node_state=node_state, targets=targets, alerts=alerts, retention=retention)
+        rule_errors = self._get(node, "/api/v1/rules", job, api.managed_rule_errors)
+        return snapshot._replace(
+            node_state=node_state, targets=targets, alerts=alerts, retention=retention, rule_errors=rule_errors
+        )
 
     def run(self, node: str, command: Command, job: Job) -> Result:
         """Run a step that copies the receivers' secrets (`COPY_COMMAND SOURCE TARGET --yes`), or a Grafana step."""

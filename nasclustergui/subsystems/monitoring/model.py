@@ -344,6 +344,7 @@ class MonitoringState:
         external_server: The name of the existing server in the profile, if any.
         external_error: Why that server could not be read.
         has_unshared_settings: Whether this workstation still has settings from before the cluster had a store.
+        rule_errors: Name and error of each rule whose query failed in the last two readings.
     """
 
     nodes: tuple[MonitoringNode, ...] = ()
@@ -364,6 +365,7 @@ class MonitoringState:
     external_error: str = ""
     store: StoreKind = StoreKind.ETCD
     has_unshared_settings: bool = False
+    rule_errors: tuple[tuple[str, str], ...] = ()
 
     @property
     def retention_days_or_default(self) -> int:

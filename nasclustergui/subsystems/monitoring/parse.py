@@ -106,7 +106,16 @@ def parse_last_reload(response: Any) -> tuple[float, bool]:
 
 def managed_rule_names(response: Any) -> set[str]:
     """Return the names of the loaded rules that come from the managed rules file."""
-    return {rule["name"] for group in response["groups"] if group["file"] == RULES_FILE for rule in group["rules"]}
+    return {rule["name"] for rule in _managed_rules(response)}
+
+
+def managed_rule_errors(response: Any) -> tuple[tuple[str, str], ...]:
+    """Return the name and error of each managed rule whose latest evaluation failed."""
+    return tuple((rule["name"], rule["lastError"]) for rule in _managed_rules(response) if rule.get("lastError"))
+
+
+def _managed_rules(response: Any) -> list[Any]:
+    return [rule for group in response["groups"] if group["file"] == RULES_FILE for rule in group["rules"]]
 
 
 def silence_mark(silence_id: str) -> str:

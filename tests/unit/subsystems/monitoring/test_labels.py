@@ -16,16 +16,17 @@ from nasclustergui.core.clock import wall_time
 from nasclustergui.core.errors import ServiceDown
 from nasclustergui.core.job import Job
 from nasclustergui.core.profile import NodeProfile, Profile
-from nasclustergui.subsystems.monitoring import parse
+from nasclustergui.subsystems.monitoring import health, parse
 from nasclustergui.subsystems.monitoring.alerts.config_files import rule_expression, rules_file
 from nasclustergui.subsystems.monitoring.alerts.matchers import matcher_sets
 from nasclustergui.subsystems.monitoring.alerts.rules import evaluate_rules, firing_periods
 from nasclustergui.subsystems.monitoring.alerts.status_text import alert_problems, preview_text
 from nasclustergui.subsystems.monitoring.alerts.suppression import silence_covers
 from nasclustergui.subsystems.monitoring.labels import SeriesIdentity, identify_series
-from nasclustergui.subsystems.monitoring.manager import MonitoringManager
+from nasclustergui.subsystems.monitoring.manager import MonitoringManager, MonitoringSnapshot
 from nasclustergui.subsystems.monitoring.model import (
     PROMETHEUS_SERVER,
+    RULES_FILE,
     Alert,
     AlertRule,
     MonitoringComponent,
@@ -168,3 +169,20 @@ def test_only_a_successful_query_resolves_an_alert(is_server_down: bool, monkeyp
     assert manager._evaluate_rules([WEAR], "alpha", requery=True, job=JOB, is_server_down=is_server_down) == (alert,)
     monkeypatch.setattr(manager, "_get", Mock(return_value=()))
     assert manager._evaluate_rules([WEAR], "alpha", requery=True, job=JOB) == ()
+
+
+def test_query_that_keeps_failing_is_a_problem(monkeypatch: pytest.MonkeyPatch) -> None:
+    manager = manager_answering([], monkeypatch)
+    server = (MonitoringComponent(PROMETHEUS_SERVER, running=True),)
+    monkeypatch.setattr(manager, "_read_node", lambda node, _job: MonitoringSnapshot(MonitoringNode(node, server)))
+    monkeypatch.setattr(manager, "_read_shared_settings", Mock(return_value=MonitoringState(rules=(WEAR,))))
+    monkeypatch.setattr(manager, "_get", Mock(side_effect=[ServiceDown("timeout"), ServiceDown("timeout"), ()]))
+    for is_reported in (False, True, False):
+        titles = [problem.title for problem in health.problems(manager.read(JOB), ())]
+        assert ("Alert rule wear cannot be evaluated" in titles) == is_reported
+
+
+def test_evaluation_errors_of_managed_rules_are_parsed() -> None:
+    rules = [{"name": "wear", "health": "err", "lastError": "duplicate series"}, {"name": "load", "health": "ok"}]
+    response = {"groups": [{"file": RULES_FILE, "rules": rules}, {"file": "other.yml", "rules": rules}]}
+    assert parse.managed_rule_errors(response) == (("wear", "duplicate series"),)
