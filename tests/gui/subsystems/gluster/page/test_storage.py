@@ -460,7 +460,7 @@ def test_covered_page_shows_sizes_later_and_faults_at_once(qtbot: QtBot) -> None
     page.badge_changed.connect(lambda count, _state: badges.append(count))
 
     def show_bricks(free: int, online: bool = True) -> None:
-        brick = {"size": 100 * pools.GIB, "free": free * pools.GIB}
+        brick = {"size": 100 * pools.GIB, "free": free * pools.GIB, "heal_pending": 0}
         page.set_state(pools.state(pools.with_bricks(pools.volume(), brick, brick, brick | {"online": online})))
 
     show_bricks(free=80)
